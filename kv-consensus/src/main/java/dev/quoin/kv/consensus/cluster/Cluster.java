@@ -1,11 +1,14 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -53,6 +56,19 @@ public interface Cluster extends AutoCloseable {
    * @throws KvException NOT_FOUND if the catalog has no such shard
    */
   Shard shard(long group);
+
+  /**
+   * Calls {@link Shard#read} on several shards of one pool, with as few messages as possible.
+   *
+   * @return one result for each query
+   */
+  default List<CompletableFuture<ReadResult>> read(
+      List<ShardQuery> queries, Consistency consistency, long deadlineNanos) {
+    return queries.stream()
+        .map(
+            each -> shard(each.group()).read(each.query(), consistency, each.seen(), deadlineNanos))
+        .toList();
+  }
 
   /**
    * Registers this node as the coordinator of a transaction until the caller runs the returned

@@ -4,6 +4,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
@@ -58,6 +59,16 @@ public interface Shard {
    *     dev.quoin.kv.consensus.replica.Replica#submit}
    */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos);
+
+  /**
+   * Adds a put or delete to the shard's next log entry if this node is the leader. The write is
+   * never forwarded or retried. If a transaction has locked its key, it fails with CONFLICT.
+   *
+   * @return false if the caller must use {@link #submit}; {@code completion} is then not called
+   */
+  default boolean trySubmit(Submission write, long deadlineNanos, Completion completion) {
+    return false;
+  }
 
   /** Like {@link #submit}, but completes only when a majority of the replicas has the write. */
   default CompletableFuture<Applied> submitStrongly(Submission submission, long deadlineNanos) {

@@ -356,7 +356,7 @@ public final class EventualReplica implements AutoCloseable {
     isDigestSuspect = true;
   }
 
-  /** Triggers the periodic work if it is due. Should be called every 10 to 50 ms. */
+  /** Triggers the periodic work if it is due. Should be called on each tick of the node. */
   public void tick() {
     if (lacksRoom
         || parts.platform().clock().nanos() - maintainedNanos >= MAINTENANCE_INTERVAL.toNanos()) {

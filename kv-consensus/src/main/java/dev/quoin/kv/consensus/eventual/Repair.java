@@ -181,7 +181,7 @@ public final class Repair {
             });
   }
 
-  /** Starts the sessions that are due. Should be called every 10 to 50 ms. */
+  /** Starts the sessions that are due. Should be called on each tick of the node. */
   public void tick(Collection<EventualReplica> replicas) {
     long now = clock.nanos();
     for (EventualReplica replica : replicas) {

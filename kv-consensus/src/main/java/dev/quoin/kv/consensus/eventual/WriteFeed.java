@@ -94,7 +94,7 @@ public final class WriteFeed {
     }
   }
 
-  /** Sends the queued writes. Should be called every 10 to 50 ms. */
+  /** Sends the queued writes. Should be called on each tick of the node. */
   public void tick() {
     queues.values().forEach(peer -> peer.sending.run());
   }

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
@@ -33,11 +34,20 @@ import org.jspecify.annotations.Nullable;
  * already in effect succeeds.
  */
 public final class GroupMember {
+  /** The voters of the membership at a log index: their majority, and the other nodes' names. */
+  record Voters(
+      long index,
+      RaftGroupMembers members,
+      boolean includesSelf,
+      int majority,
+      List<String> otherNodes) {}
+
   private final RaftGroup group;
   private final NodeId self;
   private final LeadershipListener listener;
   private volatile CompletableFuture<?> refreshed = CompletableFuture.completedFuture(null);
   private volatile @Nullable RaftNodeReport report;
+  private volatile @Nullable Voters voters;
 
   /** The leader last reported to the listener. Confined to the loop thread. */
   private @Nullable NodeId notifiedLeader;
@@ -130,6 +140,39 @@ public final class GroupMember {
   public boolean isChanging() {
     return group.node().getEffectiveMembers().getLogIndex()
         != group.node().getCommittedMembers().getLogIndex();
+  }
+
+  /** Returns the voters in the form that every read needs, cached until the membership changes. */
+  Voters currentVoters() {
+    RaftGroupMembers members = group.node().getEffectiveMembers();
+    Voters known = voters;
+    if (known == null || !members.equals(known.members)) {
+      Collection<NodeId> ids = ids(members.getVotingMembers());
+      List<String> others =
+          ids.stream()
+              .map(NodeId::name)
+              .filter(name -> !name.equals(self.name()))
+              .distinct()
+              .toList();
+      known =
+          new Voters(
+              members.getLogIndex(), members, ids.contains(self), ids.size() / 2 + 1, others);
+      voters = known;
+    }
+    return known;
+  }
+
+  /** Returns this member's current standing. */
+  Standing standing() {
+    int term = term();
+    long commitIndex = leads() ? group.commitIndexAsLeader(term) : 0;
+    Voters now = currentVoters();
+    boolean votes =
+        now.includesSelf && now.index == group.node().getCommittedMembers().getLogIndex();
+    // The values belong together only if the term has not changed meanwhile.
+    return votes && term == term() && group.loop().haltedBy() == null
+        ? new Standing(term, now.index, commitIndex)
+        : Standing.NONE;
   }
 
   private static Collection<NodeId> ids(Collection<RaftEndpoint> endpoints) {

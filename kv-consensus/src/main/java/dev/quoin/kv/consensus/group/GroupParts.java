@@ -15,6 +15,7 @@ import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 
 /**
  * The dependencies that all replicas on a node share.
@@ -23,10 +24,12 @@ import java.util.concurrent.Executor;
  * @param log the node's shared log, which {@code loop} syncs
  * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
+ * @param readExecutor runs the reads that may span many shards
  * @param peers makes the calls between replicas that are not part of Raft
  * @param throttle limits the rate of snapshot transfers
  * @param raft the Raft settings, which must be the same on all nodes
  * @param listener receives replica events; the node must stop if a replica fails
+ * @param featureLevel returns the feature level of the cluster
  */
 public record GroupParts(
     Platform platform,
@@ -37,6 +40,8 @@ public record GroupParts(
     HistoryBudget history,
     RaftLoop loop,
     Executor applyExecutor,
+    Executor readExecutor,
+    ReadRounds rounds,
     MessageRouter router,
     GroupPeers peers,
     ReplicaEngine.Opener opener,
@@ -44,4 +49,5 @@ public record GroupParts(
     GroupOptions raft,
     ReplicaOptions replica,
     ReplicaListener listener,
-    SnapshotListener snapshots) {}
+    SnapshotListener snapshots,
+    IntSupplier featureLevel) {}

@@ -7,9 +7,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.peer.LocalShard;
+import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.PendingEntry;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
@@ -26,16 +28,17 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +51,6 @@ import org.jspecify.annotations.Nullable;
 public final class GroupReplica implements LocalShard, AutoCloseable {
   /** How long a snapshot is kept after a peer last read it. */
   private static final Duration SNAPSHOT_RETENTION = Duration.ofSeconds(60);
-
-  /**
-   * How long a follower waits for a read index from the leader, which is as long as it takes to
-   * detect a dead leader. The client should then try another node.
-   */
-  private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(500);
 
   /**
    * How long a sequential read waits for this replica to catch up with its session. The leader
@@ -72,6 +69,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final GroupMember member;
   private final StateTransfer transfer;
   private final HistoryKeeper history;
+  private final Executor readExecutor;
 
   private GroupReplica(
       GroupSpec spec,
@@ -83,6 +81,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.parts = parts;
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
     this.replicaDir = replicaDir;
+    this.readExecutor = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.snapshots =
@@ -100,7 +99,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.history(),
                 parts.platform().withTracer(tracer),
                 parts.replica(),
-                parts.listener()));
+                parts.listener(),
+                parts.featureLevel()));
     engine.follow(replica::appliedIndex);
     this.history = new HistoryKeeper(spec.number(), replica.history(), parts, replicaDir.history());
     history.load();
@@ -165,6 +165,15 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return submission.command().addsData() && parts.diskSpace().isFull()
         ? CompletableFuture.failedFuture(RaftFailures.noRoom(spec.number()))
         : replica.submit(submission, deadlineNanos);
+  }
+
+  /** Submits a put or delete as described in {@link Replica#submitWrite}. */
+  public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
+    if (write.command().addsData() && parts.diskSpace().isFull()) {
+      completion.failed(RaftFailures.noRoom(spec.number()));
+    } else {
+      replica.submitWrite(write, deadlineNanos, completion);
+    }
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */
@@ -248,7 +257,29 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return mapped;
   }
 
+  @Override
+  public Standing standing() {
+    Standing standing = member.standing();
+    if (standing.commitIndex() > 0) {
+      parts.loop().hurryCommitNotices();
+    }
+    return standing;
+  }
+
   private CompletableFuture<Long> acquireIndex() {
+    return parts.featureLevel().getAsInt() < Feature.SHARED_READS.level()
+        ? runRaftRound()
+        : parts
+            .rounds()
+            .confirm(member)
+            .thenCompose(
+                index ->
+                    index == ReadRounds.UNCONFIRMED
+                        ? runRaftRound()
+                        : CompletableFuture.completedFuture(index));
+  }
+
+  private CompletableFuture<Long> runRaftRound() {
     if (member.leads()) {
       return readIndex();
     }
@@ -258,7 +289,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
           KvException.notApplied(
               ErrorCode.UNAVAILABLE, "group " + spec.number() + " has no known leader"));
     }
-    long deadline = parts.platform().clock().nanos() + READ_INDEX_TIMEOUT.toNanos();
+    long deadline = parts.platform().clock().nanos() + ReadRounds.TIMEOUT.toNanos();
     return parts.peers().readIndex(leader.name(), spec.number(), deadline);
   }
 
@@ -284,30 +315,22 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                       1,
                       new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
     }
-    CompletableFuture<Long> ready =
-        switch (consistency) {
-          case LINEARIZABLE -> replica.linearizable(deadlineNanos);
-          case SEQUENTIAL -> sequential(seen, deadlineNanos);
-          case EVENTUAL -> CompletableFuture.completedFuture(0L);
-          default ->
-              CompletableFuture.failedFuture(
-                  KvException.notApplied(
-                      ErrorCode.UNSUPPORTED,
-                      "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
-                          .formatted(consistency)));
-        };
-    Clock clock = parts.platform().clock();
-    BooleanSupplier late = () -> deadlineNanos - clock.nanos() <= 0;
-    return replica.readWhen(
-        ready,
-        machine -> {
-          if (consistency != Consistency.EVENTUAL && machine.isLocked(query)) {
-            throw replica.lockConflict();
-          }
-          Response response = machine.read(query, replica.now(), late);
-          // Take the index after the read, so that it covers everything the read saw.
-          return new ReadResult(machine.visibleIndex(), response);
-        });
+    // These reads often span all shards, and should not wake a thread for each.
+    boolean isShared = query instanceof Query.ReadPage || query instanceof Query.GetAll;
+    Executor executor = isShared ? parts.readExecutor() : readExecutor;
+    LocalRead read =
+        new LocalRead(replica, query, executor, parts.platform().clock(), deadlineNanos);
+    return switch (consistency) {
+      case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
+      case SEQUENTIAL -> read.unlessLocked(sequential(seen, deadlineNanos));
+      case EVENTUAL -> read.ignoringLocks(replica.eventual(deadlineNanos));
+      default ->
+          CompletableFuture.failedFuture(
+              KvException.notApplied(
+                  ErrorCode.UNSUPPORTED,
+                  "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
+                      .formatted(consistency)));
+    };
   }
 
   /** Waits only briefly, so that the client of a partitioned replica can try another one. */
@@ -377,7 +400,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     };
   }
 
-  /** Runs periodic work. Call it every 10 to 50 ms. */
+  /** Runs periodic work. Call it on each tick of the node. */
   public void tick() {
     replica.tick();
     snapshots.tick();

@@ -74,7 +74,7 @@ final class HistoryKeeper {
           int length = read(saved, offset, Integer.BYTES).getInt();
           ByteBuffer record =
               MetaRecord.open(RECORD, Bytes.copyOf(read(saved, offset + Integer.BYTES, length)));
-          more = history.prepend(HistoryPage.decode(Bytes.copyOf(record)));
+          more = history.restore(HistoryPage.decode(Bytes.copyOf(record)));
           offset += Integer.BYTES + length;
         }
       } finally {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One group's part of the shared log: its entries and its {@link GroupState}. Thread-safe.
  *
- * <p><b>Durability.</b> A write survives a process crash once its method returns, and a power loss
- * once a later {@link SharedLog#sync} returns. The durable records are always a prefix of the
- * writes of all groups.
+ * <p><b>Durability.</b> A write is durable once a later {@link SharedLog#sync} returns. Until then,
+ * entries may be only in memory, so that those of all groups take one write. The durable records
+ * are always a prefix of the writes of all groups.
  *
  * <p><b>Errors.</b> After a write of any group fails, all later writes fail with the same code. A
  * write that violates a Raft invariant (a gap between entries, a decreasing term, a second vote in
@@ -87,7 +87,7 @@ public final class GroupLog {
     }
     ByteBuffer record = LogRecord.entry(group, new LoggedEntry(index, term, kind, data));
     int bytes = record.remaining();
-    entryIndex.add(appender.append(record), term, bytes);
+    entryIndex.add(appender.appendBuffered(record), term, bytes);
   }
 
   /** Deletes the entries from {@code index} on. The index must be after the snapshot. */

@@ -25,10 +25,19 @@ final class LogAppender {
 
   /** Appends a record and returns its position. */
   long append(ByteBuffer record) {
+    return append(record, false);
+  }
+
+  /** Appends a record that may stay in memory until the next sync, and returns its position. */
+  long appendBuffered(ByteBuffer record) {
+    return append(record, true);
+  }
+
+  private long append(ByteBuffer record, boolean mayBuffer) {
     check(Outcome.NOT_APPLIED);
     int bytes = record.remaining();
     try {
-      long position = log.append(record);
+      long position = mayBuffer ? log.appendBuffered(record) : log.append(record);
       sizes.appended(position, bytes);
       return position;
     } catch (RuntimeException | Error e) {

@@ -4,12 +4,16 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.history.HistoryPage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls between a group's replicas that are not part of Raft. Nodes are addressed by name. */
 public interface GroupPeers {
   /** Calls {@link LocalShard#readIndex} on a group's presumed leader. Fails as NOT_APPLIED. */
   CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos);
+
+  /** Calls {@link LocalShard#standing} for several groups of a node. Fails as NOT_APPLIED. */
+  CompletableFuture<List<Standing>> standings(String node, List<Long> groups, long deadlineNanos);
 
   /** Sends an entry's trace contexts to another replica, on a best-effort basis. */
   default void traced(String node, long group, TracedEntry entry) {}

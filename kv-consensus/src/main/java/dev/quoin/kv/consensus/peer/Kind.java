@@ -29,6 +29,12 @@ public final class Kind {
   /** Announces the trace contexts of an entry that is about to be proposed. */
   public static final int TRACED_ENTRY = 9;
 
+  /** Gets the {@link Standing} of a node's replicas in several groups. */
+  public static final int STANDINGS = 10;
+
+  /** Like {@link #READ}, for several replicas of a node. */
+  public static final int READ_MANY = 11;
+
   /** Exchanges heartbeats, which identify the two nodes to each other. */
   public static final int HEARTBEAT = 16;
 

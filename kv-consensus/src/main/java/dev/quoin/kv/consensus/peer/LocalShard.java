@@ -40,6 +40,11 @@ public interface LocalShard {
    */
   CompletableFuture<Long> readIndex();
 
+  /** Returns this replica's current standing, for a read on another node. */
+  default Standing standing() {
+    return Standing.NONE;
+  }
+
   /** Records the trace contexts of an entry that has not arrived yet. */
   default void traced(TracedEntry entry) {}
 

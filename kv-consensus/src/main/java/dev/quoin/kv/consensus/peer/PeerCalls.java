@@ -54,6 +54,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
           Kind.SUBMIT,
           Kind.SUBMIT_TRACED,
           Kind.READ,
+          Kind.READ_MANY,
           Kind.HEARTBEAT,
           Kind.CATALOG_READ,
           Kind.CATALOG_CHANGE,
@@ -228,7 +229,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     return link.send(channel, message.encode());
   }
 
-  /** Fails calls that have timed out or whose node is silent. Call it every 10 to 50 ms. */
+  /** Fails calls that have timed out or whose node is silent. Call it on each tick of the node. */
   public void tick() {
     long now = clock.nanos();
     failCalls(

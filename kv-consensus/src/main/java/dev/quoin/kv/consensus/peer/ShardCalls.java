@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferenceCodec;
@@ -25,9 +26,12 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the shards on other nodes. Each call is served by the named node and never
@@ -111,6 +115,66 @@ public final class ShardCalls implements GroupPeers {
         ReadResultCodec::decode);
   }
 
+  /**
+   * Calls {@link LocalShard#read} for several shards of a node, in one request.
+   *
+   * @return one result for each query, or null for a query that failed
+   */
+  public CompletableFuture<List<@Nullable ReadResult>> read(
+      String node, List<ShardQuery> queries, Consistency consistency, long deadlineNanos) {
+    long left = deadlineNanos - clock.nanos();
+    BinaryWriter out = new BinaryWriter();
+    out.list(
+        queries,
+        each ->
+            out.bytes(
+                ShardRequest.read(
+                        each.group(),
+                        left,
+                        consistency,
+                        each.seen(),
+                        QueryCodec.encode(each.query()))
+                    .encode()));
+    return call(
+        node,
+        Kind.READ_MANY,
+        out.finish(),
+        deadlineNanos,
+        Outcome.NOT_APPLIED,
+        response ->
+            ShardCalls.<@Nullable ReadResult>list(
+                response,
+                queries.size(),
+                in -> {
+                  Bytes result = in.optional("result", PeerCalls.MAX_BYTES);
+                  return result == null ? null : ReadResultCodec.decode(result);
+                }));
+  }
+
+  @Override
+  public CompletableFuture<List<Standing>> standings(
+      String node, List<Long> groups, long deadlineNanos) {
+    BinaryWriter out = new BinaryWriter();
+    return call(
+        node,
+        Kind.STANDINGS,
+        out.list(groups, out::number).finish(),
+        deadlineNanos,
+        Outcome.NOT_APPLIED,
+        response -> list(response, groups.size(), Standing::decode));
+  }
+
+  private static <T extends @Nullable Object> List<T> list(
+      Bytes response, int count, Function<BinaryReader, T> element) {
+    BinaryReader in = new BinaryReader(response, "response for several shards");
+    List<T> elements = new ArrayList<>(count);
+    while (elements.size() < count) {
+      elements.add(element.apply(in));
+    }
+    in.end();
+    return elements;
+  }
+
   @Override
   public CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos) {
     return call(
@@ -181,10 +245,20 @@ public final class ShardCalls implements GroupPeers {
       long deadlineNanos,
       Outcome worst,
       Function<Bytes, T> decode) {
+    return call(node, kind, request.encode(), deadlineNanos, worst, decode);
+  }
+
+  private <T> CompletableFuture<T> call(
+      String node,
+      int kind,
+      Bytes request,
+      long deadlineNanos,
+      Outcome worst,
+      Function<Bytes, T> decode) {
     CompletableFuture<T> future = new CompletableFuture<>();
     var unused =
         calls
-            .call(node, kind, request.encode(), deadlineNanos)
+            .call(node, kind, request, deadlineNanos)
             .whenComplete(
                 (response, failure) -> {
                   try {

@@ -13,8 +13,13 @@ import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.QueryCodec;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +44,21 @@ public final class ShardService {
     this.shards = shards;
   }
 
-  /** Registers the services. Thread-safe {@code shards} returns a local replica, or null. */
+  /**
+   * Registers the services.
+   *
+   * @param shards returns a local replica, or null; must be thread-safe
+   * @param together runs a task on the calling thread, so that its reads share a quorum round
+   */
   public static void start(
-      PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards) {
+      PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards, Executor together) {
     ShardService service = new ShardService(calls, shards);
     service.serveCommands(clock);
     service.serveSnapshots();
+    calls.serve(
+        Kind.STANDINGS,
+        (from, input) -> CompletableFuture.completedFuture(service.standings(input)));
+    calls.serve(Kind.READ_MANY, (from, input) -> service.readMany(input, clock.nanos(), together));
   }
 
   private void serveCommands(Clock clock) {
@@ -72,21 +86,57 @@ public final class ShardService {
           shard.traced(TracedEntry.decode(request.body()));
           return CompletableFuture.completedFuture(Bytes.EMPTY);
         });
-    serve(
-        Kind.READ,
-        (shard, request) ->
-            shard
-                .read(
-                    QueryCodec.decode(request.body()),
-                    request.consistency(),
-                    request.seen(),
-                    request.deadline(clock.nanos()))
-                .thenApply(ReadResultCodec::encode));
+    serve(Kind.READ, (shard, request) -> read(shard, request, clock.nanos()));
     serve(
         Kind.HISTORY,
         (shard, request) ->
             shard.history(ShardCalls.number(request.body())).thenApply(HistoryPage::encode));
     serve(Kind.READ_INDEX, (shard, request) -> shard.readIndex().thenApply(ShardCalls::number));
+  }
+
+  private static CompletableFuture<Bytes> read(LocalShard shard, ShardRequest request, long now) {
+    return shard
+        .read(
+            QueryCodec.decode(request.body()),
+            request.consistency(),
+            request.seen(),
+            request.deadline(now))
+        .thenApply(ReadResultCodec::encode);
+  }
+
+  private Bytes standings(Bytes input) {
+    BinaryWriter out = new BinaryWriter();
+    for (long group : new BinaryReader(input, "groups").list("groups", BinaryReader::number)) {
+      LocalShard shard = shards.apply(group);
+      (shard == null ? Standing.NONE : shard.standing()).encode(out);
+    }
+    return out.finish();
+  }
+
+  /** Omits the result of a read that fails. The caller repeats it alone and then gets the error. */
+  private CompletableFuture<Bytes> readMany(Bytes input, long now, Executor together) {
+    List<ShardRequest> requests =
+        new BinaryReader(input, "reads")
+            .list("reads", in -> ShardRequest.decode(in.bytes("read", PeerCalls.MAX_BYTES)));
+    List<CompletableFuture<Optional<Bytes>>> results = new ArrayList<>();
+    together.execute(
+        () -> {
+          for (ShardRequest request : requests) {
+            LocalShard shard = shards.apply(request.group());
+            results.add(
+                shard == null
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : read(shard, request, now)
+                        .handle((result, failure) -> Optional.ofNullable(result)));
+          }
+        });
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              BinaryWriter out = new BinaryWriter();
+              results.forEach(result -> out.optional(result.join().orElse(null)));
+              return out.finish();
+            });
   }
 
   private static Submission traced(Bytes input) {

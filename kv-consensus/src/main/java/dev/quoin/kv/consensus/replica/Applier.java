@@ -7,9 +7,11 @@ import dev.quoin.kv.consensus.replica.ApplyQueue.Committed;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.operation.EntryCodec;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.trace.Span;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * individually, because the log can replay them. Instead, the engine is synced periodically and the
  * durable index is reported to the log.
  *
+ * <p>A write needs only its result, so a busy leader also postpones the engine batch, until it is
+ * large enough or a read needs it. Small log entries then share the cost of one batch.
+ *
  * <p>Any failure other than a full disk stops the applier permanently, because the engine's
  * contents are then unknown. Thread-safe.
  */
@@ -34,13 +40,18 @@ final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
   private static final int MAX_BATCH_ENTRIES = 256;
 
-  private static final long MAX_BATCH_BYTES = 4L << 20;
+  private static final long MAX_BATCH_BYTES = HeapShare.of(128, 4 << 20);
 
   /**
    * The number of entries that may accumulate until the next {@link #tick} if no local caller is
    * waiting. This lets followers apply larger batches than the leader.
    */
   private static final int MAX_DEFERRED_ENTRIES = 128;
+
+  /** The size and the age at which a postponed batch is written. */
+  private static final long MAX_POSTPONED_BYTES = 64 << 10;
+
+  private static final long MAX_POSTPONED_NANOS = 100_000_000;
 
   private record Replacement(
       long index, Supplier<KeyspaceStateMachine> other, CompletableFuture<Void> done) {}
@@ -60,6 +71,7 @@ final class Applier {
   private final AtomicLong unsyncedBytes = new AtomicLong();
   private final StalledEntries stalled = new StalledEntries();
   private final EntryTraces traces;
+  private final IntSupplier pendingCommands;
 
   /** Held while the engine is being synced or replaced. */
   private final Object engineLock = new Object();
@@ -70,11 +82,23 @@ final class Applier {
   private volatile long syncedAtNanos;
   private volatile boolean stopped;
 
+  /** The entries whose results were returned and whose batch is postponed. Only for turns. */
+  private final List<Committed> postponed = new ArrayList<>();
+
+  private long postponedBytes;
+
+  /** The last entry that was ever postponed, and when the batch that contains it was begun. */
+  private volatile long postponedIndex;
+
+  private volatile long postponedAtNanos;
+  private volatile long readAtNanos;
+
   /**
    * Creates an applier that resumes at the applied index of {@code machine}.
    *
    * @param history receives the applied changes
    * @param hybridClock is advanced to the timestamps of applied entries
+   * @param pendingCommands returns the number of local commands that have no result yet
    * @param onFailure runs once if applying fails
    */
   Applier(
@@ -84,6 +108,7 @@ final class Applier {
       ChangeHistory history,
       HybridLogicalClock hybridClock,
       EntryTraces traces,
+      IntSupplier pendingCommands,
       Consumer<Throwable> onFailure) {
     this.machine = machine;
     this.log = parts.log();
@@ -94,12 +119,14 @@ final class Applier {
     this.options = parts.options();
     this.listener = parts.listener();
     this.traces = traces;
+    this.pendingCommands = pendingCommands;
     this.onFailure = onFailure;
     this.applied = machine.appliedIndex();
     this.queue = new ApplyQueue(applied, options.queuedBytes());
     this.turns = new SerialTask(parts.applyExecutor(), this::turn);
     this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
+    this.readAtNanos = syncedAtNanos - MAX_POSTPONED_NANOS;
   }
 
   /** Queues a committed entry. Earlier entries that were never queued are read from the log. */
@@ -155,13 +182,32 @@ final class Applier {
     return applied;
   }
 
+  /**
+   * Returns the index that a read must wait for to see every write that this replica has
+   * acknowledged.
+   */
+  long acknowledged() {
+    return isStalled() ? 0 : postponedIndex;
+  }
+
+  /** Records a read. While there are reads, postponed batches would only make them wait. */
+  void recordRead() {
+    readAtNanos = clock.nanos();
+  }
+
+  boolean wasReadWithin(long nanos) {
+    return clock.nanos() - readAtNanos < nanos;
+  }
+
   long durable() {
     return durable;
   }
 
   /** Applies the entries that no caller is waiting for, and starts an engine sync if one is due. */
   void tick(long nowNanos) {
-    if (queue.last() > applied) {
+    boolean isPostponed =
+        postponedIndex > applied && nowNanos - postponedAtNanos < MAX_POSTPONED_NANOS;
+    if (queue.last() > (isPostponed ? postponedIndex : applied)) {
       turns.run();
     }
     if (applied > durable && nowNanos - syncedAtNanos >= options.syncInterval().toNanos()) {
@@ -197,11 +243,15 @@ final class Applier {
     }
     try {
       Replacement next = replacement.getAndSet(null);
+      KeyspaceStateMachine before = machine;
       if (next != null) {
+        if (before != null && !postponed.isEmpty()) {
+          apply(before, List.of());
+        }
         replaceNow(next);
       }
       KeyspaceStateMachine target = machine;
-      if (target != null && apply(target)) {
+      if (target != null && apply(target, next(applied + postponed.size() + 1))) {
         turns.run();
       }
     } catch (RuntimeException | Error e) {
@@ -209,28 +259,24 @@ final class Applier {
     }
   }
 
-  /** Applies the next batch, and returns whether more entries are ready. */
-  private boolean apply(KeyspaceStateMachine target) {
-    List<Committed> batch = next(applied + 1);
-    if (batch.isEmpty()) {
+  /** Applies entries, after any postponed ones, and returns whether more entries are ready. */
+  private boolean apply(KeyspaceStateMachine target, List<Committed> batch) {
+    if (batch.isEmpty() && postponed.isEmpty()) {
       return false;
     }
     long began = clock.nanos();
     List<LogEntry> entries = new ArrayList<>(batch.size());
-    long bytes = 0;
+    long bytes = postponedBytes;
     for (Committed committed : batch) {
-      Bytes payload = committed.payload();
-      entries.add(
-          payload == null
-              ? new LogEntry(committed.index(), 0, List.of())
-              : EntryCodec.decode(committed.index(), payload));
+      entries.add(decode(committed));
       bytes += committed.length();
     }
+    boolean postpones = bytes < MAX_POSTPONED_BYTES && mayPostpone(batch, began);
     List<List<Result>> results;
     List<Span> spans = traces.begin(entries);
     try {
       target.keepPrevious(history.keepsPrevious());
-      results = target.apply(entries);
+      results = postpones ? target.execute(entries) : target.apply(entries);
       EntryTraces.end(spans, null);
     } catch (RuntimeException | Error e) {
       EntryTraces.end(spans, e);
@@ -241,22 +287,63 @@ final class Applier {
       batch.forEach(Applier::inDoubt);
       throw e;
     }
-    hybridClock.observe(target.appliedTimestamp());
-    applied = target.appliedIndex();
-    history.add(target.changes(), StoredChange.endOf(applied));
+    if (postpones) {
+      postpone(batch, bytes, began);
+    } else {
+      written(target, bytes);
+    }
     for (int i = 0; i < batch.size(); i++) {
       PendingEntry local = batch.get(i).local();
       if (local != null) {
         local.applied(results.get(i));
       }
     }
-    waiters.reached(applied);
-    long lag = queue.last() - applied;
+    if (!postpones) {
+      waiters.reached(applied);
+    }
+    long lag = queue.last() - applied - postponed.size();
     listener.applied(batch.size(), lag, clock.nanos() - began);
+    return lag > 0;
+  }
+
+  /**
+   * Returns whether the entries have only puts and deletes, more follow, and there are no reads.
+   */
+  private boolean mayPostpone(List<Committed> batch, long now) {
+    int commands = 0;
+    for (Committed entry : batch) {
+      PendingEntry local = entry.local();
+      if (local == null || !local.hasOnlyWrites()) {
+        return false;
+      }
+      commands += local.submissions().size();
+    }
+    return commands > 0
+        && pendingCommands.getAsInt() > commands
+        && !wasReadWithin(MAX_POSTPONED_NANOS)
+        && (postponed.isEmpty() || now - postponedAtNanos < MAX_POSTPONED_NANOS)
+        && waiters.size() == 0
+        && !history.hasWaiters();
+  }
+
+  private void postpone(List<Committed> batch, long bytes, long now) {
+    if (postponed.isEmpty()) {
+      postponedAtNanos = now;
+    }
+    batch.forEach(entry -> postponed.add(new Committed(entry.index(), entry.payload(), null)));
+    postponedBytes = bytes;
+    postponedIndex = applied + postponed.size();
+  }
+
+  private void written(KeyspaceStateMachine target, long bytes) {
+    postponed.clear();
+    postponedBytes = 0;
+    hybridClock.observe(target.appliedTimestamp());
+    applied = target.appliedIndex();
+    history.add(target.takeChanges(), StoredChange.endOf(applied));
     if (unsyncedBytes.addAndGet(bytes) >= options.syncBytes()) {
       syncs.run();
     }
-    return lag > 0;
   }
 
   /**
@@ -272,12 +359,15 @@ final class Applier {
       }
       KeyspaceStateMachine fresh = failedMachine.reopened();
       if (fresh.appliedIndex() > applied) {
-        history.add(failedMachine.changes(), StoredChange.endOf(fresh.appliedIndex()));
+        history.add(failedMachine.takeChanges(), StoredChange.endOf(fresh.appliedIndex()));
       }
       applied = fresh.appliedIndex();
       machine = fresh;
     }
-    stalled.stall(batch, clock.nanos());
+    postponed.addAll(batch);
+    stalled.stall(List.copyOf(postponed), clock.nanos());
+    postponed.clear();
+    postponedBytes = 0;
   }
 
   /** Returns whether committed entries are waiting for disk space. */
@@ -312,6 +402,17 @@ final class Applier {
       }
     }
     return batch;
+  }
+
+  private static LogEntry decode(Committed entry) {
+    Bytes payload = entry.payload();
+    PendingEntry local = entry.local();
+    if (payload == null) {
+      return new LogEntry(entry.index(), 0, List.of());
+    }
+    return local == null
+        ? EntryCodec.decode(entry.index(), payload)
+        : new LogEntry(entry.index(), EntryCodec.timestamp(payload), local.submissions(), payload);
   }
 
   private static void inDoubt(Committed entry) {

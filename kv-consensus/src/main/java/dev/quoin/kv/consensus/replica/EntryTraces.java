@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.util.ArrayList;

@@ -266,7 +266,7 @@ final class LockWaitQueue {
 
   /**
    * Fails expired waiters and retries the rest, because this queue does not see locks released by
-   * another leader. Call it every 10 to 50 ms, and once after the replica closes.
+   * another leader. Call it on each tick of the node, and once after the replica closes.
    */
   void tick() {
     long now = clock.nanos();

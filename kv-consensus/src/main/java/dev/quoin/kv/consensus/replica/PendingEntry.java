@@ -2,8 +2,9 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.Submission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingEntry {
   private final List<PendingCommand> commands;
+  private final List<Submission> submissions;
   private final Runnable onDecided;
   private final Consumer<List<PendingCommand>> onEnded;
   private final AtomicBoolean decided = new AtomicBoolean();
@@ -27,8 +29,12 @@ public final class PendingEntry {
    * {@code onEnded} runs once, just before the commands are completed.
    */
   PendingEntry(
-      List<PendingCommand> commands, Runnable onDecided, Consumer<List<PendingCommand>> onEnded) {
+      List<PendingCommand> commands,
+      List<Submission> submissions,
+      Runnable onDecided,
+      Consumer<List<PendingCommand>> onEnded) {
     this.commands = commands;
+    this.submissions = submissions;
     this.onDecided = onDecided;
     this.onEnded = onEnded;
   }
@@ -63,7 +69,7 @@ public final class PendingEntry {
    */
   void applied(List<Result> results) {
     if (results.size() == commands.size()) {
-      end(results.stream().map(result -> new Applied(index, result)).toList(), null);
+      end(results, null);
     } else {
       end(
           null,
@@ -74,16 +80,32 @@ public final class PendingEntry {
     }
   }
 
+  /** Returns the commands in the order of the entry, which spares the leader from decoding it. */
+  List<Submission> submissions() {
+    return submissions;
+  }
+
   /** Returns the trace contexts of the traced commands. */
   List<String> traces() {
     List<String> traces = List.of();
     for (int i = 0; i < commands.size(); i++) {
-      if (commands.get(i).command() instanceof Command.Traced traced) {
+      String trace = commands.get(i).trace;
+      if (trace != null) {
         traces = traces.isEmpty() ? new ArrayList<>() : traces;
-        traces.add(traced.trace());
+        traces.add(trace);
       }
     }
     return traces;
+  }
+
+  /** Returns whether all commands are puts and deletes. */
+  boolean hasOnlyWrites() {
+    for (Submission submission : submissions) {
+      if (!CombinedWrites.accepts(submission.command())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   boolean isEnded() {
@@ -94,29 +116,25 @@ public final class PendingEntry {
   void expire(long nowNanos) {
     for (PendingCommand command : commands) {
       if (command.isLateAt(nowNanos)) {
-        command
-            .result()
-            .completeExceptionally(
-                Failures.inDoubt(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "the deadline passed while the write was being replicated"));
+        command.failed(
+            Failures.inDoubt(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the deadline passed while the write was being replicated"));
       }
     }
   }
 
-  private void end(@Nullable List<Applied> results, @Nullable KvException failure) {
+  private void end(@Nullable List<Result> results, @Nullable KvException failure) {
     if (!ended.compareAndSet(false, true)) {
       return;
     }
     decided();
     onEnded.accept(commands);
     for (int i = 0; i < commands.size(); i++) {
-      if (results != null && results.get(i).result() instanceof Result.Locked) {
-        commands.get(i).result().completeExceptionally(Failures.lockConflict());
-      } else if (results != null) {
-        commands.get(i).result().complete(results.get(i));
+      if (results != null) {
+        commands.get(i).applied(index, results.get(i));
       } else if (failure != null) {
-        commands.get(i).result().completeExceptionally(failure);
+        commands.get(i).failed(failure);
       }
     }
   }

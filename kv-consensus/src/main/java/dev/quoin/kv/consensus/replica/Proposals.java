@@ -4,20 +4,23 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +41,15 @@ final class Proposals {
   /** The period at which all groups flush deferred commands together, to share a sync. */
   private static final long FLUSH_PERIOD_NANOS = 25_000_000;
 
+  private static final Comparator<PendingCommand> BY_SESSION =
+      Comparator.comparingLong(command -> command.submission.session());
+
   private final Proposer proposer;
   private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
   private final ReplicaListener listener;
+  private final IntSupplier featureLevel;
   private final SerialTask turns;
 
   private final ConcurrentLinkedQueue<PendingCommand> inbox = new ConcurrentLinkedQueue<>();
@@ -59,20 +66,14 @@ final class Proposals {
 
   private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
 
-  /** Creates an instance. {@code loop} must run tasks on the group's Raft loop, never inline. */
-  Proposals(
-      Proposer proposer,
-      Executor loop,
-      HybridLogicalClock hybridClock,
-      Clock clock,
-      ReplicaOptions options,
-      ReplicaListener listener) {
-    this.proposer = proposer;
+  Proposals(ReplicaParts parts, HybridLogicalClock hybridClock) {
+    this.proposer = parts.proposer();
     this.hybridClock = hybridClock;
-    this.clock = clock;
-    this.options = options;
-    this.listener = listener;
-    this.turns = new SerialTask(loop, this::turn);
+    this.clock = parts.platform().clock();
+    this.options = parts.options();
+    this.listener = parts.listener();
+    this.featureLevel = parts.featureLevel();
+    this.turns = new SerialTask(parts.loop(), this::turn);
   }
 
   /**
@@ -83,30 +84,31 @@ final class Proposals {
    *     failure, such as UNAVAILABLE if this replica is not the leader
    */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
-    if (count.incrementAndGet() > options.commands()) {
-      count.decrementAndGet();
-      return rejected(
-          ErrorCode.OVERLOADED,
-          "too many commands are queued or in flight (limit: " + options.commands() + ")");
-    }
-    Bytes encoded;
+    Completion.Future result = new Completion.Future();
+    submit(submission, deadlineNanos, result);
+    return result;
+  }
+
+  /** Like {@link #submit(Submission, long)}, but reports the outcome to {@code completion}. */
+  void submit(Submission submission, long deadlineNanos, Completion completion) {
+    PendingCommand command;
     try {
-      encoded = encodeChecked(submission);
+      command = PendingCommand.of(submission, deadlineNanos, completion);
     } catch (KvException e) {
-      count.decrementAndGet();
-      return CompletableFuture.failedFuture(e);
+      completion.failed(e);
+      return;
     }
-    if (bytes.addAndGet(encoded.length()) > options.commandBytes()) {
-      count.decrementAndGet();
-      bytes.addAndGet(-encoded.length());
-      return rejected(
-          ErrorCode.OVERLOADED,
-          "queued and in-flight commands exceed the limit of %s bytes"
-              .formatted(options.commandBytes()));
-    }
-    PendingCommand command =
-        new PendingCommand(encoded, submission.command(), deadlineNanos, new CompletableFuture<>());
-    if (isDeferred(submission.command())) {
+    boolean isTooMany = count.incrementAndGet() > options.commands();
+    if (bytes.addAndGet(command.bytes) > options.commandBytes() || isTooMany) {
+      release(List.of(command));
+      completion.failed(
+          KvException.notApplied(
+              ErrorCode.OVERLOADED,
+              isTooMany
+                  ? "too many commands are queued or in flight (limit: " + options.commands() + ")"
+                  : "queued and in-flight commands exceed the limit of %s bytes"
+                      .formatted(options.commandBytes())));
+    } else if (isDeferred(submission.command())) {
       deferred.add(command);
       if (stopped != null) {
         flush();
@@ -114,9 +116,11 @@ final class Proposals {
     } else {
       admitDeferred();
       inbox.add(command);
-      turns.run();
+      // While the maximum number of entries is in flight, the next decision starts a turn.
+      if (inFlight.get() < options.entriesInFlight() || stopped != null) {
+        turns.run();
+      }
     }
-    return command.result();
   }
 
   /**
@@ -133,6 +137,11 @@ final class Proposals {
     }
   }
 
+  /** Returns the number of commands that are queued or in flight. */
+  int count() {
+    return count.get();
+  }
+
   /** Proposes deferred commands without waiting for another command. */
   void flush() {
     if (!deferred.isEmpty()) {
@@ -141,20 +150,7 @@ final class Proposals {
     }
   }
 
-  /** Encodes a command and checks that it decodes, since a bad entry would stop every replica. */
-  private static Bytes encodeChecked(Submission submission) {
-    Bytes encoded = CommandCodec.encode(submission);
-    if (encoded.length() > EntryCodec.MAX_COMMAND_BYTES) {
-      throw KvException.notApplied(
-          ErrorCode.TOO_LARGE,
-          "command size: %s bytes (expected: <= %s)"
-              .formatted(encoded.length(), EntryCodec.MAX_COMMAND_BYTES));
-    }
-    CommandCodec.decode(encoded);
-    return encoded;
-  }
-
-  /** Proposes deferred commands and fails expired ones. Call it every 10 to 50 ms. */
+  /** Proposes deferred commands and fails expired ones. Call it on each tick of the node. */
   void tick(long now) {
     long next = Math.floorDiv(now, FLUSH_PERIOD_NANOS);
     if (next != flushPeriod) {
@@ -200,9 +196,9 @@ final class Proposals {
 
   private void proposeNext() {
     long now = clock.nanos();
-    List<PendingCommand> commands = new ArrayList<>();
-    List<Bytes> encoded = new ArrayList<>();
-    long size = 0;
+    List<PendingCommand> commands =
+        new ArrayList<>(Math.min(waiting.size(), EntryCodec.MAX_COMMANDS));
+    int size = 0;
     long rewritten = 0;
     while (!waiting.isEmpty()) {
       PendingCommand next = waiting.element();
@@ -210,25 +206,48 @@ final class Proposals {
         waiting.remove();
         continue;
       }
-      rewritten += next.command().rewrittenBytes();
+      rewritten += next.submission.command().rewrittenBytes();
       boolean isFull = !commands.isEmpty() && rewritten > MAX_REWRITTEN_BYTES;
-      if (isFull || !EntryCodec.fits(commands.size(), size, next.encoded().length())) {
+      if (isFull || !EntryCodec.fits(commands.size(), size, next.bytes)) {
         break;
       }
-      waiting.remove();
-      commands.add(next);
-      encoded.add(next.encoded());
-      size += next.encoded().length();
+      commands.add(waiting.remove());
+      size += next.bytes;
     }
     if (commands.isEmpty()) {
       return;
     }
-    Bytes payload = EntryCodec.encode(hybridClock.next(), encoded);
-    PendingEntry entry = new PendingEntry(commands, this::decided, this::release);
+    boolean combine = featureLevel.getAsInt() >= Feature.COMBINED_WRITES.level();
+    if (combine) {
+      groupBySession(commands);
+    }
+    List<Submission> submissions = new ArrayList<>(commands.size());
+    for (PendingCommand command : commands) {
+      submissions.add(command.submission);
+    }
+    Bytes payload = EntryCodec.encode(hybridClock.next(), submissions, size, combine);
+    PendingEntry entry = new PendingEntry(commands, submissions, this::decided, this::release);
     inFlight.incrementAndGet();
     proposed.add(entry);
     listener.proposed(commands.size(), payload.length());
     proposer.propose(payload, entry);
+  }
+
+  /**
+   * Makes the puts and deletes of each session adjacent, so that they share a log command. The
+   * writes of one session keep their order, and no write passes another kind of command.
+   */
+  private static void groupBySession(List<PendingCommand> commands) {
+    int from = 0;
+    for (int end = 0; end <= commands.size(); end++) {
+      if (end == commands.size()
+          || !CombinedWrites.accepts(commands.get(end).submission.command())) {
+        if (end - from > 2) {
+          commands.subList(from, end).sort(BY_SESSION);
+        }
+        from = end + 1;
+      }
+    }
   }
 
   private void decided() {
@@ -239,14 +258,11 @@ final class Proposals {
   /** Releases a command that has expired or was cancelled, and returns whether it did. */
   private boolean dropIfDone(PendingCommand command, long now) {
     if (command.isLateAt(now)) {
-      command
-          .result()
-          .completeExceptionally(
-              KvException.notApplied(
-                  ErrorCode.DEADLINE_EXCEEDED,
-                  "the deadline passed before the write was proposed"));
+      command.failed(
+          KvException.notApplied(
+              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the write was proposed"));
     }
-    if (!command.result().isDone()) {
+    if (!command.isDone()) {
       return false;
     }
     release(List.of(command));
@@ -268,7 +284,7 @@ final class Proposals {
   private void dropAll(KvException why) {
     for (PendingCommand command : waiting) {
       release(List.of(command));
-      command.result().completeExceptionally(Failures.notApplied(why));
+      command.failed(Failures.notApplied(why));
     }
     waiting.clear();
     for (PendingEntry entry : proposed) {
@@ -278,13 +294,11 @@ final class Proposals {
   }
 
   private void release(List<PendingCommand> commands) {
+    long size = 0;
     for (PendingCommand command : commands) {
-      count.decrementAndGet();
-      bytes.addAndGet(-command.encoded().length());
+      size += command.bytes;
     }
-  }
-
-  private static CompletableFuture<Applied> rejected(ErrorCode code, String message) {
-    return CompletableFuture.failedFuture(KvException.notApplied(code, message));
+    count.addAndGet(-commands.size());
+    bytes.addAndGet(-size);
   }
 }

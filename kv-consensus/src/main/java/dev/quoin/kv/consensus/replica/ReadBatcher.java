@@ -9,7 +9,6 @@ import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,23 +35,15 @@ final class ReadBatcher {
   private boolean round;
   private @Nullable KvException stopped;
 
-  /**
-   * Creates a batcher that lets at most {@code limit} reads wait for a round. {@code loop} must run
-   * tasks on the group's Raft loop, never inline.
-   */
+  /** Creates a batcher that lets at most {@code limit} reads wait for a round. */
   ReadBatcher(
-      ReadIndex source,
-      AppliedWaiters waiters,
-      Executor loop,
-      Clock clock,
-      int limit,
-      ReplicaListener listener) {
+      ReadIndex source, AppliedWaiters waiters, Clock clock, int limit, ReplicaListener listener) {
     this.source = source;
     this.waiters = waiters;
     this.clock = clock;
     this.limit = limit;
     this.listener = listener;
-    this.turns = new SerialTask(loop, this::turn);
+    this.turns = new SerialTask(this::turn);
   }
 
   /** Completes once this replica has applied all that any earlier read or write observed. */

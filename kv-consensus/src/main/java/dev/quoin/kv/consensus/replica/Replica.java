@@ -13,10 +13,11 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +38,11 @@ import org.jspecify.annotations.Nullable;
  * the engine and closes it after closing the replica.
  */
 public final class Replica implements AutoCloseable {
+  /** How long a new watch waits for a postponed engine batch. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final long READ_RECENTLY_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final Clock clock;
   private final ReplicaListener listener;
   private final HybridLogicalClock hybridClock;
@@ -49,7 +55,6 @@ public final class Replica implements AutoCloseable {
   private final SessionKeeper sessions;
   private final ExpiryKeeper expiries;
   private final TimeJumps jumps;
-  private final BoundedExecutor readExecutor;
   private final ChangeHistory history;
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile boolean leading;
@@ -60,21 +65,20 @@ public final class Replica implements AutoCloseable {
     this.clock = parts.platform().clock();
     this.listener = parts.listener();
     this.hybridClock = new HybridLogicalClock(clock, machine.appliedTimestamp());
-    this.proposals =
-        new Proposals(parts.proposer(), parts.loop(), hybridClock, clock, options, listener);
+    this.proposals = new Proposals(parts, hybridClock);
     this.lockWaiters = new LockWaitQueue(this::propose, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
-    this.batcher =
-        new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);
+    this.batcher = new ReadBatcher(parts.readIndex(), waiters, clock, options.reads(), listener);
     this.sessions = new SessionKeeper(proposals, hybridClock, clock, options);
     this.expiries = new ExpiryKeeper(proposals, hybridClock, clock);
     this.jumps = new TimeJumps(proposals, hybridClock, clock);
-    this.readExecutor = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.history =
         new ChangeHistory(
             parts.history(), parts.platform(), StoredChange.endOf(machine.appliedIndex()));
     this.traces = new EntryTraces(parts.platform().tracer());
-    this.applier = new Applier(machine, parts, waiters, history, hybridClock, traces, this::fail);
+    this.applier =
+        new Applier(
+            machine, parts, waiters, history, hybridClock, traces, proposals::count, this::fail);
   }
 
   /** Returns whether committed entries are waiting for disk space, which makes reads lag. */
@@ -97,13 +101,27 @@ public final class Replica implements AutoCloseable {
     return lockWaiters.submit(submission, deadlineNanos);
   }
 
+  /**
+   * Submits a put or delete without a future. Unlike {@link #submit}, it does not wait for locked
+   * keys, but fails with CONFLICT.
+   */
+  public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
+    if (applier.isStalled()) {
+      completion.failed(stalled());
+    } else {
+      proposals.submit(write, deadlineNanos, completion);
+    }
+  }
+
+  private static KvException stalled() {
+    return KvException.notApplied(
+        ErrorCode.NO_SPACE,
+        "the disk is full and committed entries cannot be applied; writes resume once space is freed");
+  }
+
   private CompletableFuture<Applied> propose(Submission submission, long deadlineNanos) {
     if (applier.isStalled()) {
-      return CompletableFuture.failedFuture(
-          KvException.notApplied(
-              ErrorCode.NO_SPACE,
-              "the disk is full and committed entries cannot be applied; writes resume once space"
-                  + " is freed"));
+      return CompletableFuture.failedFuture(stalled());
     }
     KeyspaceStateMachine machine = applier.machine();
     KvException refusal = machine == null ? null : sessions.refusal(submission, machine);
@@ -150,24 +168,32 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Runs a short read on a scheduler thread once {@code ready} completes.
+   * Runs a short read on {@code executor} once {@code ready} completes.
    *
    * @param ready the future returned by {@link #linearizable} or {@link #sequential}
    * @return the result of the read; every failure is NOT_APPLIED
    */
   public <T> CompletableFuture<T> readWhen(
-      CompletableFuture<Long> ready, Function<KeyspaceStateMachine, T> read) {
+      CompletableFuture<Long> ready, Executor executor, Function<KeyspaceStateMachine, T> read) {
+    applier.recordRead();
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
         ready.whenComplete(
             (index, failure) -> {
               if (failure == null) {
-                readExecutor.execute(() -> complete(result, read));
+                executor.execute(() -> complete(result, read));
               } else {
                 result.completeExceptionally(failure);
               }
             });
     return result;
+  }
+
+  /**
+   * Returns a future that completes once {@link #read} sees every write that was acknowledged here.
+   */
+  public CompletableFuture<Long> eventual(long deadlineNanos) {
+    return sequential(applier.acknowledged(), deadlineNanos);
   }
 
   private <T> void complete(CompletableFuture<T> result, Function<KeyspaceStateMachine, T> read) {
@@ -185,7 +211,12 @@ public final class Replica implements AutoCloseable {
 
   /** Returns changes for a watch. See {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
-    return history.read(query);
+    long acknowledged = applier.acknowledged();
+    // A new watch must start after the writes that have returned.
+    return query.from() == Query.ReadChanges.NOW && acknowledged > applier.applied()
+        ? sequential(acknowledged, clock.nanos() + WRITE_TIMEOUT.toNanos())
+            .thenCompose(written -> history.read(query))
+        : history.read(query);
   }
 
   /** Returns the current state machine, unless it is being replaced. A full disk reopens it. */
@@ -252,6 +283,11 @@ public final class Replica implements AutoCloseable {
     return applier.replace(index, other);
   }
 
+  /** Returns whether this replica is the leader, has a watch, or has served a read recently. */
+  public boolean isInUse() {
+    return leading || history.hasWaiters() || applier.wasReadWithin(READ_RECENTLY_NANOS);
+  }
+
   /** Sets whether this replica is its group's leader. */
   public void leading(boolean now) {
     leading = now;
@@ -259,7 +295,7 @@ public final class Replica implements AutoCloseable {
 
   /**
    * Runs periodic work: applies queued entries, enforces deadlines, syncs the engine, and removes
-   * idle sessions and expired entries. Call it every 10 to 50 ms.
+   * idle sessions and expired entries. Call it on each tick of the node.
    */
   public void tick() {
     long now = clock.nanos();
@@ -275,7 +311,10 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /** Protects leases from forward time jumps. From feature level 7, call it every 10 to 50 ms. */
+  /**
+   * Protects leases from forward time jumps. From feature level 7, call it on each tick of the
+   * node.
+   */
   public void protectLeases() {
     KeyspaceStateMachine machine = applier.machine();
     if (machine != null && machine.hasExpiring()) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.time.Duration;
 
 /**
@@ -33,7 +34,7 @@ public record ReplicaOptions(
           64L << 20,
           1,
           16_384,
-          8L << 20,
+          HeapShare.of(256, 8 << 20),
           Duration.ofSeconds(1),
           32L << 20,
           Duration.ofHours(1),

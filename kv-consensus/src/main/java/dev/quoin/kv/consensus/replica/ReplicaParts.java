@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 
 /**
  * The dependencies of a replica.
@@ -12,6 +13,7 @@ import java.util.concurrent.Executor;
  * @param loop runs tasks on the group's Raft loop, never inline
  * @param applyExecutor runs apply tasks, never inline
  * @param history limits the change history kept for watches
+ * @param featureLevel returns the feature level of the cluster
  */
 public record ReplicaParts(
     ReplicaLog log,
@@ -22,4 +24,5 @@ public record ReplicaParts(
     HistoryBudget history,
     Platform platform,
     ReplicaOptions options,
-    ReplicaListener listener) {}
+    ReplicaListener listener,
+    IntSupplier featureLevel) {}

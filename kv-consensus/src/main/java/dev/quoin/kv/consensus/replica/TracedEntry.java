@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.ArrayList;

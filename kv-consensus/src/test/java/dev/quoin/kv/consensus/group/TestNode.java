@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.GroupPeers;
+import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
@@ -21,6 +22,7 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -30,6 +32,7 @@ import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -120,9 +123,11 @@ final class TestNode implements GroupPeers, AutoCloseable {
             log,
             new DiskSpace(platform.files(), directory, physical),
             new dev.quoin.kv.consensus.raft.store.PayloadBudget(1 << 10),
-            HistoryBudget.defaults(),
+            HistoryBudget.defaults(platform.clock()),
             driver.loop(),
             platform.scheduler()::execute,
+            platform.scheduler()::execute,
+            new ReadRounds(this, platform.clock()),
             router,
             this,
             at -> Worlds.Engine.MMAP.open(at, platform),
@@ -130,7 +135,8 @@ final class TestNode implements GroupPeers, AutoCloseable {
             GroupOptions.defaults().snapshotEvery(snapshotEvery),
             ReplicaOptions.defaults(),
             failures::add,
-            SnapshotListener.NONE);
+            SnapshotListener.NONE,
+            () -> Feature.LATEST_LEVEL);
     replica =
         GroupReplica.open(new GroupSpec(1, "default", id, MEMBERS), parts, (leader, term) -> {});
     nodes.put(id.name(), this);
@@ -203,6 +209,16 @@ final class TestNode implements GroupPeers, AutoCloseable {
   @Override
   public CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos) {
     return ask(node, GroupReplica::readIndex);
+  }
+
+  @Override
+  public CompletableFuture<List<Standing>> standings(
+      String node, List<Long> groups, long deadlineNanos) {
+    return ask(
+        node,
+        other ->
+            CompletableFuture.completedFuture(
+                Collections.nCopies(groups.size(), other.standing())));
   }
 
   @Override

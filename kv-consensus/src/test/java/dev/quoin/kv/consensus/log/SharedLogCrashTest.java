@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.LogWorld.Seen;
@@ -57,7 +58,12 @@ class SharedLogCrashTest {
         run(world, seed, steps);
       } catch (KvException e) {
         assertThat(disk.isLost()).as("%s", e).isTrue();
-        assertThat(world == null || !world.failures.isEmpty()).isTrue();
+        if (world != null) {
+          // A read may be the first to fail. The node then learns of it before it acknowledges
+          // more.
+          assertThatThrownBy(world.log::sync).isInstanceOf(KvException.class);
+          assertThat(world.failures).isNotEmpty();
+        }
       }
     }
   }
@@ -93,9 +99,7 @@ class SharedLogCrashTest {
       for (int crash = 0; crash < 10; crash++) {
         boolean kill = random.nextInt(4) == 0;
         disk = kill ? disk.afterKill() : disk.afterPowerLoss(random.nextLong());
-        if (kill && life.moments.size() > 2) {
-          life.moments.subList(0, life.moments.size() - 2).clear();
-        }
+
         dropped += life.dropped;
         life = new Life(assertFound(life, disk, "seed %d, round %d, crash %d", seed, round, crash));
         disk.losePowerAt(disk.operations() + 1 + random.nextInt(700));

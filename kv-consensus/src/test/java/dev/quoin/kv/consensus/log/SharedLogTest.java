@@ -193,6 +193,7 @@ class SharedLogTest {
   @Test
   void afterAFailedAppendNothingGoesOnForAnyGroup() {
     append(group(1), 1, 1, 3);
+    world.log.sync();
     files.fail(FileOperation.WRITE);
     refused(ErrorCode.IO_ERROR, () -> group(2).saveTerm(1, null), "injected");
     files.heal();

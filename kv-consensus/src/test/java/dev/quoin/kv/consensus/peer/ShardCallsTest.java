@@ -16,6 +16,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage;
@@ -53,7 +54,7 @@ class ShardCallsTest {
   private final long soon = pair.in(Duration.ofSeconds(1));
 
   ShardCallsTest() {
-    ShardService.start(pair.b, pair.time, group -> group == GROUP ? replica : null);
+    ShardService.start(pair.b, pair.time, group -> group == GROUP ? replica : null, Runnable::run);
   }
 
   /** Answers what it is told to, and keeps what it was asked. */
@@ -79,6 +80,11 @@ class ShardCallsTest {
     @Override
     public CompletableFuture<Long> readIndex() {
       return index;
+    }
+
+    @Override
+    public Standing standing() {
+      return new Standing(3, 0, 77);
     }
 
     @Override
@@ -270,5 +276,27 @@ class ShardCallsTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 9})))
         .hasMessageContaining("kind: 9 (expected: 1 to 7)");
+  }
+
+  @Test
+  void severalShardsAreReadWithOneRequestAndFailSeparately() {
+    ReadResult result = new ReadResult(5, new Response.Counted(3));
+    replica.reading.complete(result);
+    var call =
+        calls.read(
+            "b",
+            List.of(new ShardQuery(GROUP + 1, COUNT, 0), new ShardQuery(GROUP, COUNT, 4)),
+            Consistency.SEQUENTIAL,
+            soon);
+    pair.time.run();
+    assertThat(replica.asked).containsExactly(COUNT, Consistency.SEQUENTIAL, 4L, soon);
+    assertThat(call.join()).containsExactly(null, result);
+  }
+
+  @Test
+  void standingsArriveInTheOrderOfTheirGroups() {
+    var call = calls.standings("b", List.of(GROUP + 1, GROUP), soon);
+    pair.time.run();
+    assertThat(call).isCompletedWithValue(List.of(Standing.NONE, replica.standing()));
   }
 }

@@ -9,7 +9,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -59,8 +59,7 @@ class ApplierTest {
   }
 
   private static Bytes entry(String key, String value) {
-    return EntryCodec.encode(
-        1, List.of(CommandCodec.encode(Submission.of(TestGroup.put(key, value)))));
+    return EntryCodec.encode(1, List.of(Submission.of(TestGroup.put(key, value))), 0, false);
   }
 
   private void commit(@Nullable Bytes payload) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.util.ArrayList;

@@ -12,9 +12,10 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
+import dev.quoin.kv.core.operation.EntryCodec;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.LogEntry;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
@@ -246,11 +247,7 @@ class ProposalsTest {
   void timestampsGrowAndAreNeverBelowTheGroupsLast() {
     long future = HybridLogicalClock.at(group.clock.wallMillis() + 5_000);
     Bytes foreign =
-        EntryCodec.encode(
-            future,
-            List.of(
-                dev.quoin.kv.core.operation.CommandCodec.encode(
-                    Submission.of(TestGroup.put("a", "1")))));
+        EntryCodec.encode(future, List.of(Submission.of(TestGroup.put("a", "1"))), 0, false);
     group.log.add(foreign);
     group.replica.committed(1, foreign, null);
     group.settle();

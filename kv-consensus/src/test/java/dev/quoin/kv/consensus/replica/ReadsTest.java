@@ -53,21 +53,18 @@ class ReadsTest {
   }
 
   @Test
-  void readsShareARoundAndLaterOnesWaitForTheNext() {
+  void readsThatArriveDuringARoundShareTheNext() {
     CompletableFuture<Long> first = linearizable();
-    CompletableFuture<Long> second = linearizable();
-    group.settle();
     CompletableFuture<Long> late = linearizable();
-    group.settle();
+    CompletableFuture<Long> later = linearizable();
     assertThat(group.rounds).as("never two at once").hasSize(1);
     group.rounds.get(0).complete(0L);
     assertThat(first).isCompletedWithValue(0L);
-    assertThat(second).isCompletedWithValue(0L);
     assertThat(late).as("the round began before it came").isNotDone();
-    group.settle();
     assertThat(group.rounds).hasSize(2);
     group.rounds.get(1).complete(0L);
     assertThat(late).isCompleted();
+    assertThat(later).isCompleted();
     group.settle();
     assertThat(group.rounds).as("no round without reads").hasSize(2);
   }
@@ -145,11 +142,14 @@ class ReadsTest {
       waiting.add(sequential(1));
       waiting.add(linearizable());
     }
+    // The first linearizable read is in a round, and no longer waits for one.
+    waiting.add(linearizable());
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
     assertFailed(sequential(1), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     assertFailed(linearizable(), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     write("a");
     group.rounds.get(0).complete(1L);
+    group.rounds.get(1).complete(1L);
     assertThat(waiting).allMatch(CompletableFuture::isDone);
     assertThat(linearizable()).isNotDone();
   }

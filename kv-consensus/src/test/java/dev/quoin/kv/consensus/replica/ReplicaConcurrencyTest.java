@@ -8,6 +8,7 @@ import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -84,10 +85,11 @@ class ReplicaConcurrencyTest {
                   sole::round,
                   loop,
                   platform.scheduler()::execute,
-                  HistoryBudget.defaults(),
+                  HistoryBudget.defaults(platform.clock()),
                   platform,
                   ReplicaOptions.defaults(),
-                  sole));
+                  sole,
+                  () -> Feature.LATEST_LEVEL));
       sole.replica.set(replica);
       AtomicInteger running = new AtomicInteger(CALLERS);
       List<CompletableFuture<Void>> all = new ArrayList<>();

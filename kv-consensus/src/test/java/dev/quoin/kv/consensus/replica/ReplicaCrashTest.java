@@ -10,9 +10,9 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
+import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -60,17 +60,16 @@ class ReplicaCrashTest {
   }
 
   private static Bytes encode(int at, List<Command> commands, SplittableRandom random) {
-    List<Bytes> encoded = new ArrayList<>();
+    List<Submission> encoded = new ArrayList<>();
     for (Command command : commands) {
       long sequence = random.nextLong(1, 31);
       boolean plain = at == 1 || random.nextBoolean();
       encoded.add(
-          CommandCodec.encode(
-              plain
-                  ? Submission.of(command)
-                  : new Submission(1, sequence, random.nextLong(sequence), command)));
+          plain
+              ? Submission.of(command)
+              : new Submission(1, sequence, random.nextLong(sequence), command));
     }
-    return EntryCodec.encode(HybridLogicalClock.at(at), encoded);
+    return EntryCodec.encode(HybridLogicalClock.at(at), encoded, 0, true);
   }
 
   private static Command command(SplittableRandom random) {

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -35,6 +36,7 @@ final class TestGroup implements ReplicaListener {
   final List<Integer> batches = new ArrayList<>();
   final Replica replica;
   int reads;
+  int featureLevel = Feature.LATEST_LEVEL;
   long cutBelow;
   long committed;
 
@@ -50,10 +52,11 @@ final class TestGroup implements ReplicaListener {
                 this::round,
                 loop,
                 scheduler::execute,
-                HistoryBudget.defaults(),
+                HistoryBudget.defaults(clock),
                 platform,
                 options,
-                this));
+                this,
+                () -> featureLevel));
     this.committed = replica.appliedIndex();
   }
 

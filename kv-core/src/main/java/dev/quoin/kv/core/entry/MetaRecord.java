@@ -30,7 +30,7 @@ public final class MetaRecord {
   }
 
   public static Bytes seal(Bytes key, Bytes fields) {
-    return seal(key, ByteBuffer.allocate(fields.length()).put(fields.asByteBuffer()));
+    return seal(key, fields.asByteBuffer().position(fields.length()));
   }
 
   /** Seals a record that makes releases without expiry support reject the store. */

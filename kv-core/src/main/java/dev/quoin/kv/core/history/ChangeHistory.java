@@ -103,27 +103,44 @@ public final class ChangeHistory {
 
   /** Appends changes, advances the end to {@code position}, and notifies waiting queries. */
   public void add(List<StoredChange> changes, long position) {
+    add(ChangeBlock.Recent.of(changes), position);
+  }
+
+  /** Like {@link #add(List, long)}, for changes that may be encoded already. */
+  public void add(ChangeBlock block, long position) {
+    boolean isEmpty = block.bytes() == 0;
     boolean isAwaited = false;
     synchronized (this) {
       end = position;
-      for (int i = 0; i < changes.size() && !awaitedKeys.isEmpty(); i++) {
-        isAwaited |= awaitedKeys.remove(changes.get(i).changed().key());
-      }
-      if (!changes.isEmpty()) {
-        // Pack later if a notification is pending, because those watches would unpack the block.
-        if (recentBytes >= (isNotifyScheduled.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES)) {
-          pack();
+      if (hasWaiters && !awaitedKeys.isEmpty()) {
+        for (StoredChange change : block.changes()) {
+          isAwaited |= awaitedKeys.remove(change.changed().key());
         }
-        ChangeBlock block = ChangeBlock.Recent.of(changes);
-        retain(position, block);
-        recentBytes += block.bytes();
+      }
+      if (!isEmpty) {
+        append(block, position);
       }
     }
     budget.evictToLimit();
     if (isAwaited) {
       scheduler.execute(this::notifyWaiters);
-    } else if (hasWaiters && !changes.isEmpty()) {
+    } else if (hasWaiters && !isEmpty) {
       scheduleNotify();
+    }
+  }
+
+  private void append(ChangeBlock block, long position) {
+    boolean isEncoded = block instanceof EncodedChanges;
+    // Pack later if a notification is pending, because those watches would unpack the block.
+    int packAt = isNotifyScheduled.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES;
+    if (recentBytes >= (isEncoded ? 1 : packAt)) {
+      pack();
+    }
+    retain(position, block);
+    if (isEncoded) {
+      packed = position;
+    } else {
+      recentBytes += block.bytes();
     }
   }
 
@@ -131,7 +148,9 @@ public final class ChangeHistory {
     SortedMap<Long, ChangeBlock> recent = written.tailMap(packed, false);
     packed = written.lastKey();
     if (recentBytes <= MAX_PACKED_BYTES) {
-      ChangeBlock block = ChangeBlock.Packed.of(recent.values());
+      List<StoredChange> changes = new ArrayList<>();
+      recent.values().forEach(each -> changes.addAll(each.changes()));
+      ChangeBlock block = new EncodedChanges(List.of(), changes);
       recent.values().forEach(this::release);
       recent.clear();
       retain(packed, block);
@@ -149,12 +168,18 @@ public final class ChangeHistory {
     return bytes;
   }
 
-  /** Frees about {@code wanted} bytes, keeping the newest block. Returns whether any was freed. */
-  synchronized boolean evictOldest(long wanted) {
+  /**
+   * Frees about {@code wanted} bytes, but not the {@code kept} newest blocks. Returns whether any
+   * was freed.
+   */
+  synchronized boolean evictOldest(long wanted, int kept) {
     long before = bytes;
-    while (written.size() > 1 && before - bytes <= wanted) {
+    while (written.size() > kept && before - bytes <= wanted) {
       begin = written.firstKey();
       release(written.pollFirstEntry().getValue());
+    }
+    if (written.isEmpty()) {
+      recentBytes = 0;
     }
     return bytes < before;
   }
@@ -178,6 +203,11 @@ public final class ChangeHistory {
     if (hasWaiters) {
       scheduleNotify();
     }
+  }
+
+  /** Returns whether a query is waiting for changes. */
+  public boolean hasWaiters() {
+    return hasWaiters;
   }
 
   /** Returns the number of calls of {@link #restart}. */
@@ -226,8 +256,13 @@ public final class ChangeHistory {
             .flatMap(block -> block.changes().stream())
             .filter(change -> change.changed().position() <= position)
             .toList();
-    return new HistoryPage(
-        from, position, ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(changes))).encoded());
+    return new HistoryPage(from, position, EncodedChanges.pack(changes));
+  }
+
+  /** Like {@link #prepend}, for a page that this node saved when it stopped. */
+  public boolean restore(HistoryPage page) {
+    budget.recordRestore(page.changes().length());
+    return prepend(page);
   }
 
   /** Prepends a page. Returns false unless it ends at {@link #begin} and fits in the budget. */
@@ -238,7 +273,7 @@ public final class ChangeHistory {
         || !budget.hasRoom(page.changes().length())) {
       return false;
     }
-    retain(begin, new ChangeBlock.Packed(page.changes()));
+    retain(begin, new EncodedChanges(page.changes()));
     packed = Math.max(packed, begin);
     begin = page.from();
     return true;
@@ -269,6 +304,7 @@ public final class ChangeHistory {
    * future can fail with HISTORY_GONE or UNAVAILABLE. Cancelling it ends the wait.
    */
   public CompletableFuture<Part> read(Query.ReadChanges query) {
+    budget.recordRead();
     if (query.previous()) {
       previousUntilNanos = clock.nanos() + PREVIOUS_VALUES_PERIOD.toNanos();
       keepsPrevious = true;
@@ -287,6 +323,7 @@ public final class ChangeHistory {
 
   /** Returns the next changes of all keyspaces, for {@link Export#changes}. */
   public Export.Changes export(long group, long position) {
+    budget.recordRead();
     long from = Math.max(position, StoredChange.endOf(0));
     List<StoredChange> found = new ArrayList<>();
     long reached;

@@ -1,5 +1,8 @@
 package dev.quoin.kv.core.history;
 
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,25 +11,36 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the total memory of a node's change histories. The largest history evicts its oldest
  * changes first, so groups that are rarely written keep theirs. Thread-safe.
+ *
+ * <p>A node that no watch or backup reads from keeps only what they need to fail over to it.
  */
 public final class HistoryBudget {
-  private static final long MAX_BYTES = 256L << 20;
+  private static final int MAX_BYTES = 256 << 20;
   private static final int SHARE_OF_HEAP = 16;
 
+  /** The limit while no history has been read for {@link #UNREAD_AFTER}. */
+  private static final long MAX_UNREAD_BYTES = 48L << 20;
+
+  private static final Duration UNREAD_AFTER = Duration.ofHours(1);
+
   /** An eviction frees 1/STEPS of the limit, since finding the largest history is costly. */
-  private static final int STEPS = 1_024;
+  private static final int STEPS = 256;
 
   private final long limitBytes;
+  private final Clock clock;
   private final AtomicLong bytes = new AtomicLong();
   private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
+  private volatile long unreadFromNanos;
 
-  public HistoryBudget(long limitBytes) {
+  public HistoryBudget(long limitBytes, Clock clock) {
     this.limitBytes = limitBytes;
+    this.clock = clock;
+    this.unreadFromNanos = clock.nanos();
   }
 
   /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
-  public static HistoryBudget defaults() {
-    return new HistoryBudget(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+  public static HistoryBudget defaults(Clock clock) {
+    return new HistoryBudget(HeapShare.of(SHARE_OF_HEAP, MAX_BYTES), clock);
   }
 
   void register(ChangeHistory history) {
@@ -37,8 +51,28 @@ public final class HistoryBudget {
     histories.remove(history);
   }
 
+  /** Records that a watch or a backup has read a history. */
+  void recordRead() {
+    unreadFromNanos = clock.nanos() + UNREAD_AFTER.toNanos();
+  }
+
+  /** Records that saved changes are being restored. So many were kept only if they were read. */
+  void recordRestore(long more) {
+    if (bytes.get() + more > MAX_UNREAD_BYTES) {
+      recordRead();
+    }
+  }
+
   boolean hasRoom(long more) {
-    return bytes.get() + more <= limitBytes;
+    return bytes.get() + more <= limit(isRead());
+  }
+
+  private boolean isRead() {
+    return clock.nanos() - unreadFromNanos < 0;
+  }
+
+  private long limit(boolean isRead) {
+    return isRead ? limitBytes : Math.min(limitBytes, MAX_UNREAD_BYTES);
   }
 
   void add(long more) {
@@ -47,12 +81,14 @@ public final class HistoryBudget {
 
   /** Evicts from the largest histories until within the limit. Never call with a history locked. */
   void evictToLimit() {
+    boolean isRead = isRead();
+    long limit = limit(isRead);
     boolean evicted = true;
-    while (evicted && bytes.get() > limitBytes) {
+    while (evicted && bytes.get() > limit) {
       evicted =
           histories.stream()
               .max(Comparator.comparingLong(ChangeHistory::bytes))
-              .map(largest -> largest.evictOldest(limitBytes / STEPS))
+              .map(largest -> largest.evictOldest(limit / STEPS, isRead ? 1 : 0))
               .orElse(false);
     }
   }

@@ -25,7 +25,7 @@ public final class CommandCodec {
   /** The maximum limit of a {@link DeleteRangeOperation}. */
   public static final int MAX_DELETE_LIMIT = 1 << 16;
 
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
 
   // The type numbers of commands. Operation.Type has the rest of the same sequence.
   static final int REGISTER_SESSION = 5;
@@ -41,6 +41,7 @@ public final class CommandCodec {
   static final int DECIDE_TIMED = 20;
   static final int PURGE = 21;
   static final int ADVANCE = 23;
+  static final int COMBINED_WRITES = 24;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -49,12 +50,17 @@ public final class CommandCodec {
   private CommandCodec() {}
 
   public static Bytes encode(Submission submission) {
-    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(submission.session());
+    BinaryWriter out = new BinaryWriter();
+    encode(submission, out);
+    return out.finish();
+  }
+
+  static void encode(Submission submission, BinaryWriter out) {
+    out.octet(FORMAT).number(submission.session());
     if (submission.session() != Submission.NO_SESSION) {
       out.number(submission.sequence()).number(submission.acknowledged());
     }
     submission.command().encode(out);
-    return out.finish();
   }
 
   /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */
@@ -67,18 +73,22 @@ public final class CommandCodec {
     if (session != Submission.NO_SESSION) {
       sequence = in.number();
       acknowledged = in.number();
-      if (acknowledged < 0 || acknowledged >= sequence) {
-        throw in.malformed(
-            "sequence "
-                + sequence
-                + ", acknowledged "
-                + acknowledged
-                + " (expected: 0 <= acknowledged < sequence)");
-      }
+      checkSequence(sequence, acknowledged, in);
     }
     Command command = command(in);
     in.end();
     return new Submission(session, sequence, acknowledged, command);
+  }
+
+  static void checkSequence(long sequence, long acknowledged, BinaryReader in) {
+    if (acknowledged < 0 || acknowledged >= sequence) {
+      throw in.malformed(
+          "sequence "
+              + sequence
+              + ", acknowledged "
+              + acknowledged
+              + " (expected: 0 <= acknowledged < sequence)");
+    }
   }
 
   private static Command command(BinaryReader in) {

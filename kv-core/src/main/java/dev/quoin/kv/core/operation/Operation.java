@@ -9,11 +9,9 @@ import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that reads or writes entries. Each operation is one class with its validation (the
@@ -34,8 +32,13 @@ public interface Operation extends Command {
     TRANSACT(12, TransactOperation::decode),
     LEASE(22, LeaseOperation::decode);
 
-    private static final Map<Integer, Type> BY_NUMBER =
-        Stream.of(values()).collect(Collectors.toMap(type -> type.number, type -> type));
+    private static final @Nullable Type[] BY_NUMBER = new Type[256];
+
+    static {
+      for (Type type : values()) {
+        BY_NUMBER[type.number] = type;
+      }
+    }
 
     private final int number;
 
@@ -49,7 +52,7 @@ public interface Operation extends Command {
     }
 
     static Operation decode(int number, BinaryReader in) {
-      Type type = BY_NUMBER.get(number);
+      Type type = BY_NUMBER[number];
       if (type == null) {
         throw in.malformed("unknown command type " + number);
       }

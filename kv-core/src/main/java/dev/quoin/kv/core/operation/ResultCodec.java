@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,23 @@ public final class ResultCodec {
       encodePart(result, out);
     }
     return out.finish();
+  }
+
+  /** Writes the result of {@link #encode} as a byte string. */
+  public static void encodeNested(Result result, BinaryWriter out) {
+    if (result instanceof Result.Written written) {
+      // The most common result needs no buffer of its own, because its length is easy to compute.
+      Version version = written.version();
+      int length =
+          2 + varintBytes(version.index()) + varintBytes(Integer.toUnsignedLong(version.ordinal()));
+      out.number(length).octet(FORMAT).octet(WRITTEN).version(version);
+    } else {
+      out.bytes(encode(result));
+    }
+  }
+
+  private static int varintBytes(long value) {
+    return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
 
   /** Encodes the results of transactions and their steps, and the results without fields. */

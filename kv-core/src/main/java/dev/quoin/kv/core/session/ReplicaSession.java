@@ -12,8 +12,6 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * One session on a replica: its unacknowledged results, and the records that persist them. A log
@@ -29,14 +27,16 @@ final class ReplicaSession {
 
   private static final int MAX_RESULT_BYTES = 1 << 20;
 
-  private final long number;
+  private record Added(long sequence, Result result) {}
+
+  final long number;
   final SessionWindow<Result> window = new SessionWindow<>(result -> true);
 
   /** The highest sequence number in the record of each slot, or 0. */
   private final List<Long> slots = new ArrayList<>();
 
-  /** The results of the log entry that is being applied. */
-  private final TreeMap<Long, Result> added = new TreeMap<>();
+  /** The results of the log entry that is being applied, ordered by sequence number. */
+  private final List<Added> added = new ArrayList<>(0);
 
   private volatile long lastUsed;
 
@@ -85,7 +85,11 @@ final class ReplicaSession {
 
   void remember(long sequence, Result result) {
     window.put(sequence, result);
-    added.put(sequence, result);
+    int at = added.size();
+    while (at > 0 && added.get(at - 1).sequence() > sequence) {
+      at--;
+    }
+    added.add(at, new Added(sequence, result));
   }
 
   /** Writes the record for the current log entry. */
@@ -96,12 +100,12 @@ final class ReplicaSession {
       slot++;
     }
     BinaryWriter out = new BinaryWriter().number(lastUsed).number(acknowledged);
-    for (Map.Entry<Long, Result> result : added.entrySet()) {
-      out.number(result.getKey()).bytes(ResultCodec.encode(result.getValue()));
+    for (Added each : added) {
+      ResultCodec.encodeNested(each.result(), out.number(each.sequence()));
     }
     Bytes key = key(slot);
     records.write(key, MetaRecord.seal(key, out.finish()));
-    long last = added.isEmpty() ? 0 : added.lastKey();
+    long last = added.isEmpty() ? 0 : added.get(added.size() - 1).sequence();
     if (slot == slots.size()) {
       slots.add(last);
     } else {

@@ -41,6 +41,11 @@ public final class ReplicaSessions {
   /** The sessions that the current log entry has used. */
   private final Set<ReplicaSession> used = new LinkedHashSet<>();
 
+  /**
+   * The session that was added to {@link #used} last. Its next command usually follows directly.
+   */
+  private @Nullable ReplicaSession current;
+
   public ReplicaSessions(StorageEngine engine, Table table) {
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       while (cursor.next()) {
@@ -63,7 +68,14 @@ public final class ReplicaSessions {
 
   private void use(ReplicaSession session, long now) {
     session.use(now);
-    used.add(session);
+    if (session != current) {
+      used.add(session);
+      current = session;
+    }
+  }
+
+  private @Nullable ReplicaSession find(long number) {
+    return current != null && current.number == number ? current : sessions.get(number);
   }
 
   public void register(long number, long now) {
@@ -104,6 +116,7 @@ public final class ReplicaSessions {
       }
       records += session.remove(writer);
       used.remove(session);
+      current = null;
       all.remove();
       count.decrementAndGet();
       ended++;
@@ -116,7 +129,7 @@ public final class ReplicaSessions {
    * rejection, or null if the command should be executed.
    */
   public @Nullable Result earlierResult(Submission submission, long now) {
-    ReplicaSession session = sessions.get(submission.session());
+    ReplicaSession session = find(submission.session());
     if (session == null) {
       return Result.Refused.expired(submission.session());
     }
@@ -140,7 +153,7 @@ public final class ReplicaSessions {
 
   /** Stores the result of a command for which {@link #earlierResult} returned null. */
   public void remember(Submission submission, Result result) {
-    ReplicaSession session = sessions.get(submission.session());
+    ReplicaSession session = find(submission.session());
     if (session != null) {
       session.remember(submission.sequence(), result);
     }
@@ -152,5 +165,6 @@ public final class ReplicaSessions {
       session.save(writer);
     }
     used.clear();
+    current = null;
   }
 }

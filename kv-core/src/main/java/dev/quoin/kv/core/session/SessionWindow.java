@@ -4,8 +4,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.message.RequestContext;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,13 @@ public final class SessionWindow<T> {
   /** The maximum number of unacknowledged writes. The standalone record format depends on it. */
   public static final int SIZE = 1024;
 
-  private final TreeMap<Long, T> writes = new TreeMap<>();
+  // The writes are in the slots from head to tail, ordered by sequence number. Nearly all are added
+  // at the tail and dropped at the head.
+  private long[] sequences = {};
+  private @Nullable Object[] writes = {};
+  private int head;
+  private int tail;
+
   private final Predicate<T> isFinished;
   private long acknowledged;
 
@@ -45,10 +53,21 @@ public final class SessionWindow<T> {
   }
 
   void acknowledge(long sequence) {
-    if (sequence > acknowledged) {
-      acknowledged = sequence;
-      writes.headMap(sequence, true).values().removeIf(isFinished);
+    if (sequence <= acknowledged) {
+      return;
     }
+    acknowledged = sequence;
+    int kept = slotOf(sequence);
+    kept += has(kept, sequence) ? 1 : 0;
+    for (int slot = kept - 1; slot >= head; slot--) {
+      if (!isFinished.test(at(slot))) {
+        kept--;
+        sequences[kept] = sequences[slot];
+        writes[kept] = writes[slot];
+      }
+    }
+    Arrays.fill(writes, head, kept, null);
+    head = kept;
   }
 
   /** Returns the refusal of a write whose result was acknowledged and dropped, or else null. */
@@ -57,32 +76,76 @@ public final class SessionWindow<T> {
   }
 
   @Nullable T get(long sequence) {
-    return writes.get(sequence);
+    int slot = slotOf(sequence);
+    return has(slot, sequence) ? at(slot) : null;
   }
 
   /** Records the state of a write, or drops the write if it is finished and acknowledged. */
   void put(long sequence, T write) {
     if (sequence <= acknowledged && isFinished.test(write)) {
       remove(sequence);
-    } else {
-      writes.put(sequence, write);
+      return;
     }
+    if (tail == writes.length) {
+      int capacity = 2 * size() + 2;
+      sequences = Arrays.copyOfRange(sequences, head, head + capacity);
+      writes = Arrays.copyOfRange(writes, head, head + capacity);
+      tail -= head;
+      head = 0;
+    }
+    int slot = slotOf(sequence);
+    if (!has(slot, sequence)) {
+      shift(slot, 1);
+    }
+    sequences[slot] = sequence;
+    writes[slot] = write;
   }
 
   void remove(long sequence) {
-    writes.remove(sequence);
+    int slot = slotOf(sequence);
+    if (has(slot, sequence)) {
+      shift(slot + 1, -1);
+      writes[tail] = null;
+    }
   }
 
   int size() {
-    return writes.size();
+    return tail - head;
   }
 
   boolean hasInFlight() {
-    return !writes.values().stream().allMatch(isFinished);
+    return !IntStream.range(head, tail).mapToObj(this::at).allMatch(isFinished);
   }
 
   /** Returns the sequence number up to which all writes are acknowledged and finished. */
   long settled() {
-    return writes.isEmpty() ? acknowledged : Math.min(acknowledged, writes.firstKey() - 1);
+    return head == tail ? acknowledged : Math.min(acknowledged, sequences[head] - 1);
+  }
+
+  /** Returns the slot that has a sequence number, or at which it belongs. */
+  private int slotOf(long sequence) {
+    if (head == tail || sequences[tail - 1] < sequence) {
+      return tail;
+    }
+    int found = Arrays.binarySearch(sequences, head, tail, sequence);
+    return found >= 0 ? found : -found - 1;
+  }
+
+  private boolean has(int slot, long sequence) {
+    return slot < tail && sequences[slot] == sequence;
+  }
+
+  @SuppressWarnings("unchecked") // Only put() stores writes.
+  private T at(int slot) {
+    return (T) Objects.requireNonNull(writes[slot]);
+  }
+
+  /** Moves the writes from {@code slot} on, and with them the tail. */
+  private void shift(int slot, int distance) {
+    if (slot < tail) {
+      System.arraycopy(sequences, slot, sequences, slot + distance, tail - slot);
+      System.arraycopy(writes, slot, writes, slot + distance, tail - slot);
+    }
+    tail += distance;
   }
 }

@@ -1,10 +1,16 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.history.ChangeBlock;
+import dev.quoin.kv.core.history.EncodedChanges;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.operation.LogEntry;
+import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.StoredEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +19,29 @@ import org.jspecify.annotations.Nullable;
  * every replica, however the replica batches entries. Not thread-safe.
  */
 final class EntryChanges {
-  private final boolean keepsPrevious;
+  /** The size from which a log entry outweighs the overhead of a reference to it. */
+  private static final int MIN_REFERENCED_BYTES = 512;
+
+  private static final LogEntry NO_ENTRY = new LogEntry(0, 0, List.of());
+
   private List<StoredChange> changes = new ArrayList<>();
-  private long index;
+  private final List<EncodedChanges.Puts> puts = new ArrayList<>();
+  private LogEntry entry = NO_ENTRY;
   private int offset;
+  private boolean keepsPrevious;
 
-  EntryChanges(boolean keepsPrevious) {
-    this.keepsPrevious = keepsPrevious;
-  }
+  /** The offsets of the current entry's referenced puts, or null if it has none yet. */
+  private int @Nullable [] offsets;
 
-  void begin(long entry) {
-    index = entry;
+  // How much of each list is in the engine.
+  private int writtenChanges;
+  private int writtenPuts;
+
+  void begin(LogEntry next, boolean withPrevious) {
+    keepsPrevious = withPrevious;
+    entry = next;
     offset = 0;
+    offsets = null;
   }
 
   boolean keepsPrevious() {
@@ -43,20 +60,51 @@ final class EntryChanges {
       @Nullable Bytes value,
       ValueHeader header,
       @Nullable StoredEntry previous) {
-    Bytes before = previous == null ? null : previous.value();
-    changes.add(StoredChange.of(index, offset++, keyspace, key, value, header, before));
+    if (value != null && previous == null && isDescribedByEntry(header.ordinal())) {
+      if (offsets == null) {
+        offsets = new int[entry.submissions().size()];
+        Arrays.fill(offsets, EncodedChanges.NO_PUT);
+        puts.add(
+            new EncodedChanges.Puts(entry.index(), header.timestamp(), entry.payload(), offsets));
+      }
+      offsets[header.ordinal()] = offset++;
+    } else {
+      Bytes before = previous == null ? null : previous.value();
+      changes.add(StoredChange.of(entry.index(), offset++, keyspace, key, value, header, before));
+    }
+  }
+
+  /** Returns whether the change that a command makes follows from the log entry alone. */
+  private boolean isDescribedByEntry(int ordinal) {
+    return !keepsPrevious
+        && entry.payload().length() >= MIN_REFERENCED_BYTES
+        && entry.submissions().get(ordinal).command() instanceof PutOperation put
+        && put.lifespan() != Lifespan.KEPT;
   }
 
   /** Marks the last change as an expiry. */
-  void expired(StoredEntry entry) {
+  void expired(StoredEntry expired) {
     StoredChange removal = changes.remove(changes.size() - 1);
-    changes.add(removal.expired(keepsPrevious ? entry.value() : null));
+    changes.add(removal.expired(keepsPrevious ? expired.value() : null));
   }
 
-  /** Returns the changes since the last call. */
-  List<StoredChange> take() {
-    List<StoredChange> taken = changes;
+  /** Records that all changes so far are in the engine. */
+  void markWritten() {
+    writtenChanges = changes.size();
+    writtenPuts = puts.size();
+  }
+
+  /** Returns the changes that are in the engine, and forgets all changes. */
+  ChangeBlock takeWritten() {
+    List<StoredChange> others = List.copyOf(changes.subList(0, writtenChanges));
+    ChangeBlock written =
+        writtenPuts == 0
+            ? ChangeBlock.Recent.of(others)
+            : new EncodedChanges(puts.subList(0, writtenPuts), others);
     changes = new ArrayList<>();
-    return taken;
+    puts.clear();
+    markWritten();
+    begin(NO_ENTRY, false);
+    return written;
   }
 }

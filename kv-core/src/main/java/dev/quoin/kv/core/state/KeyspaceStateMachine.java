@@ -11,9 +11,10 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
-import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.history.ChangeBlock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
@@ -42,12 +43,15 @@ import org.jspecify.annotations.Nullable;
  * failed condition affects only its own command. Effects and results do not depend on how entries
  * are batched. Entries expire by the timestamps in the log.
  *
- * <p>Only one thread may call {@link #apply}; the other methods are thread-safe unless they say
- * otherwise. The caller closes the engine.
+ * <p>Only one thread may call {@link #apply}, {@link #execute} and {@link #write}; the other
+ * methods are thread-safe unless they say otherwise. The caller closes the engine.
  */
 public final class KeyspaceStateMachine {
   /** The result of {@link #firstExpired} if nothing is due. */
   public static final long NOTHING_EXPIRED = -1;
+
+  /** The result of {@link #lockedAt} if no lock affects the query. */
+  public static final long NOT_LOCKED = Long.MAX_VALUE;
 
   private static final Bytes APPLIED = Bytes.utf8("applied");
 
@@ -60,7 +64,15 @@ public final class KeyspaceStateMachine {
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
   private volatile boolean keepsPrevious;
-  private List<StoredChange> changes = List.of();
+  private final EntryChanges changeLog = new EntryChanges();
+
+  /** The changes that were executed and not yet written, or null. */
+  private @Nullable Overlay unwritten;
+
+  // The index and time of the last log entry that was executed, written or not.
+  private long executedIndex;
+  private long executedTimestamp;
+
   private @Nullable RuntimeException failure;
 
   private KeyspaceStateMachine(StorageEngine engine, Durability durability) {
@@ -74,6 +86,8 @@ public final class KeyspaceStateMachine {
       appliedIndex = fields.getLong();
       appliedTimestamp = fields.getLong();
       visibleIndex = appliedIndex;
+      executedIndex = appliedIndex;
+      executedTimestamp = appliedTimestamp;
     }
     this.sessions = new ReplicaSessions(engine, tables.session());
     this.transactions =
@@ -167,43 +181,21 @@ public final class KeyspaceStateMachine {
    *     every later call fails
    */
   public List<List<Result>> apply(List<LogEntry> entries) {
-    if (failure != null) {
-      throw new KvException(
-          ErrorCode.INTERNAL,
-          Outcome.NOT_APPLIED,
-          "an earlier log entry failed to apply; reopen the engine",
-          failure);
-    }
+    List<List<Result>> results = execute(entries);
+    write();
+    return results;
+  }
+
+  /**
+   * Like {@link #apply}, but may keep the changes in memory until {@link #write}. Later commands
+   * see them there. Reads do not, and {@link #appliedIndex} does not count them.
+   */
+  public List<List<Result>> execute(List<LogEntry> entries) {
+    checkNotFailed();
     try {
       List<List<Result>> results = new ArrayList<>(entries.size());
-      EntryChanges changeLog = new EntryChanges(keepsPrevious);
-      changes = new ArrayList<>();
-      Overlay overlay = new Overlay(engine, tables, changeLog);
-      long index = appliedIndex;
-      long now = appliedTimestamp;
       for (LogEntry entry : entries) {
-        if (entry.index() <= index) {
-          results.add(List.of());
-          continue;
-        }
-        if (!overlay.hasRoomForAnEntry()) {
-          write(overlay, index, now);
-          changes.addAll(changeLog.take());
-          overlay = new Overlay(engine, tables, changeLog);
-        }
-        index = entry.index();
-        long stamped = Math.max(entry.timestamp(), now);
-        now = Math.max(entry.notBefore(), stamped);
-        overlay.beginEntry(index);
-        if (HybridLogicalClock.isJump(stamped, now) && entry.extendsLeases()) {
-          overlay.beginCommand(new ValueHeader(index, 0, now, ValueHeader.NEVER));
-          overlay.extendLeases(stamped);
-        }
-        results.add(apply(entry, now, overlay));
-      }
-      if (index > appliedIndex) {
-        write(overlay, index, now);
-        changes.addAll(changeLog.take());
+        results.add(entry.index() <= executedIndex ? List.of() : execute(entry));
       }
       return results;
     } catch (RuntimeException e) {
@@ -212,21 +204,24 @@ public final class KeyspaceStateMachine {
     }
   }
 
-  /**
-   * Returns the changes that the last call of {@link #apply} wrote to the engine, even if it then
-   * failed. Only for the applying thread.
-   */
-  public List<StoredChange> changes() {
-    return changes;
-  }
-
-  /** Sets whether changes include the previous value, which costs one read per change. */
-  public void keepPrevious(boolean isWanted) {
-    keepsPrevious = isWanted;
-  }
-
-  private List<Result> apply(LogEntry entry, long now, Overlay overlay) {
-
+  private List<Result> execute(LogEntry entry) {
+    if (unwritten != null && !unwritten.hasRoomForAnEntry()) {
+      write();
+    }
+    if (unwritten == null) {
+      unwritten = new Overlay(engine, tables, changeLog);
+    }
+    Overlay overlay = unwritten;
+    long stamped = Math.max(entry.timestamp(), executedTimestamp);
+    long now = Math.max(entry.notBefore(), stamped);
+    executedIndex = entry.index();
+    executedTimestamp = now;
+    changeLog.begin(entry, keepsPrevious);
+    overlay.beginEntry();
+    if (HybridLogicalClock.isJump(stamped, now) && entry.extendsLeases()) {
+      overlay.beginCommand(new ValueHeader(entry.index(), 0, now, ValueHeader.NEVER));
+      overlay.extendLeases(stamped);
+    }
     List<Submission> submissions = entry.submissions();
     List<Result> results = new ArrayList<>(submissions.size());
     for (int ordinal = 0; ordinal < submissions.size(); ordinal++) {
@@ -235,6 +230,52 @@ public final class KeyspaceStateMachine {
     }
     sessions.save(overlay::session);
     return results;
+  }
+
+  /** Writes the changes of all executed log entries as one batch. Fails like {@link #apply}. */
+  public void write() {
+    checkNotFailed();
+    Overlay overlay = unwritten;
+    if (overlay == null) {
+      return;
+    }
+    visibleIndex = executedIndex;
+    try (WriteBatch batch = engine.newBatch()) {
+      overlay.writeTo(batch);
+      batch.put(tables.meta(), APPLIED, applied(executedIndex, executedTimestamp));
+      engine.write(batch, durability);
+    } catch (RuntimeException e) {
+      failure = e;
+      throw e;
+    }
+    unwritten = null;
+    appliedTimestamp = executedTimestamp;
+    appliedIndex = executedIndex;
+    transactions.written();
+    changeLog.markWritten();
+  }
+
+  private void checkNotFailed() {
+    if (failure != null) {
+      throw new KvException(
+          ErrorCode.INTERNAL,
+          Outcome.NOT_APPLIED,
+          "an earlier log entry failed to apply; reopen the engine",
+          failure);
+    }
+  }
+
+  /**
+   * Returns the changes that were written to the engine since the last call, even if applying then
+   * failed. Only for the applying thread, after {@link #write} or a failure.
+   */
+  public ChangeBlock takeChanges() {
+    return changeLog.takeWritten();
+  }
+
+  /** Sets whether changes include the previous value, which costs one read per change. */
+  public void keepPrevious(boolean isWanted) {
+    keepsPrevious = isWanted;
   }
 
   /**
@@ -279,11 +320,12 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Returns whether a query reads keys that a prepared transaction has locked. The caller should
-   * then retry shortly, because the result could be stale.
+   * Returns at most the log index of the oldest prepared transaction that has locked keys of a
+   * query, or {@link #NOT_LOCKED}. Call it after the state that the read needs is applied, and
+   * before the read.
    */
-  public boolean isLocked(Query query) {
-    return transactions.isLocked(query, tables.hasExpiring());
+  public long lockedAt(Query query) {
+    return transactions.lockedAt(query, tables.hasExpiring());
   }
 
   /** Returns whether a command's keys conflict with the locks of a prepared transaction. */
@@ -312,18 +354,6 @@ public final class KeyspaceStateMachine {
    */
   public long visibleIndex() {
     return visibleIndex;
-  }
-
-  private void write(Overlay overlay, long index, long now) {
-    visibleIndex = index;
-    try (WriteBatch batch = engine.newBatch()) {
-      overlay.writeTo(batch);
-      batch.put(tables.meta(), APPLIED, applied(index, now));
-      engine.write(batch, durability);
-    }
-    appliedTimestamp = now;
-    appliedIndex = index;
-    transactions.written();
   }
 
   private Result executeOnce(Submission submission, long now, Overlay overlay) {

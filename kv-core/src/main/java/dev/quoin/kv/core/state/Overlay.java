@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -55,7 +56,15 @@ final class Overlay implements WriteView {
   private final StorageEngine engine;
   private final Tables tables;
   private final EntryChanges changeLog;
-  private final Map<Integer, TreeMap<Bytes, Change>> changes = new HashMap<>();
+
+  /** The pending changes in order. Unconditional puts only append to this list. */
+  private final List<Change> changes = new ArrayList<>();
+
+  /** The last of the first {@link #indexed} changes for each key. Updated when a command reads. */
+  private final Map<Integer, TreeMap<Bytes, Change>> index = new HashMap<>();
+
+  private int indexed;
+
   private final Map<Bytes, Optional<Bytes>> sessions = new TreeMap<>();
   private final Map<Bytes, Optional<Bytes>> transactions = new TreeMap<>();
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
@@ -65,9 +74,7 @@ final class Overlay implements WriteView {
   private long allBytes;
 
   /** A pending write, or a deletion if the header is null. */
-  private record Change(@Nullable ValueHeader header, Bytes value) {
-    static final Change REMOVAL = new Change(null, Bytes.EMPTY);
-  }
+  private record Change(int keyspace, Bytes key, @Nullable ValueHeader header, Bytes value) {}
 
   /** The overlay reports its changes to {@code changeLog}, for watches. */
   Overlay(StorageEngine engine, Tables tables, EntryChanges changeLog) {
@@ -77,9 +84,8 @@ final class Overlay implements WriteView {
   }
 
   /** Starts a log entry and resets the size budget. */
-  void beginEntry(long index) {
+  void beginEntry() {
     entryBytes = 0;
-    changeLog.begin(index);
   }
 
   /** Starts a command whose writes get this header. Expiry is evaluated at the header's time. */
@@ -117,7 +123,7 @@ final class Overlay implements WriteView {
 
   /** Returns an entry even if it has expired, or null if it is absent. */
   private @Nullable StoredEntry stored(int keyspace, Bytes key) {
-    TreeMap<Bytes, Change> pending = changes.get(keyspace);
+    Map<Bytes, Change> pending = pending(keyspace);
     Change change = pending == null ? null : pending.get(key);
     if (change != null) {
       return change.header() == null ? null : new StoredEntry(change.header(), change.value());
@@ -175,7 +181,7 @@ final class Overlay implements WriteView {
 
   /** Extends leases by the clock jump from {@code from} to the time of the current command. */
   void extendLeases(long from) {
-    if (tables.has(ExpiryIndex.KEYSPACE) || changes.containsKey(ExpiryIndex.KEYSPACE)) {
+    if (tables.has(ExpiryIndex.KEYSPACE) || pending(ExpiryIndex.KEYSPACE) != null) {
       LeaseIndex.extend(from, stamp.timestamp(), Command.Advance.MAX_LEASES, this);
     }
   }
@@ -187,12 +193,12 @@ final class Overlay implements WriteView {
 
   @Override
   public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
-    change(keyspace, key, new Change(header, value));
+    change(new Change(keyspace, key, header, value));
   }
 
   @Override
   public void remove(int keyspace, Bytes key) {
-    change(keyspace, key, Change.REMOVAL);
+    change(new Change(keyspace, key, null, Bytes.EMPTY));
   }
 
   /** Writes a transaction record, or deletes it if {@code record} is null. */
@@ -216,7 +222,7 @@ final class Overlay implements WriteView {
 
   @Override
   public Result.Measured measure(int keyspace, KeyRange range) {
-    if (!tables.has(keyspace) && !changes.containsKey(keyspace)) {
+    if (!tables.has(keyspace) && pending(keyspace) == null) {
       return new Result.Measured(0, 0);
     }
     long count = 0;
@@ -233,24 +239,31 @@ final class Overlay implements WriteView {
   }
 
   void writeTo(WriteBatch batch) {
-    for (Map.Entry<Integer, TreeMap<Bytes, Change>> keyspace : changes.entrySet()) {
-      Table table = tables.of(keyspace.getKey());
-      for (Map.Entry<Bytes, Change> change : keyspace.getValue().entrySet()) {
-        Bytes key = change.getKey();
-        Bytes value = change.getValue().value();
-        ValueHeader header = change.getValue().header();
-        if (header == null) {
-          batch.delete(table, key);
-        } else {
-          batch.put(table, key, header.encode(key, value), value);
-        }
-      }
-    }
+    // The index has dropped the changes that later ones replaced.
+    index.values().forEach(latest -> write(latest.values(), batch));
+    write(changes.subList(indexed, changes.size()), batch);
     if (!sessions.isEmpty()) {
       write(sessions, tables.session(), batch);
     }
     if (!transactions.isEmpty()) {
       write(transactions, tables.transaction(), batch);
+    }
+  }
+
+  private void write(Collection<Change> ordered, WriteBatch batch) {
+    Table table = null;
+    int keyspace = 0;
+    for (Change change : ordered) {
+      if (table == null || change.keyspace() != keyspace) {
+        keyspace = change.keyspace();
+        table = tables.of(keyspace);
+      }
+      ValueHeader header = change.header();
+      if (header == null) {
+        batch.delete(table, change.key());
+      } else {
+        batch.put(table, change.key(), header.encode(change.key(), change.value()), change.value());
+      }
     }
   }
 
@@ -265,14 +278,23 @@ final class Overlay implements WriteView {
     }
   }
 
-  private void change(int keyspace, Bytes key, Change change) {
-    if (keyspace != ExpiryIndex.KEYSPACE && !isMuted) {
-      recordChange(keyspace, key, change);
+  private void change(Change change) {
+    if (change.keyspace() != ExpiryIndex.KEYSPACE && !isMuted) {
+      recordChange(change.keyspace(), change.key(), change);
     }
-    changes.computeIfAbsent(keyspace, number -> new TreeMap<>()).put(key, change);
-    long size = (long) key.length() + change.value().length() + CHANGE_BYTES;
+    changes.add(change);
+    long size = (long) change.key().length() + change.value().length() + CHANGE_BYTES;
     entryBytes += size;
     allBytes += size;
+  }
+
+  /** Returns the last pending change of each key in a keyspace, or null if there are none. */
+  private @Nullable NavigableMap<Bytes, Change> pending(int keyspace) {
+    for (; indexed < changes.size(); indexed++) {
+      Change change = changes.get(indexed);
+      index.computeIfAbsent(change.keyspace(), number -> new TreeMap<>()).put(change.key(), change);
+    }
+    return index.get(keyspace);
   }
 
   /** Records a change for watches. Always checks that a deleted entry exists, so replicas agree. */
@@ -288,7 +310,7 @@ final class Overlay implements WriteView {
   }
 
   private boolean exists(int keyspace, Bytes key) {
-    TreeMap<Bytes, Change> pending = changes.get(keyspace);
+    Map<Bytes, Change> pending = pending(keyspace);
     Change change = pending == null ? null : pending.get(key);
     return change != null
         ? change.header() != null
@@ -308,7 +330,7 @@ final class Overlay implements WriteView {
   }
 
   private NavigableMap<Bytes, Change> pending(int keyspace, KeyRange range) {
-    NavigableMap<Bytes, Change> pending = changes.get(keyspace);
+    NavigableMap<Bytes, Change> pending = pending(keyspace);
     if (pending == null) {
       return Collections.emptyNavigableMap();
     }

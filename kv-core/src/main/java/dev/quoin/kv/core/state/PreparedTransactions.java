@@ -34,10 +34,14 @@ final class PreparedTransactions {
   /** The maximum number of obsolete abort records that one command deletes. */
   private static final int MAX_PURGED = 16;
 
-  /** A prepared transaction, the hybrid time of its prepare, and the keys that it locks. */
-  record Held(Command.Prepare prepared, long since, ReadWriteSet keys) {
-    Held(Command.Prepare prepared, long since) {
-      this(prepared, since, ReadWriteSet.of(prepared));
+  /**
+   * A prepared transaction, the hybrid time of its prepare, and the keys that it locks.
+   *
+   * @param index the log index of the prepare, or 0 if it was applied before the last start
+   */
+  record Held(Command.Prepare prepared, long since, long index, ReadWriteSet keys) {
+    Held(Command.Prepare prepared, long since, long index) {
+      this(prepared, since, index, ReadWriteSet.of(prepared));
     }
   }
 
@@ -70,11 +74,16 @@ final class PreparedTransactions {
 
   // Methods for any thread.
 
-  /** Returns whether a read must wait. Call this after the state that the read needs is applied. */
-  boolean isLocked(Query query, boolean expires) {
-    List<Held> now = held;
-    // An entry that a transaction has read must not be seen to expire before the decision.
-    return !now.isEmpty() && now.stream().anyMatch(each -> each.keys().blocks(query, expires));
+  /** Implements {@link KeyspaceStateMachine#lockedAt}. */
+  long lockedAt(Query query, boolean expires) {
+    long first = KeyspaceStateMachine.NOT_LOCKED;
+    for (Held each : held) {
+      // An entry that a transaction has read must not be seen to expire before the decision.
+      if (each.keys().blocks(query, expires)) {
+        first = Math.min(first, each.index());
+      }
+    }
+    return first;
   }
 
   boolean isLocked(ReadWriteSet keys) {
@@ -180,7 +189,7 @@ final class PreparedTransactions {
     if (now > id.notAfter()) {
       return new Result.Aborted();
     }
-    Held fresh = new Held(prepare, now);
+    Held fresh = new Held(prepare, now, overlay.stamp().index());
     if (conflicts(fresh.keys(), id)) {
       return new Result.Locked();
     }

@@ -65,7 +65,7 @@ final class TransactionRecords {
     long since = in.number();
     Bytes command = in.bytes("command", MAX_BYTES);
     return new PreparedTransactions.Held(
-        (Command.Prepare) CommandCodec.decode(command).command(), since);
+        (Command.Prepare) CommandCodec.decode(command).command(), since, 0);
   }
 
   static Bytes encode(TransactionId id, Decision decision) {

@@ -27,7 +27,10 @@ class ChangeHistoryTest {
   private long write;
 
   private ChangeHistory history(long limitBytes) {
-    return new ChangeHistory(new HistoryBudget(limitBytes), time.platform(), StoredChange.endOf(0));
+    return new ChangeHistory(
+        new HistoryBudget(limitBytes, time.platform().clock()),
+        time.platform(),
+        StoredChange.endOf(0));
   }
 
   private void write(ChangeHistory target, String... keys) {
@@ -166,7 +169,7 @@ class ChangeHistoryTest {
     }
     // As objects they would not fit into the budget.
     assertThat(ChangeBlock.Recent.of(all).bytes()).isGreaterThan(1 << 20);
-    assertThat(ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(all))).changes()).isEqualTo(all);
+    assertThat(new EncodedChanges(List.of(), all).changes()).isEqualTo(all);
     assertThat(UnsafeBytes.array(ask(StoredChange.endOf(0)).join().changes().get(0).key()))
         .as("what a kept key holds on to")
         .hasSize(2);

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;

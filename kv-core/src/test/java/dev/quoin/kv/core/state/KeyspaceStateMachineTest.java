@@ -20,6 +20,7 @@ import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;

@@ -17,6 +17,7 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;

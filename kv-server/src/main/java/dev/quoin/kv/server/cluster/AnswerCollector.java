@@ -6,7 +6,9 @@ import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -63,10 +65,10 @@ final class AnswerCollector {
 
   /** Merges the read tokens of all responses. */
   static ReadToken seen(List<Answer> answers) {
-    ReadToken seen = ReadToken.NOTHING;
+    Map<Long, Long> seen = new HashMap<>();
     for (Answer answer : answers) {
-      seen = seen.merge(answer.seen());
+      answer.seen().seen().forEach((group, index) -> seen.merge(group, index, Math::max));
     }
-    return seen;
+    return seen.isEmpty() ? ReadToken.NOTHING : new ReadToken(seen);
   }
 }

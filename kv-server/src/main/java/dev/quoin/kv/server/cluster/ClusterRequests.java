@@ -7,23 +7,19 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
-import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,23 +80,37 @@ public final class ClusterRequests implements RequestService {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {
       RoutingContext routing = RoutingContext.of(context, shards.map());
-      var unused =
-          answer(routing, request)
-              .whenComplete(
-                  (answer, failure) -> {
-                    if (failure == null) {
-                      caller.answer(routing.envelope(answer));
-                    } else {
-                      caller.fail(Futures.unwrap(failure));
-                    }
-                  });
+      start(routing, request, new Reply(routing, caller));
     }
   }
 
-  /** A transaction holds no thread here: like any write, it waits for its shards' logs. */
+  /** Passes the outcome of a whole request to its caller. */
+  private record Reply(RoutingContext routing, Caller caller) implements DirectWrite.Receiver {
+    @Override
+    public void answer(Answer answer) {
+      caller.answer(routing.envelope(answer));
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+      caller.fail(failure);
+    }
+  }
+
+  private void start(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+    RequestType type = RequestType.of(request);
+    boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
+    if (type == RequestType.MANY) {
+      many(routing, (Request.Many) request, receiver);
+    } else if (!isPutOrDelete || !DirectWrite.start(shards, routing, request, receiver)) {
+      receiver.await(answer(routing, request));
+    }
+  }
+
+  /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
   @Override
   public boolean takesLong(RequestKind kind) {
-    return kind.takesLong() && kind != RequestKind.TRANSACT;
+    return kind.takesLong() && kind != RequestKind.TRANSACT && kind != RequestKind.SCAN;
   }
 
   @Override
@@ -131,7 +141,7 @@ public final class ClusterRequests implements RequestService {
     return switch (type) {
       case GET, GET_EXPIRY -> readKey(routing, request);
       case PUT, UPDATE, DELETE, BATCH -> writeKeys(routing, request);
-      case MANY -> many(routing, (Request.Many) request);
+
       case TRANSACT -> transact(routing, (Request.Transact) request);
       case WATCH -> watches.watch(routing, (Request.Watch) request);
       case GET_ALL -> multiShard.getAll(routing, (Request.GetAll) request);
@@ -145,7 +155,7 @@ public final class ClusterRequests implements RequestService {
       case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
       case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
       case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
-      case PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
+      case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
   }
@@ -213,40 +223,25 @@ public final class ClusterRequests implements RequestService {
   }
 
   /** Executes all parts concurrently. Each write gets its own session sequence number. */
-  private CompletableFuture<Answer> many(RoutingContext routing, Request.Many many) {
+  private void many(RoutingContext routing, Request.Many many, DirectWrite.Receiver receiver) {
+    List<Request> parts = many.requests();
+    if (parts.isEmpty()) {
+      receiver.answer(Answer.of(new Response.Many(List.of())));
+      return;
+    }
     boolean inSession = routing.context().session() != RequestContext.NO_SESSION;
     long sequence = routing.context().sequence();
-    List<CompletableFuture<Answer>> parts = new ArrayList<>(many.requests().size());
-    for (Request part : many.requests()) {
-      parts.add(
-          part(inSession && part.isWrite() ? routing.withSequence(sequence++) : routing, part));
+    ManyAnswers answers = new ManyAnswers(parts.size(), receiver);
+    for (int i = 0; i < parts.size(); i++) {
+      Request part = parts.get(i);
+      try {
+        start(
+            inSession && part.isWrite() ? routing.withSequence(sequence++) : routing,
+            part,
+            answers.part(i));
+      } catch (KvException e) {
+        answers.part(i).fail(e);
+      }
     }
-    return AnswerCollector.reads(parts, ClusterRequests::combine);
-  }
-
-  private CompletableFuture<Answer> part(RoutingContext routing, Request request) {
-    try {
-      return answer(routing, request).exceptionally(failure -> failed(Futures.unwrap(failure)));
-    } catch (KvException e) {
-      return CompletableFuture.completedFuture(failed(e));
-    }
-  }
-
-  private static Answer failed(Throwable failure) {
-    if (failure instanceof KvException known) {
-      return Answer.of(Response.Failed.of(known));
-    }
-    throw new IllegalStateException(
-        "unexpected failure in one part of a combined request", failure);
-  }
-
-  private static Answer combine(List<Answer> answers) {
-    ResponseBudget budget = new ResponseBudget();
-    List<Response> responses = new ArrayList<>(answers.size());
-    ReadToken seen = AnswerCollector.seen(answers);
-    for (Answer answer : answers) {
-      responses.add(budget.take(answer.response()));
-    }
-    return new Answer(new Response.Many(responses), seen);
   }
 }

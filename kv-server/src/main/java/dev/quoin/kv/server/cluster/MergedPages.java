@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class MergedPages implements RequestService.Pages {
   /** The minimum to request from a shard, unless the whole page is smaller. */
   private static final int MIN_SHARD_BYTES = 16 << 10;
+
+  /** The limit up to which merging a page costs less than handing it to another thread. */
+  private static final int MAX_INLINE_ENTRIES = 100;
 
   private final Shards shards;
   private final KeyspaceRoute keyspace;
@@ -52,7 +57,7 @@ final class MergedPages implements RequestService.Pages {
   private int pages;
   private boolean begun;
 
-  /** Pages are merged on {@code executor}, to keep that work off the shards' threads. */
+  /** Long pages are merged on {@code executor}, to keep that work off the shards' threads. */
   MergedPages(Shards shards, RoutingContext routing, Request.Scan request, Executor executor) {
     Scan scan = request.scan();
     this.shards = shards;
@@ -93,20 +98,21 @@ final class MergedPages implements RequestService.Pages {
   }
 
   private CompletableFuture<Answer> page(Scan scan) {
-    List<CompletableFuture<Answer>> parts = new ArrayList<>(shares.length);
-    for (int i = 0; i < shares.length; i++) {
-      Scan part = scan.pageBytes(bytes(scan.pageBytes(), shares[i]));
-      Query query = new Query.ReadPage(keyspace.number(), part);
-      boolean whole = shares.length == 1 && !begun;
-      parts.add(
-          whole
-              ? shards.readOne(routing, targets.get(i), query, consistency)
-              : shards.read(routing, targets.get(i), query, consistency));
-    }
+    IntFunction<Query> queries =
+        i ->
+            new Query.ReadPage(
+                keyspace.number(), scan.pageBytes(bytes(scan.pageBytes(), shares[i])));
+    CompletableFuture<List<Answer>> parts =
+        shares.length == 1 && !begun
+            ? shards
+                .readOne(routing, targets.get(0), queries.apply(0), consistency)
+                .thenApply(List::of)
+            : shards.readAll(routing, keyspace, targets, queries, consistency);
     begun = true;
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-        .thenApplyAsync(
-            all -> join(scan, parts.stream().map(CompletableFuture::join).toList()), executor);
+    Function<List<Answer>, Answer> join = answers -> join(scan, answers);
+    return scan.limit() <= MAX_INLINE_ENTRIES
+        ? parts.thenApply(join)
+        : parts.thenApplyAsync(join, executor);
   }
 
   private int bytes(int pageBytes, double share) {

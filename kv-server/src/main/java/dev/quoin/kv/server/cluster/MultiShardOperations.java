@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /** Operations that may span several shards. They are not atomic across shards. */
 final class MultiShardOperations {
@@ -47,18 +48,14 @@ final class MultiShardOperations {
           .computeIfAbsent(routing.map().shard(keyspace, key), none -> new ArrayList<>())
           .add(key);
     }
-    List<CompletableFuture<Answer>> parts = new ArrayList<>();
-    byShard.forEach(
-        (shard, shardKeys) -> {
-          Query query = new Query.GetAll(keyspace.number(), shardKeys);
-          parts.add(
-              byShard.size() == 1
-                  ? shards.readOne(routing, shard, query, consistency)
-                  : shards.read(routing, shard, query, consistency));
-        });
-    return parts.size() == 1
-        ? parts.get(0)
-        : AnswerCollector.reads(parts, answers -> inOrder(keyspace.name(), keys, answers));
+    List<Shard> targets = List.copyOf(byShard.keySet());
+    List<List<Bytes>> shardKeys = List.copyOf(byShard.values());
+    IntFunction<Query> queries = i -> new Query.GetAll(keyspace.number(), shardKeys.get(i));
+    return targets.size() == 1
+        ? shards.readOne(routing, targets.get(0), queries.apply(0), consistency)
+        : shards
+            .readAll(routing, keyspace, targets, queries, consistency)
+            .thenApply(answers -> inOrder(keyspace.name(), keys, answers));
   }
 
   private static Answer inOrder(String keyspace, Set<Bytes> keys, List<Answer> answers) {

@@ -11,10 +11,14 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -24,10 +28,14 @@ import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +55,11 @@ final class Shards {
           .sorted(Comparator.comparingInt(Feature::level).reversed())
           .toList();
 
+  private static final long MAX_GATHERED_BYTES = HeapShare.of(8, 1 << 30);
+
   private final Cluster cluster;
+  private final Map<String, GatherLimit> gatherLimits = new ConcurrentHashMap<>();
+  private final AtomicLong gatheredBytes = new AtomicLong();
 
   Shards(Cluster cluster) {
     this.cluster = cluster;
@@ -98,6 +110,21 @@ final class Shards {
         : write(routing, shard, request, command);
   }
 
+  /**
+   * Calls {@link Shard#trySubmit}, unless the write needs the general path: because it is traced or
+   * stamped, or because this node must retry it if its outcome is in doubt.
+   */
+  boolean trySubmit(
+      RoutingContext routing, ShardMap.Shard location, Command write, Completion completion) {
+    RequestContext context = routing.context();
+    return context.trace() == null
+        && context.stamp() == RequestContext.NO_STAMP
+        && (context.session() == RequestContext.NO_SESSION || shouldRedirect(routing))
+        && cluster
+            .shard(location.group())
+            .trySubmit(routing.submission(write), context.deadlineNanos(), completion);
+  }
+
   /** Executes a command, forwarding it to the leader if necessary. */
   CompletableFuture<Answer> write(
       RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
@@ -116,7 +143,8 @@ final class Shards {
     return applying.thenApply(
         applied ->
             new Answer(
-                applied.result().toResponse(request), seen(routing, shard, applied.index())));
+                applied.result().toResponse(request),
+                seen(routing, shard.group(), applied.index())));
   }
 
   /** Executes a query that makes up the whole request. May redirect the client to the leader. */
@@ -138,19 +166,68 @@ final class Shards {
     return read(routing, cluster.shard(location.group()), query, consistency);
   }
 
+  /** Executes one query on each of several shards, and returns their answers in the same order. */
+  CompletableFuture<List<Answer>> readAll(
+      RoutingContext routing,
+      KeyspaceRoute keyspace,
+      List<ShardMap.Shard> locations,
+      IntFunction<Query> queries,
+      Consistency consistency) {
+    GatherLimit limit = gatherLimits.get(keyspace.name());
+    if (limit == null) {
+      gatherLimits.keySet().retainAll(routing.map().keyspaces().keySet());
+      long firstBytes = (long) locations.size() * keyspace.valueLimitBytes();
+      limit =
+          gatherLimits.computeIfAbsent(
+              keyspace.name(),
+              name -> new GatherLimit(MAX_GATHERED_BYTES, gatheredBytes, firstBytes));
+    }
+    return limit.run(() -> gather(routing, locations, queries, consistency));
+  }
+
+  private CompletableFuture<List<Answer>> gather(
+      RoutingContext routing,
+      List<ShardMap.Shard> locations,
+      IntFunction<Query> queries,
+      Consistency consistency) {
+    List<ShardQuery> parts = new ArrayList<>(locations.size());
+    for (ShardMap.Shard location : locations) {
+      parts.add(
+          new ShardQuery(
+              location.group(),
+              queries.apply(parts.size()),
+              routing.seen().index(location.group())));
+    }
+    List<CompletableFuture<ReadResult>> results =
+        cluster.read(parts, consistency, routing.deadlineNanos());
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              List<Answer> answers = new ArrayList<>(parts.size());
+              for (int i = 0; i < parts.size(); i++) {
+                ReadResult result = results.get(i).join();
+                answers.add(
+                    new Answer(
+                        result.response(), seen(routing, parts.get(i).group(), result.index())));
+              }
+              return answers;
+            });
+  }
+
   private static CompletableFuture<Answer> read(
       RoutingContext routing, Shard shard, Query query, Consistency consistency) {
     return shard
         .read(query, consistency, routing.seen().index(shard.group()), routing.deadlineNanos())
         .thenApply(
-            reading -> new Answer(reading.response(), seen(routing, shard, reading.index())));
+            reading ->
+                new Answer(reading.response(), seen(routing, shard.group(), reading.index())));
   }
 
   /** Builds a read token only if the client uses them, to avoid the allocation. */
-  private static ReadToken seen(RoutingContext routing, Shard shard, long index) {
+  static ReadToken seen(RoutingContext routing, long group, long index) {
     return routing.context().readToken() == null || index < 1
         ? ReadToken.NOTHING
-        : new ReadToken(Map.of(shard.group(), index));
+        : new ReadToken(Map.of(group, index));
   }
 
   /** Clients with a shard map contact the leader themselves, and no request is forwarded twice. */

@@ -2,6 +2,7 @@ package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.storage.Durability;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,7 +186,9 @@ public record NodeConfig(
     Limits limits =
         new Limits(
             settings.number("requests", 1, DispatchOptions.MAX_REQUESTS),
-            settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
+            settings.text("bytes").equals("auto")
+                ? Math.max(largest, HeapShare.of(8, 128 << 20))
+                : settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
     settings.rejectUnknown();
     return limits;
   }

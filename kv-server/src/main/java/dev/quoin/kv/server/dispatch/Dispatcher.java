@@ -186,7 +186,7 @@ public final class Dispatcher implements RequestHandler {
     if (closed) {
       call.fail(new RejectedRequestException(ErrorCode.UNAVAILABLE, "the node is stopping"));
     } else if (kind == RequestKind.SCAN) {
-      ScanStream stream = new ScanStream(this, call, longThreads);
+      ScanStream stream = new ScanStream(this, call, threadsFor(kind));
       streams.add(stream);
       stream.start();
     } else {

@@ -51,7 +51,8 @@ class NodeConfigTest {
                 "main", "netty", ListenOptions.at(new Endpoint("localhost", 7400)), Map.of()));
     assertThat(config.dispatch().model()).isEqualTo("adaptive");
     assertThat(config.dispatch().threads()).isGreaterThanOrEqualTo(4);
-    assertThat(config.dispatch().byteLimit()).isEqualTo(128 << 20);
+    assertThat(config.dispatch().byteLimit())
+        .isEqualTo(Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8));
     assertThat(config.shutdownPatience()).isEqualTo(Duration.ofSeconds(30));
   }
 

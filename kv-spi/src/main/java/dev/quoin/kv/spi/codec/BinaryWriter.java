@@ -86,9 +86,17 @@ public final class BinaryWriter {
     return number(version.index()).number(Integer.toUnsignedLong(version.ordinal()));
   }
 
-  /** Returns a copy of the bytes written so far. */
+  /** Returns the number of bytes written so far. */
+  public int length() {
+    return length;
+  }
+
+  /** Returns the bytes written so far. Later writes do not change the result. */
   public Bytes finish() {
-    return UnsafeBytes.wrap(Arrays.copyOf(buffer, length));
+    // Written bytes never change, so a buffer that is nearly full can be shared.
+    return buffer.length - length <= length / 8
+        ? UnsafeBytes.wrap(buffer, 0, length)
+        : UnsafeBytes.wrap(Arrays.copyOf(buffer, length));
   }
 
   private BinaryWriter raw(Bytes value) {
@@ -101,7 +109,10 @@ public final class BinaryWriter {
   private void ensureCapacity(int bytes) {
     int needed = Math.addExact(length, bytes);
     if (needed > buffer.length) {
-      buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, needed * 2L));
+      buffer =
+          Arrays.copyOf(
+              buffer,
+              (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed + 64L, buffer.length * 2L)));
     }
   }
 }

@@ -39,6 +39,16 @@ public interface PhysicalLog extends AutoCloseable {
   long append(ByteBuffer record);
 
   /**
+   * Like {@link #append}, but the log may keep the record in memory until the next {@link #sync},
+   * so that many records take one write. The record is readable at once. Until that sync, a process
+   * crash or an {@code IO_ERROR} may lose it, together with all later records. The default calls
+   * {@link #append}.
+   */
+  default long appendBuffered(ByteBuffer record) {
+    return append(record);
+  }
+
+  /**
    * Blocks until every record whose append returned before this call is durable. Concurrent callers
    * share one device sync.
    */

@@ -25,7 +25,11 @@ public enum Feature {
   /** Nodes report their clocks in heartbeats and follow the majority's time. */
   CLUSTER_CLOCK(6, 0, "cluster clocks"),
   /** Leases that survive a forward jump of the cluster's time. */
-  TIME_JUMPS(7, 0, "time jumps");
+  TIME_JUMPS(7, 0, "time jumps"),
+  /** One log command for all puts and deletes of a session in a log entry. */
+  COMBINED_WRITES(8, 0, "combined writes"),
+  /** Nodes confirm the leaders of many groups, and read many shards, with one request. */
+  SHARED_READS(8, 0, "shared reads");
 
   /** The feature level of the first release. */
   public static final int FIRST_LEVEL = 1;

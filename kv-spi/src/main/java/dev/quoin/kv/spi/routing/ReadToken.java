@@ -52,6 +52,9 @@ public record ReadToken(Map<Long, Long> seen) {
 
   /** Returns a token with the higher index of the two tokens for each group. */
   public ReadToken merge(ReadToken other) {
+    if (seen.isEmpty() || other.seen.isEmpty()) {
+      return seen.isEmpty() ? other : this;
+    }
     Map<Long, Long> both = new TreeMap<>(seen);
     other.seen.forEach((group, index) -> both.merge(group, index, Math::max));
     return new ReadToken(both);

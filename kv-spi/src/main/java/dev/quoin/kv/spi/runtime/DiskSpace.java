@@ -67,6 +67,8 @@ final class DiskSpace {
     while (!Files.exists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
-    return Files.getFileStore(existing).getUsableSpace();
+    // Finding the file store parses the mount table, but only it tells an error from a full disk.
+    long usable = existing.toFile().getUsableSpace();
+    return usable > 0 ? usable : Files.getFileStore(existing).getUsableSpace();
   }
 }

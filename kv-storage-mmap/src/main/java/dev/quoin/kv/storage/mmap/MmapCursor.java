@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MmapCursor implements Cursor {
   private static final int PREFETCH = 32;
+  private static final int FIRST_PREFETCH = 2;
 
   private final Keys keys;
   private final OpenViews.Lease lease;
@@ -136,10 +137,12 @@ final class MmapCursor implements Cursor {
   }
 
   private boolean fill() {
+    // Start small, because a short scan needs only a few records.
+    int wanted = Math.min(PREFETCH, Math.max(FIRST_PREFETCH, 2 * ready));
     ready = 0;
     used = 0;
     int unordered = 0;
-    while (ready < PREFETCH) {
+    while (ready < wanted) {
       long address = range.reverse() ? walk.previous() : walk.next();
       if (address == 0) {
         break;

@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
  *
  * @param allocatedBytes bytes allocated on the heap
  * @param engineWrites batches, puts and deletes passed to storage engines
- * @param logWrites records appended to the nodes' logs
+ * @param logWrites writes to the nodes' logs; the records buffered before a sync count as one
  * @param syncs syncs of an engine or a log, and engine writes with durability SYNC
  * @param peerMessages messages sent from one node to another
  */

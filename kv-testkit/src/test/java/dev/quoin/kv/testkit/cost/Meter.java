@@ -10,6 +10,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -27,6 +28,7 @@ final class Meter {
    * allocates an array for its arguments.
    */
   <T> T wrap(Class<T> type, Object target) {
+    AtomicBoolean hasBuffered = new AtomicBoolean();
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           if (type == StorageEngine.class && ENGINE_WRITES.contains(method.getName())) {
@@ -35,8 +37,12 @@ final class Meter {
               syncs.incrementAndGet();
             }
           } else if (type == PhysicalLog.class && method.getName().equals("append")) {
+            hasBuffered.set(false);
             logWrites.incrementAndGet();
+          } else if (method.getName().equals("appendBuffered")) {
+            hasBuffered.set(true);
           } else if (method.getName().equals("sync")) {
+            logWrites.addAndGet(hasBuffered.getAndSet(false) ? 1 : 0);
             syncs.incrementAndGet();
           }
           try {

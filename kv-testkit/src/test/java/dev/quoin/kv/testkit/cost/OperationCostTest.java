@@ -3,9 +3,11 @@ package dev.quoin.kv.testkit.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
@@ -39,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares the cost of single operations with their {@link Budgets}.
  *
- * <p>One operation runs at a time, so nothing is batched. The JVM must run without the optimizing
- * compiler, whose escape analysis removes different allocations in each run.
+ * <p>Except in a burst, one operation runs at a time, so nothing is batched. The JVM must run
+ * without the optimizing compiler, whose escape analysis removes different allocations in each run.
  */
 final class OperationCostTest {
   /** The small size shows the fixed cost of an operation, the large one the copies of its value. */
@@ -56,6 +59,8 @@ final class OperationCostTest {
 
   private static final int KEYS = 10;
   private static final int CALLS = 120;
+  private static final int BURST = 200;
+  private static final Duration IDLE_AFTER = Duration.ofSeconds(10);
 
   /** The mmap engine records where its first 1,024 cursors were opened. */
   private static final int WARMUP_CALLS = 1_100;
@@ -102,9 +107,49 @@ final class OperationCostTest {
     PhysicalLogFactory logs = meter.wrap(PhysicalLogFactory.class, new MmapLogFactory());
     try (SteadyCluster steady = new SteadyCluster(engines, logs, directory);
         Kv kv = steady.client()) {
-      Cost idle = mean(() -> {}, steady);
+
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      Cost idle = timers(keyspace, steady);
       check("replicated", kv, operation -> mean(operation, steady).minus(idle));
+
+      Map<String, Cost> costs = new LinkedHashMap<>();
+      costs.put(
+          "replicated burst 256",
+          onNewThread(operation -> mean(operation, steady).minus(idle), () -> burst(keyspace)));
+      steady.run(IDLE_AFTER);
+      Runnable minute = () -> steady.run(Duration.ofMinutes(1));
+      costs.put(
+          "replicated idle 0",
+          onNewThread(work -> meter.onThisThread(work, steady::peerMessages).per(60), minute));
+      Budgets.read().check(costs);
     }
+  }
+
+  /** Returns the cost of a {@link #PAUSE} on nodes that have just served a request. */
+  private Cost timers(Keyspace keyspace, SteadyCluster steady) {
+    int pauses = 20;
+    Supplier<Cost> second =
+        () -> {
+          keyspace.count(KeyRange.all());
+          steady.run(PAUSE);
+          return meter
+              .onThisThread(() -> repeat(() -> {}, pauses, steady), steady::peerMessages)
+              .per(pauses);
+        };
+    return Cost.median(Stream.generate(second).limit(7).toList());
+  }
+
+  /** Starts {@link #BURST} puts at once, spread over all shards, and waits for them. */
+  private static void burst(Keyspace keyspace) {
+    Bytes value = Bytes.copyOf(new byte[VALUE_BYTES[0]]);
+    List<CompletableFuture<Version>> puts =
+        IntStream.range(1, BURST)
+            .mapToObj(i -> keyspace.async().put(Bytes.utf8("burst:" + i), value))
+            .toList();
+    do {
+      keyspace.put(Bytes.utf8("burst:0"), value);
+    } while (!puts.stream().allMatch(CompletableFuture::isDone));
+    puts.forEach(CompletableFuture::join);
   }
 
   /** The part of a real cluster that the simulation replaces. */

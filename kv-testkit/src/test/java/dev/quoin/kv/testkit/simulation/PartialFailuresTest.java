@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Faults that leave a majority intact: single links, silent drops and wrong clocks. */
 class PartialFailuresTest {
   private static final Duration DAY = Duration.ofDays(1);
-  private static final Duration MAX_STALL = Duration.ofSeconds(3);
+
+  /** A transaction can lose two attempts of 1.5 s each, and then needs time to run. */
+  private static final Duration MAX_STALL = Duration.ofMillis(3_200);
+
   private static final SimulationOptions OPTIONS = SimulationOptions.usual().shards(3);
 
   private static void transfer(Kv kv) {

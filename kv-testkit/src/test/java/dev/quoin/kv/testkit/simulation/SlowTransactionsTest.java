@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -15,8 +16,11 @@ import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,5 +86,40 @@ class SlowTransactionsTest {
         node(cluster, "n1")
             .shard(1)
             .submit(Submission.of(command), cluster.node("n1").deadline(Duration.ofSeconds(10))));
+  }
+
+  @Test
+  void backToBackTransactionsDoNotStarveReads() {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(3), 1)) {
+      cluster.run(Duration.ofSeconds(5));
+      List<Bytes> keys = IntStream.range(0, 8).mapToObj(i -> utf8("k" + i)).toList();
+      TransactionRequest.Builder all = TransactionRequest.builder();
+      keys.forEach(
+          key -> all.then(TransactionRequest.Operation.increment(Kv.DEFAULT_KEYSPACE, key, 1)));
+      TransactionRequest request = all.build();
+      Kv writer = cluster.client();
+      writer.transact(request);
+      AtomicBoolean isDone = new AtomicBoolean();
+      cluster.thread(
+          "writer",
+          () -> {
+            while (!isDone.get()) {
+              writer.transact(request);
+            }
+          });
+      Keyspace reader = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      List<Long> counts = new ArrayList<>();
+      long slowestNanos = 0;
+      for (int i = 0; i < 200; i++) {
+        long began = cluster.world().time().nanos();
+        counts.add(Long.parseLong(reader.get(keys.get(i % 8)).orElseThrow().value().toUtf8()));
+        slowestNanos = Math.max(slowestNanos, cluster.world().time().nanos() - began);
+      }
+      isDone.set(true);
+      cluster.join();
+      assertThat(counts).as("no read misses a transaction that an earlier read saw").isSorted();
+      assertThat(counts.get(199)).isGreaterThan(counts.get(0) + 10);
+      assertThat(Duration.ofNanos(slowestNanos)).isLessThan(Duration.ofMillis(30));
+    }
   }
 }

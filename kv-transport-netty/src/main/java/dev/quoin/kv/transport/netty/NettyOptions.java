@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.tls.Tls;
@@ -134,7 +135,7 @@ public final class NettyOptions {
     private Duration keepAlive = Duration.ofSeconds(15);
     private Duration connectTimeout = Duration.ofSeconds(2);
     private Duration longestPause = Duration.ofSeconds(1);
-    private int maxQueuedBytes = 32 << 20;
+    private int maxQueuedBytes = HeapShare.of(16, 32 << 20);
     private String defaultKeyspace = Kv.DEFAULT_KEYSPACE;
     private Duration textTimeout = TextConnection.REQUEST_TIMEOUT;
     private long heldBytes;
@@ -212,7 +213,8 @@ public final class NettyOptions {
 
     /**
      * Sets how many bytes may be queued on a peer link before further messages are dropped. The
-     * default is 32 MiB.
+     * default is 1/16 of the maximum heap size, and at most 32 MiB. An empty queue accepts a
+     * message of any size.
      */
     public Builder maxQueuedBytes(int bytes) {
       maxQueuedBytes =

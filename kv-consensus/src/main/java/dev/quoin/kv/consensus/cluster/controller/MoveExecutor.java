@@ -48,6 +48,9 @@ final class MoveExecutor {
   private final Map<Long, Progress> byMoveNumber = new HashMap<>();
   private CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
 
+  /** The last catalog epoch that was found to need no further move. */
+  private long balancedEpoch = -1;
+
   /** This node's in-memory state for one move. */
   private final class Progress {
     final EventualMoveTracker eventual = new EventualMoveTracker(replication.eventual(), clock);
@@ -82,7 +85,11 @@ final class MoveExecutor {
       }
     }
     GroupMember own = replication.member(CatalogState.CATALOG_GROUP);
-    if (own == null || !own.leads() || !starting.isDone()) {
+    if (own == null || !own.leads() || !starting.isDone() || state.epoch() == balancedEpoch) {
+      return;
+    }
+    if (state.nextMove(move -> true).isEmpty()) {
+      balancedEpoch = state.epoch();
       return;
     }
     long running =

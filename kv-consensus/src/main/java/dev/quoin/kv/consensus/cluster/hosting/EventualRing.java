@@ -43,7 +43,7 @@ public final class EventualRing implements PeerDirectory {
     behind = check;
   }
 
-  /** Refreshes the set of reachable nodes. Should be called every 10 to 50 ms. */
+  /** Refreshes the set of reachable nodes. Should be called on each tick of the node. */
   void refresh() {
     Map<String, NodeHeartbeat> now = new TreeMap<>();
     peerNodes

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedGroups implements AutoCloseable {
   private static final int MAX_CONCURRENT = 4;
+  private static final int UNUSED_TICK_STRIDE = 4;
 
   private final NodeId self;
   private final GroupParts parts;
@@ -41,6 +42,7 @@ public final class HostedGroups implements AutoCloseable {
   private final Map<Long, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
   private CatalogState state = CatalogState.EMPTY;
   private boolean closed;
+  private long ticks;
 
   private HostedGroups(
       NodeId self,
@@ -207,9 +209,19 @@ public final class HostedGroups implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs periodic work. A follower that serves no reads runs only every fourth time, so that it
+   * applies several entries at once. Must not be called concurrently.
+   */
   public void tick() {
     eventual.tick();
-    replicas.values().forEach(GroupReplica::tick);
+
+    long turn = ticks++;
+    for (GroupReplica replica : replicas.values()) {
+      if (turn++ % UNUSED_TICK_STRIDE == 0 || replica.replica().isInUse()) {
+        replica.tick();
+      }
+    }
   }
 
   /** Closes all replicas and waits until they are closed. Idempotent. */

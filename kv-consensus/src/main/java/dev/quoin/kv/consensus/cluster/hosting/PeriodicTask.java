@@ -12,6 +12,9 @@ public final class PeriodicTask implements AutoCloseable {
   private final Consumer<Throwable> failed;
   private boolean closed;
 
+  /** The number of runs so far. A scheduled run is obsolete if another one came first. */
+  private long runs;
+
   private PeriodicTask(Scheduler scheduler, Supplier<Duration> task, Consumer<Throwable> failed) {
     this.scheduler = scheduler;
     this.task = task;
@@ -29,12 +32,24 @@ public final class PeriodicTask implements AutoCloseable {
     return periodic;
   }
 
+  /** Runs the task after a delay, and continues its schedule from that run. Does not block. */
+  public void runWithin(Duration delay) {
+    scheduler.schedule(this::run, delay);
+  }
+
+  private synchronized void runIfNext(long run) {
+    if (run == runs) {
+      run();
+    }
+  }
+
   private synchronized void run() {
     if (closed) {
       return;
     }
     try {
-      scheduler.schedule(this::run, task.get());
+      long next = ++runs;
+      scheduler.schedule(() -> runIfNext(next), task.get());
     } catch (RuntimeException | Error e) {
       closed = true;
       failed.accept(e);

@@ -14,6 +14,7 @@ import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.group.LeadershipListener;
+import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.LocalShard;
@@ -33,6 +34,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.event.ListenerGuard;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
@@ -54,9 +56,11 @@ public final class Replication implements AutoCloseable {
   private static final int APPLYING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
 
+  private static final int READING_THREADS =
+      Math.max(2, Runtime.getRuntime().availableProcessors());
+
   /** The memory budget for all cached log entries; small, because every GC copies them. */
-  private static final long PAYLOAD_BYTES =
-      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 64);
+  private static final long PAYLOAD_BYTES = HeapShare.of(64, 32 << 20);
 
   /** Limits the disk and network bandwidth of snapshot transfers and anti-entropy. */
   private static final long TRANSFER_BYTES_PER_SECOND = 64L << 20;
@@ -65,15 +69,18 @@ public final class Replication implements AutoCloseable {
    * The node-level services that replication uses.
    *
    * @param leadershipChanged runs on the Raft loop when a group's leader changes
+   * @param synced runs after each sync of the log
    * @param failed receives errors that are fatal to the node
    */
   public record Context(
       CatalogView view,
       MessageRouter router,
       ShardCalls shards,
+      ReadRounds rounds,
       PeerCalls peers,
       EventualRing ring,
       Runnable leadershipChanged,
+      Runnable synced,
       Consumer<Throwable> failed) {}
 
   private final NodeId self;
@@ -108,9 +115,11 @@ public final class Replication implements AutoCloseable {
               log,
               diskSpace,
               new PayloadBudget(PAYLOAD_BYTES),
-              HistoryBudget.defaults(),
+              HistoryBudget.defaults(given.platform().clock()),
               driver.loop(),
               new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS),
+              new BoundedExecutor(given.platform().scheduler()::execute, READING_THREADS),
+              context.rounds(),
               context.router(),
               context.shards(),
               at ->
@@ -121,7 +130,8 @@ public final class Replication implements AutoCloseable {
               options.groups(),
               options.replica(),
               replicaListener(),
-              SnapshotListener.NONE);
+              SnapshotListener.NONE,
+              () -> context.view().state().featureLevel());
       this.eventual =
           new EventualGroups(
               options.node(), parts, context.peers(), context.ring(), listener::repaired);
@@ -185,6 +195,7 @@ public final class Replication implements AutoCloseable {
           @Override
           public void synced(long nanos) {
             listener.logSynced(nanos);
+            context.synced().run();
           }
         };
     int scale = (int) (Duration.ofSeconds(1).toNanos() / options.heartbeat().toNanos());
@@ -378,6 +389,11 @@ public final class Replication implements AutoCloseable {
       latest = Math.max(latest, replica.replica().now());
     }
     return HybridLogicalClock.millis(latest);
+  }
+
+  /** Sets whether the node is idle, which reduces its Raft heartbeats. */
+  public void setIdle(boolean isIdle) {
+    parts.loop().setIdle(isIdle);
   }
 
   public void protectLeases() {

@@ -42,7 +42,14 @@ public final class PeerNodes implements AutoCloseable {
   /** After this much silence, a peer's alternative address is tried. */
   private static final Duration OTHER_ADDRESS_AFTER = Duration.ofSeconds(2);
 
-  private static final Duration PERIOD = Duration.ofMillis(250);
+  /** The usual interval between two heartbeats. */
+  public static final Duration PERIOD = Duration.ofMillis(250);
+
+  /**
+   * The heartbeat interval while this node is idle and the peer's Raft frames keep arriving. Those
+   * frames show just as soon when the peer has stopped.
+   */
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
 
   /** The heartbeat interval for a peer that has never responded. */
   private static final Duration FIRST_PERIOD = Duration.ofMillis(50);
@@ -74,6 +81,9 @@ public final class PeerNodes implements AutoCloseable {
     /** When the peer last responded directly, or else when it was added. */
     volatile long lastResponseNanos;
 
+    /** When the last Raft frame from the peer arrived. */
+    volatile long lastFrameNanos;
+
     long lastSentNanos;
 
     volatile @Nullable Relay relay;
@@ -88,15 +98,33 @@ public final class PeerNodes implements AutoCloseable {
       this.urgent = linkFactory.link(endpoint);
       this.bulk = linkFactory.link(endpoint);
       this.lastResponseNanos = now;
+      this.lastFrameNanos = now - TIMEOUT.toNanos();
       this.lastSentNanos = now - PERIOD.toNanos();
     }
 
+    long nanosUntilHeartbeat(long now, boolean isIdle) {
+      boolean isQuiet =
+          isIdle
+              && now - lastFrameNanos < PERIOD.toNanos()
+              && silence(now) < SUSPECT_AFTER.toNanos();
+      return lastSentNanos
+          + (last == null ? FIRST_PERIOD : isQuiet ? IDLE_PERIOD : PERIOD).toNanos()
+          - now;
+    }
+
+    /** Returns how long the peer has been silent. Raft frames count only between two heartbeats. */
+    long silence(long now) {
+      long sinceResponse = now - lastResponseNanos;
+      long covered = IDLE_PERIOD.minus(PERIOD).toNanos();
+      return Math.min(sinceResponse, Math.max(now - lastFrameNanos, sinceResponse - covered));
+    }
+
     boolean isLive(long now) {
-      return last != null && now - lastResponseNanos < TIMEOUT.toNanos();
+      return last != null && silence(now) < TIMEOUT.toNanos();
     }
 
     boolean isSuspect(long now) {
-      return now - lastResponseNanos >= SUSPECT_AFTER.toNanos();
+      return silence(now) >= SUSPECT_AFTER.toNanos();
     }
 
     /** Returns the relay if it works and the direct link does not, or else null. */
@@ -279,24 +307,41 @@ public final class PeerNodes implements AutoCloseable {
     return heartbeats;
   }
 
+  /** Records that a Raft frame from a peer has arrived. Frames must come every {@link #PERIOD}. */
+  public void recordFrame(String other) {
+    Peer peer = peers.get(other);
+    if (peer != null) {
+      peer.lastFrameNanos = clock.nanos();
+    }
+  }
+
   /** Makes the next {@link #tick} send a heartbeat to every peer, to announce a change quickly. */
   public void announce() {
     isAnnouncing = true;
   }
 
-  /** Sends the heartbeats that are due. Should be called every 10 to 50 ms. */
-  public void tick() {
+  /** Sends the heartbeats that are due. Call it again within {@link #untilNextHeartbeat}. */
+  public void tick(boolean isIdle) {
     calls.tick();
     long now = clock.nanos();
     boolean all = isAnnouncing;
     isAnnouncing = false;
     for (Peer peer : peers.values()) {
-      Duration period = peer.last == null ? FIRST_PERIOD : PERIOD;
-      if (all || now - peer.lastSentNanos >= period.toNanos()) {
+      if (all || peer.nanosUntilHeartbeat(now, isIdle) <= 0) {
         peer.lastSentNanos = now;
         sendHeartbeat(peer, now);
       }
     }
+  }
+
+  /** Returns how long an idle node may sleep. Only for the thread that calls {@link #tick}. */
+  public Duration untilNextHeartbeat() {
+    long now = clock.nanos();
+    long nanos = IDLE_PERIOD.toNanos();
+    for (Peer peer : peers.values()) {
+      nanos = Math.min(nanos, peer.nanosUntilHeartbeat(now, true));
+    }
+    return Duration.ofNanos(Math.max(0, nanos));
   }
 
   private void sendHeartbeat(Peer peer, long now) {

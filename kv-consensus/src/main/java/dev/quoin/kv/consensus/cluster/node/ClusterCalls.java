@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
 import dev.quoin.kv.consensus.cluster.routing.QuorumView;
 import dev.quoin.kv.consensus.cluster.routing.RetryQueue;
+import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.peer.ShardCalls;
@@ -35,6 +36,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   private final RetryQueue retries;
   private final CatalogClient catalog;
   private final ShardCalls shards;
+  private final ReadRounds rounds;
   private final Coordinators coordinators;
 
   /** Starts serving other nodes. {@code replication} supplies null until the node is a member. */
@@ -51,6 +53,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
     Duration timeout = options.heartbeat().multipliedBy(TIMEOUT_HEARTBEATS);
     this.retries = new RetryQueue(platform.clock(), timeout);
     this.shards = new ShardCalls(calls, platform.clock());
+    this.rounds = new ReadRounds(shards, platform.clock());
     this.coordinators = new Coordinators(calls, platform.clock());
     this.catalog =
         new CatalogClient(
@@ -76,7 +79,8 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
         group -> {
           Replication own = replication.get();
           return own == null ? null : own.shard(group);
-        });
+        },
+        rounds::together);
   }
 
   PeerCalls peers() {
@@ -93,6 +97,10 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
 
   Coordinators coordinators() {
     return coordinators;
+  }
+
+  ReadRounds rounds() {
+    return rounds;
   }
 
   ShardCalls shards() {

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.node;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -32,7 +33,10 @@ import dev.quoin.kv.consensus.cluster.recovery.StoreImport;
 import dev.quoin.kv.consensus.cluster.routing.EventualShard;
 import dev.quoin.kv.consensus.cluster.routing.RoutedShard;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
+import dev.quoin.kv.consensus.cluster.routing.ShardReads;
 import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
@@ -65,6 +69,7 @@ import java.util.stream.Stream;
 public final class ClusterNode implements Cluster {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(50);
+  private static final Duration IDLE_MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SPREAD_TIMEOUT = Duration.ofMillis(500);
 
   /** The interval between attempts to transfer leadership away while the disk is full. */
@@ -81,6 +86,7 @@ public final class ClusterNode implements Cluster {
   private final CompletableFuture<KvException> failure = new CompletableFuture<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final CatalogView view;
+  private final Pace pace;
   private final Map<Long, Shard> shards = new ConcurrentHashMap<>();
   private final NodeDirectory directory;
   private final CatalogFile file;
@@ -100,6 +106,7 @@ public final class ClusterNode implements Cluster {
     ClusterParts parts = given.platform(given.platform().withClock(clock));
     this.platform = parts.platform();
     this.view = new CatalogView(platform.clock());
+    this.pace = new Pace(platform.clock());
     this.unresolved = new UnresolvedTransactions(platform.clock(), this::shard);
     opened.add(parts.peers()::close);
     boolean complete = false;
@@ -134,6 +141,7 @@ public final class ClusterNode implements Cluster {
                   view,
                   () -> report.get(),
                   this::leadersChanged,
+                  pace::recordActivity,
                   this::fail));
       map = new ShardMapCache(view, lifecycle.leads()::of);
       Listener listener =
@@ -152,6 +160,11 @@ public final class ClusterNode implements Cluster {
       PeriodicTask maintenance =
           PeriodicTask.start(platform.scheduler(), this::maintain, this::fail);
       opened.add(maintenance::close);
+      pace.onWake(
+          () -> {
+            ticks.runWithin(TICK);
+            maintenance.runWithin(TICK);
+          });
       complete = true;
     } finally {
       if (!complete) {
@@ -206,17 +219,35 @@ public final class ClusterNode implements Cluster {
   private void leadersChanged() {
     map.leadersChanged();
     peerNodes.announce();
+    pace.recordActivity();
   }
 
   private Duration tick() {
-    peerNodes.tick();
+    peerNodes.tick(pace.isIdle());
     lifecycle.tick();
     Replication local = lifecycle.replication();
     clock.update(clockSources(), local == null ? 0 : local.hybridMillis());
     if (local != null && view.state().featureLevel() >= Feature.TIME_JUMPS.level()) {
       local.protectLeases();
     }
-    return TICK;
+    pace.update(hasPendingWork());
+    if (local != null) {
+      local.setIdle(pace.isIdle());
+    }
+    return pace.isIdle() ? peerNodes.untilNextHeartbeat() : TICK;
+  }
+
+  /** Returns whether the node has work that needs frequent ticks even when no request arrives. */
+  private boolean hasPendingWork() {
+    ClusterCalls calls = lifecycle.calls();
+    CatalogState state = view.state();
+    return leaving
+        || calls == null
+        || lifecycle.replication() == null
+        || !state.isBootstrapped()
+        || !state.moves().isEmpty()
+        || calls.retries().hasPending()
+        || clock.problem() != null;
   }
 
   /** Returns the members whose release reports its clock in heartbeats. */
@@ -266,7 +297,7 @@ public final class ClusterNode implements Cluster {
     }
     // The leaders of groups without a local replica come from heartbeats, so refresh the map.
     map.leadersChanged();
-    return MAINTENANCE_INTERVAL;
+    return pace.isIdle() ? IDLE_MAINTENANCE_INTERVAL : MAINTENANCE_INTERVAL;
   }
 
   private void fail(Throwable why) {
@@ -304,6 +335,7 @@ public final class ClusterNode implements Cluster {
   @Override
   public CompletableFuture<CatalogResult.Accepted> change(
       CatalogCommand command, long deadlineNanos) {
+    pace.recordActivity();
     ClusterCalls calls = lifecycle.calls();
     return calls == null
         ? Failure.unavailable(notJoinedMessage())
@@ -327,6 +359,7 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public Shard shard(long group) {
+    pace.recordActivity();
     CatalogState state = view.state();
     if (group == CatalogState.CATALOG_GROUP || !state.groups().containsKey(group)) {
       throw KvException.notApplied(
@@ -365,17 +398,37 @@ public final class ClusterNode implements Cluster {
       return shards.computeIfAbsent(
           group, number -> new EventualShard(number, () -> otherReplicas(number), eventualContext));
     }
-    RoutedShard.Context raftContext =
-        new RoutedShard.Context(
-            local.groups(),
-            lifecycle.leads(),
-            calls.shards(),
-            calls.retries(),
-            lifecycle.quorums(),
-            platform.random(),
-            platform.tracer());
+    RoutedShard.Context raftContext = raftContext(calls, local);
     return shards.computeIfAbsent(
         group, number -> new RoutedShard(number, () -> otherReplicas(number), raftContext));
+  }
+
+  private RoutedShard.Context raftContext(ClusterCalls calls, Replication local) {
+    return new RoutedShard.Context(
+        local.groups(),
+        lifecycle.leads(),
+        calls.shards(),
+        calls.retries(),
+        lifecycle.quorums(),
+        platform.random(),
+        platform.tracer());
+  }
+
+  @Override
+  public List<CompletableFuture<ReadResult>> read(
+      List<ShardQuery> queries, Consistency consistency, long deadlineNanos) {
+    ClusterCalls calls = lifecycle.calls();
+    Replication local = lifecycle.replication();
+    boolean isEventual = consistency == Consistency.LOCAL || consistency == Consistency.QUORUM;
+    if (calls == null
+        || local == null
+        || isEventual
+        || view.state().featureLevel() < Feature.SHARED_READS.level()) {
+      return Cluster.super.read(queries, consistency, deadlineNanos);
+    }
+    pace.recordActivity();
+    return new ShardReads(raftContext(calls, local), calls.rounds(), this::shard)
+        .read(queries, consistency, deadlineNanos);
   }
 
   private List<String> otherReplicas(long group) {
@@ -503,6 +556,7 @@ public final class ClusterNode implements Cluster {
   public void close() {
     leaving = true;
     peerNodes.announce();
+    pace.recordActivity();
     Replication local = lifecycle.replication();
     if (local != null && !failure.isDone()) {
       LeadershipHandover.handOver(local, peerNodes, platform).join();

@@ -20,6 +20,7 @@ import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.transport.PeerLink;
 import java.time.Duration;
@@ -53,6 +54,7 @@ final class NodeLifecycle implements AutoCloseable {
    *
    * @param report produces this node's status report for other nodes
    * @param leadersChanged runs when a group's leader changes; must not block
+   * @param active runs for each call from another node and each sync of the log; must not block
    * @param failed receives errors that are fatal to the node
    */
   record Context(
@@ -63,6 +65,7 @@ final class NodeLifecycle implements AutoCloseable {
       CatalogView view,
       Supplier<Bytes> report,
       Runnable leadersChanged,
+      Runnable active,
       Consumer<Throwable> failed) {}
 
   private final ClusterOptions options;
@@ -171,7 +174,14 @@ final class NodeLifecycle implements AutoCloseable {
             (from, request) ->
                 CompletableFuture.supplyAsync(
                     context.report(), parts.platform().scheduler()::execute));
-    context.channels().connect(ChannelRouter.calls(clusterId), created.peers());
+    context
+        .channels()
+        .connect(
+            ChannelRouter.calls(clusterId),
+            (node, channel, message) -> {
+              context.active().run();
+              created.peers().received(node, channel, message);
+            });
     context.peerNodes().use(created);
     context
         .peerNodes()
@@ -198,13 +208,26 @@ final class NodeLifecycle implements AutoCloseable {
                 context.view(),
                 router,
                 current.shards(),
+                current.rounds(),
                 current.peers(),
                 ring,
                 context.leadersChanged(),
+                context.active(),
                 context.failed()));
     replication = opened;
     RaftRoutes routes = new RaftRoutes(router, identity.clusterId());
-    context.channels().connect(router.channel(), router);
+    boolean framesShowLiveness =
+        options.heartbeat().multipliedBy(RaftLoop.IDLE_BEAT_STRIDE).compareTo(PeerNodes.PERIOD) < 0;
+    context
+        .channels()
+        .connect(
+            router.channel(),
+            (node, channel, frame) -> {
+              if (framesShowLiveness) {
+                context.peerNodes().recordFrame(node);
+              }
+              router.received(node, channel, frame);
+            });
     context.peerNodes().use(routes);
     context.peerNodes().onHeartbeat(routes::onHeartbeat);
     controller =

@@ -90,7 +90,12 @@ public final class RetryQueue implements AutoCloseable {
     return future;
   }
 
-  /** Retries the queued requests. Should be called every 10 to 50 ms. */
+  /** Returns whether any request needs {@link #tick}. */
+  public boolean hasPending() {
+    return !waiting.isEmpty() || !forwarded.isEmpty();
+  }
+
+  /** Retries the queued requests. Should be called on each tick of the node. */
   public void tick() {
     forwarded.removeIf(call -> call.future().isDone());
     for (Forwarded call : forwarded) {

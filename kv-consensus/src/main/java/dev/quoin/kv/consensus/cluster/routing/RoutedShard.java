@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.core.operation.Command;
@@ -112,6 +113,16 @@ public final class RoutedShard implements Shard {
       return submitWithRetries(submission, deadlineNanos);
     }
     return forwardInSession(submission, deadlineNanos);
+  }
+
+  @Override
+  public boolean trySubmit(Submission write, long deadlineNanos, Completion completion) {
+    GroupReplica local = context.groups.get(group);
+    if (local == null || !local.member().leads()) {
+      return false;
+    }
+    local.submitWrite(write, deadlineNanos, completion);
+    return true;
   }
 
   /** Forwards a write that has no session in this node's session, so that it can be retried. */

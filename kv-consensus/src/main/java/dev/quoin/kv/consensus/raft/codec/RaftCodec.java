@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.raft.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import io.microraft.MembershipChangeMode;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * BinaryReader}, does the framing and rejects trailing bytes. Each value has exactly one encoding,
  * and kind numbers are never reused.
  *
- * <p>Decoded payloads are views of the input. Truncated or out-of-range input fails with
+ * <p>Decoded payloads may be views of the input. Truncated or out-of-range input fails with
  * INVALID_ARGUMENT and its byte offset.
  */
 public final class RaftCodec {
@@ -105,7 +106,11 @@ public final class RaftCodec {
     long index = index(in);
     int term = term(in);
     int kind = in.octet();
-    return logEntry(index, term, decode(kind, in.bytes("operation", MAX_PAYLOAD_BYTES)));
+    Bytes payload = in.bytes("operation", MAX_PAYLOAD_BYTES);
+    // A view would keep the whole frame in memory for as long as this one entry is cached.
+    boolean isSmallPart = payload.length() < UnsafeBytes.array(payload).length / 8 * 7;
+    return logEntry(
+        index, term, decode(kind, isSmallPart ? UnsafeBytes.wrap(payload.toByteArray()) : payload));
   }
 
   public static LogEntry logEntry(long index, int term, Object operation) {

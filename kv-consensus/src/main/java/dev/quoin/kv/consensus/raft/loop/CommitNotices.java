@@ -9,13 +9,15 @@ import java.util.Map;
 
 /**
  * An outbox that delays commit notices: empty AppendEntries requests that only advance a follower's
- * commit index. MicroRaft sends one to each follower after every commit, and each gets a response,
- * which doubles the messages per write. The group's next request carries the commit index too and
- * replaces the notice. The remaining notices are sent together.
+ * commit index. MicroRaft sends one to each follower after every commit. The group's next request
+ * carries the commit index too and replaces the notice. The remaining notices are sent together.
  */
 final class CommitNotices implements Outbox {
-  /** The maximum delay, which adds to the latency of sequential reads and watches on followers. */
+  /** The usual delay, which adds to the latency of sequential reads and watches on followers. */
   static final long DELAY_NANOS = 5_000_000;
+
+  /** How many delays a notice may wait under load, when the next request usually replaces it. */
+  private static final int MAX_DELAYS = 5;
 
   private record Follower(Object group, RaftEndpoint member) {}
 
@@ -24,6 +26,8 @@ final class CommitNotices implements Outbox {
   private final Clock clock;
   private final Map<Follower, RaftMessage> delayed = new LinkedHashMap<>();
   private boolean scheduled;
+  private boolean sentEntries;
+  private volatile boolean hasDelayed;
 
   CommitNotices(Outbox outbox, Timers timers, Clock clock) {
     this.outbox = outbox;
@@ -36,23 +40,34 @@ final class CommitNotices implements Outbox {
     Follower follower = new Follower(message.getGroupId(), target);
     if (isNotice(message)) {
       delayed.put(follower, message);
+      hasDelayed = true;
       if (!scheduled) {
         scheduled = true;
-        timers.schedule(
-            () -> {
-              scheduled = false;
-              release();
-            },
-            clock.nanos(),
-            DELAY_NANOS);
+        schedule(MAX_DELAYS);
       }
       return;
     }
+    sentEntries |= message instanceof AppendEntriesRequest;
     RaftMessage notice = delayed.remove(follower);
     if (notice != null && !(message instanceof AppendEntriesRequest)) {
       outbox.send(target, notice);
     }
     outbox.send(target, message);
+  }
+
+  private void schedule(int delays) {
+    sentEntries = false;
+    timers.schedule(
+        () -> {
+          if (sentEntries && delays > 1) {
+            schedule(delays - 1);
+          } else {
+            scheduled = false;
+            release();
+          }
+        },
+        clock.nanos(),
+        DELAY_NANOS);
   }
 
   /** Detects a commit notice. Other empty requests, as for reads, have a flow control number. */
@@ -62,9 +77,20 @@ final class CommitNotices implements Outbox {
         && request.getFlowControlSequenceNumber() == 0;
   }
 
+  /** Makes {@link #hasDelayed} true before other threads can see a commit that needs a notice. */
+  void expect() {
+    hasDelayed = true;
+  }
+
+  /** Returns whether a notice may be delayed. Thread-safe. */
+  boolean hasDelayed() {
+    return hasDelayed;
+  }
+
   void release() {
     delayed.forEach((follower, notice) -> outbox.send(follower.member(), notice));
     delayed.clear();
+    hasDelayed = false;
   }
 
   @Override

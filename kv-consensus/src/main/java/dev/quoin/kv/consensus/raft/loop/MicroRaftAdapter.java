@@ -37,6 +37,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
 
   private MicroRaftFixes fixes;
   private Majority majority;
+  private Heartbeat heartbeat;
   private OverwrittenPromotion promotion;
 
   /** Whether to run the next submitted task inline instead of queuing it. */
@@ -67,6 +68,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
     state = nodeState;
     fixes = new MicroRaftFixes(nodeState);
     majority = new Majority(nodeState);
+    heartbeat = new Heartbeat(loop, nodeState, random);
     promotion = new OverwrittenPromotion(nodeState);
     nodeState.onFlushed(
         () -> majority.released().forEach(response -> handleInline(node, response)));
@@ -85,6 +87,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       handlingRelayed = OverwrittenPromotion.isRelayed(fixed);
       majority.receive(fixed).forEach(each -> handleInline(node, each));
       fixes.delivered();
+      heartbeat.handled(fixed);
       if (handlingRelayed) {
         handlingRelayed = false;
         state.forgetLeader(fixed.getSender());
@@ -195,14 +198,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       int term = state.term();
       loop.schedule(() -> state.endCandidacy(term), nanos + random.nextLong(nanos), false);
     } else if (NodeState.isHeartbeat(task)) {
-      loop.schedule(
-          () -> {
-            state.stepDownWithoutMajority();
-            task.run();
-            loop.releaseHeartbeats();
-          },
-          nanos,
-          true);
+      heartbeat.schedule(task);
     } else {
       loop.schedule(task, nanos, unit == TimeUnit.SECONDS);
     }
@@ -214,6 +210,10 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
    */
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
+    if (message instanceof AppendEntriesSuccessResponse response
+        && heartbeat.defers(target, response)) {
+      return;
+    }
     boolean afterSync =
         !(message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest);
     RaftMessage fixed = fixes.outbound(message);

@@ -20,7 +20,10 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,34 @@ final class NodeState {
 
   int term() {
     return state().term();
+  }
+
+  boolean isLeader() {
+    return state().leaderState() != null;
+  }
+
+  /** Returns the leader if it is another node and a committed member, or else null. */
+  @Nullable RaftEndpoint followed() {
+    RaftEndpoint leader = state().leader();
+    return leader != null && !isLeader() && state().committedGroupMembers().isKnownMember(leader)
+        ? leader
+        : null;
+  }
+
+  /**
+   * Returns this node's position, from 0, among the voters that could replace a leader. The order
+   * differs between groups, so that the leaderships of a failed node spread over the others.
+   */
+  int electionSlot(RaftEndpoint leader) {
+    List<RaftEndpoint> voters = new ArrayList<>(state().effectiveGroupMembers().getVotingMembers());
+    voters.remove(leader);
+    voters.sort(Comparator.comparing(voter -> voter.getId().toString()));
+    int position = voters.indexOf(state().localEndpoint());
+    return position < 0 ? 0 : Math.floorMod(position + node.getGroupId().hashCode(), voters.size());
+  }
+
+  long heartbeatTimeoutNanos() {
+    return SECONDS.toNanos(node.getConfig().getLeaderHeartbeatTimeoutSecs());
   }
 
   /** Returns whether persisting this vote makes the node leader because it is the only voter. */

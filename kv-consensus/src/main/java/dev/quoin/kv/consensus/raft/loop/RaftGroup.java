@@ -47,6 +47,12 @@ public final class RaftGroup {
   private final NodeState state;
   private final GroupOptions options;
 
+  /** The last term in which this node has committed an entry as the leader. */
+  private volatile int ledTerm = -1;
+
+  /** The index of the last committed operation. It is set before anyone learns of the commit. */
+  private volatile long commitIndex;
+
   /** Whether a snapshot task is queued. Confined to the loop thread. */
   private boolean snapshotQueued;
 
@@ -110,10 +116,18 @@ public final class RaftGroup {
   }
 
   /**
-   * Schedules a snapshot every {@code snapshotEvery} commits, except while a follower is fetching
-   * one. Otherwise a slow transfer would always finish after the entries that follow it are gone.
+   * Publishes a commit, and schedules a snapshot every {@code snapshotEvery} commits, except while
+   * a follower is fetching one. Otherwise a slow transfer would always finish after the entries
+   * that follow it are gone.
    */
   private void committed(long index) {
+    if (state.isLeader()) {
+      loop.expectCommitNotices();
+    }
+    commitIndex = index;
+    if (ledTerm != state.term() && state.isLeader() && state.contains(index, state.term())) {
+      ledTerm = state.term();
+    }
     if (!snapshotQueued
         && index - state.snapshotIndex() >= options.snapshotEvery()
         && options.canSnapshotAt(index)
@@ -178,6 +192,13 @@ public final class RaftGroup {
   /** Stops participating in the group and fails pending proposals. Leaves the store unchanged. */
   public CompletableFuture<?> terminate() {
     return node.terminate();
+  }
+
+  /**
+   * Returns the commit index if this node has committed an entry as leader of a term, or else 0.
+   */
+  public long commitIndexAsLeader(int term) {
+    return ledTerm == term ? commitIndex : 0;
   }
 
   /** Handles a message from another replica. Must be called on the loop. */

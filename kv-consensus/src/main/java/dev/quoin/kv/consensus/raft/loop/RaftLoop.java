@@ -29,8 +29,11 @@ public final class RaftLoop implements Executor {
   /** The maximum number of tasks per turn, so that timers, syncs and messages are not starved. */
   private static final int MAX_TASKS = 1_024;
 
-  /** The alignment of periodic timers: a quarter of the heartbeat period. See {@link Timers}. */
-  private static final Duration GRID = Duration.ofMillis(250);
+  /** The heartbeat period, in Raft time. Periodic timers are aligned to it; see {@link Timers}. */
+  static final long BEAT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The heartbeat periods between two beats of an idle node. A follower waits for five. */
+  public static final int IDLE_BEAT_STRIDE = 2;
 
   private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
 
@@ -49,6 +52,7 @@ public final class RaftLoop implements Executor {
 
   private final AtomicReference<@Nullable Throwable> haltedBy = new AtomicReference<>();
   private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
+  private volatile int beatStride = 1;
   private volatile @Nullable Thread loopThread;
   private volatile Runnable waker = () -> {};
   private volatile Consumer<CompletableFuture<?>> waiter = CompletableFuture::join;
@@ -74,7 +78,7 @@ public final class RaftLoop implements Executor {
 
     this.listener = listener;
 
-    this.timers = new Timers(clock.nanos(), raftClock.realNanos(GRID.toNanos()));
+    this.timers = new Timers(clock.nanos(), raftClock.realNanos(BEAT_NANOS));
     this.outbox = new CommitNotices(outbox, timers, clock);
     this.gate = new SyncGate(barrier, syncExecutor, this, this.outbox);
   }
@@ -130,6 +134,24 @@ public final class RaftLoop implements Executor {
     } finally {
       loopThread = null;
     }
+  }
+
+  /**
+   * Sets whether the node is idle. Its groups then skip beats. Their timeouts stay the same, so a
+   * failed leader is detected just as soon. Thread-safe.
+   */
+  public void setIdle(boolean isIdle) {
+    beatStride = isIdle ? IDLE_BEAT_STRIDE : 1;
+  }
+
+  /** Returns the current number of heartbeat periods between two beats. */
+  int beatStride() {
+    return beatStride;
+  }
+
+  /** Runs a task at the next beat, together with those of all other groups. Call it on the loop. */
+  void atNextBeat(Runnable task, int stride) {
+    timers.scheduleAtNextPoint(task, clock.nanos(), stride);
   }
 
   private boolean runTasks() {
@@ -236,6 +258,18 @@ public final class RaftLoop implements Executor {
   /** Sends queued heartbeats in this turn, instead of delaying them like commit notices. */
   void releaseHeartbeats() {
     outbox.release();
+  }
+
+  /** Call it on the loop before a leader publishes a commit. See {@link #hurryCommitNotices}. */
+  void expectCommitNotices() {
+    outbox.expect();
+  }
+
+  /** Sends the delayed commit notices soon, because a read on a follower may be waiting for one. */
+  public void hurryCommitNotices() {
+    if (outbox.hasDelayed()) {
+      execute(outbox::release);
+    }
   }
 
   /** Marks a node's current log entries as flushed once they are durable. */

@@ -40,6 +40,15 @@ final class Timers {
     add(task, origin + (due + gridNanos / 2) / gridNanos * gridNanos);
   }
 
+  /**
+   * Runs a task once, at the first grid point after {@code now} whose number is a multiple of
+   * {@code stride}.
+   */
+  void scheduleAtNextPoint(Runnable task, long now, int stride) {
+    long period = gridNanos * stride;
+    add(task, origin + ((now - origin) / period + 1) * period);
+  }
+
   private void add(Runnable task, long due) {
     waiting.add(new Timer(due, scheduled++, task));
   }

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.model.message.RaftMessage;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,12 @@ public final class MessageRouter implements PeerHandler {
 
   private static final System.Logger LOG = System.getLogger(MessageRouter.class.getName());
 
+  /**
+   * The size of undelivered frames above which large ones are dropped, and later resent by Raft.
+   */
+  private static final long MAX_QUEUED_BYTES = HeapShare.of(8, 256 << 20);
+
+  private final AtomicLong queuedBytes = new AtomicLong();
   private final NodeId self;
   private final long channel;
   private final Map<Long, RaftGroup> groups = new ConcurrentHashMap<>();
@@ -78,6 +86,10 @@ public final class MessageRouter implements PeerHandler {
 
   @Override
   public void received(String node, long group, Bytes payload) {
+    int bytes = payload.length();
+    if (bytes >= PeerOutbox.BULK_BYTES && queuedBytes.get() > MAX_QUEUED_BYTES) {
+      return;
+    }
     Frame frame;
     try {
       frame = Frame.decode(payload);
@@ -106,7 +118,15 @@ public final class MessageRouter implements PeerHandler {
             .add(new Delivery(recipient, envelope.message()));
       }
     }
-    perLoop.forEach((loop, deliveries) -> loop.execute(() -> deliver(deliveries)));
+    perLoop.forEach(
+        (loop, deliveries) -> {
+          queuedBytes.addAndGet(bytes);
+          loop.execute(
+              () -> {
+                queuedBytes.addAndGet(-bytes);
+                deliver(deliveries);
+              });
+        });
   }
 
   private static void deliver(List<Delivery> deliveries) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
@@ -26,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerOutbox implements Outbox {
   /** The size at which a message uses the bulk link, so that it does not delay small messages. */
-  private static final int BULK_BYTES = 16 << 10;
+  static final int BULK_BYTES = 64 << 10;
 
   /** The size at which a frame is sent without waiting for the end of the turn. */
   private static final int FRAME_BYTES = 256 << 10;
 
   /** The maximum size of the entries in one request. A single entry may be larger. */
-  static final int MAX_ENTRY_BYTES = 4 << 20;
+  static final int MAX_ENTRY_BYTES = HeapShare.of(128, 4 << 20);
 
   /** The estimated size of a message or entry, excluding its payload. */
   private static final int OVERHEAD_BYTES = 32;
@@ -86,6 +87,7 @@ final class PeerOutbox implements Outbox {
 
   private final MessageRouter router;
   private final Map<NodeId, Peer> peers = new HashMap<>();
+  private boolean hasQueued;
 
   PeerOutbox(MessageRouter router) {
     this.router = router;
@@ -95,12 +97,16 @@ final class PeerOutbox implements Outbox {
   public void send(RaftEndpoint target, RaftMessage message) {
     NodeId member = (NodeId) target;
     peers.computeIfAbsent(member.node(), Peer::new).add(member, message);
+    hasQueued = true;
   }
 
   @Override
   public void flush() {
-    peers.values().forEach(Peer::flush);
-    peers.keySet().removeIf(id -> !isReachable(id));
+    if (hasQueued) {
+      hasQueued = false;
+      peers.values().forEach(Peer::flush);
+      peers.keySet().removeIf(id -> !isReachable(id));
+    }
   }
 
   @Override

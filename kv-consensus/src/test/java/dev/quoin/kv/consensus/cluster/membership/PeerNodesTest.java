@@ -77,7 +77,7 @@ class PeerNodesTest {
 
   private void pass(Duration span) {
     for (long left = span.toMillis(); left > 0; left -= 20) {
-      nodes.forEach(node -> node.peerNodes.tick());
+      nodes.forEach(node -> node.peerNodes.tick(false));
       time.advance(Duration.ofMillis(20));
     }
   }

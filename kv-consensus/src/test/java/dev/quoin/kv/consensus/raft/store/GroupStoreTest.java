@@ -251,12 +251,13 @@ class GroupStoreTest {
     assertThatThrownBy(() -> store.persistLogEntries(List.of(RaftCodec.logEntry(1, 1, "text"))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("java.lang.String");
+    store.persistLogEntries(List.of(entry(1, 1)));
     files.fail(FileOperation.WRITE);
-    assertThatThrownBy(() -> store.persistLogEntries(List.of(entry(1, 1))))
+    assertThatThrownBy(() -> store.persistAndFlushTerm(term(1, A)))
         .isInstanceOf(IOException.class)
         .hasCauseInstanceOf(KvException.class);
     files.heal();
-    assertThatThrownBy(() -> store.persistAndFlushTerm(term(1, A)))
+    assertThatThrownBy(() -> store.persistLogEntries(List.of(entry(2, 1))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("an earlier write failed");
     assertThat(requireNonNull(restored()).getTermPersistentState().getTerm()).isZero();

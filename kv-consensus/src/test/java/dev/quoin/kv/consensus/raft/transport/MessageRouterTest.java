@@ -49,7 +49,7 @@ class MessageRouterTest {
         .setCommitIndex(0)
         .setLogEntries(entries)
         .setQuerySequenceNumber(0)
-        .setFlowControlSequenceNumber(0)
+        .setFlowControlSequenceNumber(entries.isEmpty() ? 0 : 1)
         .build();
   }
 

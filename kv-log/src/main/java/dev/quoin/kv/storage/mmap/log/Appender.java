@@ -7,13 +7,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records to the log. The payload is copied and checksummed outside the lock. Under the
- * lock, a writer only fills in the header, writes the record and publishes the new end.
+ * Appends records to the log, through a buffer that lets several of them share one write. The
+ * payload is checksummed outside the lock.
  */
 final class Appender {
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final byte[] PADDING = new byte[Frame.ALIGNMENT];
+
   private final LogDirectory directory;
   private final LiveFiles live;
   private final Failures failures;
@@ -28,6 +32,14 @@ final class Appender {
 
   private volatile LogFile tail;
   private volatile long end;
+
+  /** The position of the first buffered byte. */
+  private volatile long written;
+
+  // Guarded by appendLock.
+  private final ByteBuffer buffer;
+  private final byte[] header = new byte[Frame.HEADER_BYTES];
+
   private volatile @Nullable LogFile next;
 
   Appender(
@@ -45,10 +57,12 @@ final class Appender {
     this.watermark = watermark;
     this.tail = recovered.files().get(recovered.files().size() - 1);
     this.end = recovered.end();
+    this.written = end;
+    this.buffer = ByteBuffer.allocateDirect(Math.min(BUFFER_BYTES, options.fileBytes()));
     this.next = recovered.next();
   }
 
-  /** Returns the position of the next append. All records below it are readable. */
+  /** Returns the position of the next append. */
   long end() {
     return end;
   }
@@ -57,27 +71,92 @@ final class Appender {
     return tail;
   }
 
-  long append(ByteBuffer record) {
+  /** Appends a record. If {@code mayBuffer} is set, it is written by the next {@link #flush}. */
+  long append(ByteBuffer record, boolean mayBuffer) {
     int length = record.remaining();
-    byte[] bytes = new byte[Frame.sizeOf(length)];
-    record.get(record.position(), bytes, Frame.HEADER_BYTES, length);
-    int checksum = Frame.checksumOf(bytes, Frame.HEADER_BYTES, length);
+    int size = Frame.sizeOf(length);
+    CRC32C checksum = new CRC32C();
+    checksum.update(record.duplicate());
     appendLock.lock();
     try {
       failures.check(Outcome.NOT_APPLIED);
-      makeRoom(bytes.length);
+      if (!tail.fits(end, size)) {
+        writeBuffer();
+        makeRoom(size);
+      }
       long position = end;
-      Frame.putHeader(bytes, Frame.Kind.RECORD, length, checksum, position, watermark.getAsLong());
-      tail.write(ByteBuffer.wrap(bytes), position);
-      end = position + bytes.length;
+      Frame.putHeader(
+          header,
+          Frame.Kind.RECORD,
+          length,
+          (int) checksum.getValue(),
+          position,
+          watermark.getAsLong());
+      put(ByteBuffer.wrap(header));
+      put(record.duplicate());
+      put(ByteBuffer.wrap(PADDING, 0, size - Frame.HEADER_BYTES - length));
+      if (!mayBuffer) {
+        writeBuffer();
+      }
+      end = position + size;
       record.position(record.limit());
       return position;
     } catch (IOException e) {
+      // Appends continue after a full disk, so take back the part of this record that was copied.
+      written = Math.min(written, end);
+      buffer.position((int) (end - written));
       throw failures.latch(
           e, Outcome.IN_DOUBT, "cannot append %s bytes to %s".formatted(length, tail.path()));
     } finally {
       appendLock.unlock();
     }
+  }
+
+  /** Copies bytes to the buffer, which is written whenever it is full. */
+  private void put(ByteBuffer bytes) throws IOException {
+    for (int at = bytes.position(); at < bytes.limit(); ) {
+      if (!buffer.hasRemaining()) {
+        writeBuffer();
+      }
+      int part = Math.min(bytes.limit() - at, buffer.remaining());
+      buffer.put(buffer.position(), bytes, at, part).position(buffer.position() + part);
+      at += part;
+    }
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Guarded by appendLock.
+  private void writeBuffer() throws IOException {
+    int bytes = buffer.position();
+    if (bytes > 0) {
+      tail.write(buffer.slice(0, bytes), written);
+      buffer.clear();
+      written += bytes;
+    }
+  }
+
+  /** Writes the buffered records, and returns the position below which all are in the files. */
+  long flush() {
+    long wanted = end;
+    if (written >= wanted) {
+      return wanted;
+    }
+    appendLock.lock();
+    try {
+      failures.check(Outcome.IN_DOUBT);
+      writeBuffer();
+      return end;
+    } catch (IOException e) {
+      throw failures.latch(e, Outcome.IN_DOUBT, "cannot write to " + tail.path());
+    } finally {
+      appendLock.unlock();
+    }
+  }
+
+  /**
+   * Returns the position below which records can be read from the files, after a flush if possible.
+   */
+  long readableEnd() {
+    return failures.isLatched() ? Math.min(written, end) : flush();
   }
 
   /** Rolls to new files until a record of this size fits. */
@@ -108,6 +187,7 @@ final class Appender {
       next = null;
       live.add(following);
       tail = following;
+      written = following.start();
       end = following.start();
     }
   }

@@ -24,7 +24,7 @@ final class LogReader {
   }
 
   Bytes read(long position) {
-    if (position <= 0 || position % Frame.ALIGNMENT != 0 || position >= appender.end()) {
+    if (position <= 0 || position % Frame.ALIGNMENT != 0 || position >= appender.readableEnd()) {
       throw noRecord(position);
     }
     LogFile file = live.holding(position);
@@ -47,7 +47,7 @@ final class LogReader {
   /** Returns the first record at or after the frame boundary {@code from}, or {@code null}. */
   @Nullable Frame next(long from) {
     long position = from;
-    long end = appender.end();
+    long end = appender.readableEnd();
     while (position < end) {
       LogFile file = live.holding(position);
       if (file == null) {
@@ -79,7 +79,7 @@ final class LogReader {
     if (from <= first) {
       return first;
     }
-    long end = appender.end();
+    long end = appender.readableEnd();
     LogFile file = from >= end ? null : live.holding(from);
     if (file == null) {
       return from >= end ? end : first;
@@ -101,11 +101,11 @@ final class LogReader {
   /** Returns the position of the oldest record, or the end of the log if it is empty. */
   long firstPosition() {
     while (true) {
-      long end = appender.end();
+      long end = appender.readableEnd();
       LogFile first = live.all().get(0);
       try {
         Frame frame = next(first.start());
-        return frame == null ? Math.max(end, appender.end()) : frame.position();
+        return frame == null ? Math.max(end, appender.readableEnd()) : frame.position();
       } catch (KvException e) {
         if (!first.isDropped()) {
           throw e;
@@ -144,6 +144,6 @@ final class LogReader {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
         "position: %s (expected: the start of a record, below %s)"
-            .formatted(position, appender.end()));
+            .formatted(position, appender.readableEnd()));
   }
 }

@@ -116,6 +116,15 @@ public final class MmapLog implements PhysicalLog {
 
   @Override
   public long append(ByteBuffer record) {
+    return append(record, false);
+  }
+
+  @Override
+  public long appendBuffered(ByteBuffer record) {
+    return append(record, true);
+  }
+
+  private long append(ByteBuffer record, boolean mayBuffer) {
     int ticket = gate.enter();
     try {
       if (record.remaining() > MAX_RECORD_BYTES) {
@@ -123,7 +132,7 @@ public final class MmapLog implements PhysicalLog {
             ErrorCode.TOO_LARGE,
             "record: %s bytes (expected: <= %s)".formatted(record.remaining(), MAX_RECORD_BYTES));
       }
-      long position = appender.append(record);
+      long position = appender.append(record, mayBuffer);
       if (appender.needsNext() && preparing.compareAndSet(false, true)) {
         options.platform().scheduler().execute(this::prepareNext);
       }
@@ -337,7 +346,7 @@ public final class MmapLog implements PhysicalLog {
     public long sync(int waiting) {
       failures.check(Outcome.IN_DOUBT);
       long from = watermark.position();
-      long reached = appender.end();
+      long reached = appender.flush();
       long began = clock.nanos();
       try {
         for (LogFile file : live.all()) {

@@ -9,15 +9,22 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.ForwardingFile;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,5 +145,57 @@ class MmapLogFilesTest {
         .isInstanceOfSatisfying(
             KvException.class, refusal -> assertThat(refusal.code()).isEqualTo(code))
         .hasMessageContaining(file.getFileName().toString());
+  }
+
+  @Test
+  void bufferedRecordsShareOneWriteAndAreReadableBefore() {
+    AtomicInteger writes = new AtomicInteger();
+    FileStore counting =
+        new ForwardingFiles(files) {
+          @Override
+          public StorageFile open(Path path, OpenMode mode) throws IOException {
+            return new ForwardingFile(super.open(path, mode)) {
+              @Override
+              public void write(ByteBuffer source, long position) throws IOException {
+                writes.incrementAndGet();
+                super.write(source, position);
+              }
+            };
+          }
+        };
+    MmapLogOptions options =
+        options().withFileBytes(4 << 20).withPlatform(Platform.system().withFiles(counting));
+    try (MmapLog log = MmapLog.open(options)) {
+      writes.set(0);
+      for (int i = 0; i < 100; i++) {
+        log.appendBuffered(ByteBuffer.wrap(new byte[1000]));
+      }
+      assertThat(writes).hasValue(0);
+      log.sync();
+      assertThat(writes).hasValue(1);
+      assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
+
+      long position = log.appendBuffered(ByteBuffer.wrap(new byte[] {7}));
+      assertThat(log.read(position).toByteArray()).containsExactly(7);
+    }
+  }
+
+  @Test
+  void bufferedRecordsOfAnySizeSurviveRollsAndAClose() {
+    SplittableRandom random = new SplittableRandom(Seeds.next("buffered records"));
+    Map<Long, byte[]> records = new HashMap<>();
+    try (MmapLog log = MmapLog.open(options())) {
+      for (int i = 0; i < 300; i++) {
+        byte[] record = new byte[random.nextInt(1 << random.nextInt(1, 16))];
+        random.nextBytes(record);
+        ByteBuffer buffer = ByteBuffer.wrap(record);
+        records.put(
+            random.nextInt(5) == 0 ? log.append(buffer) : log.appendBuffered(buffer), record);
+      }
+    }
+    try (MmapLog log = MmapLog.open(options())) {
+      records.forEach(
+          (position, record) -> assertThat(log.read(position).toByteArray()).isEqualTo(record));
+    }
   }
 }

@@ -84,7 +84,8 @@ final class NettyPeerLink implements PeerLink {
       return false;
     }
     int bytes = payload.length() + MESSAGE_OVERHEAD;
-    if (queuedBytes.addAndGet(bytes) > settings.maxQueuedBytes()) {
+    long before = queuedBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > settings.maxQueuedBytes()) {
       queuedBytes.addAndGet(-bytes);
       return false;
     }

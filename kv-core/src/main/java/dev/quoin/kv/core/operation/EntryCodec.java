@@ -1,12 +1,11 @@
-package dev.quoin.kv.consensus.replica;
+package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.core.operation.CommandCodec;
-import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,46 +27,72 @@ import java.util.List;
  */
 public final class EntryCodec {
   /** The maximum size of an entry with several commands, including headers. */
-  static final int MAX_ENTRY_BYTES = 4 << 20;
+  public static final int MAX_ENTRY_BYTES = HeapShare.of(128, 4 << 20);
 
   /** The maximum size of a command: a 16 MiB value plus its key and other fields. */
-  static final int MAX_COMMAND_BYTES = (16 << 20) + (64 << 10);
+  public static final int MAX_COMMAND_BYTES = (16 << 20) + (64 << 10);
 
   /** The maximum number of commands per entry, which also bounds the size of their results. */
-  static final int MAX_COMMANDS = 4096;
+  public static final int MAX_COMMANDS = 4096;
 
   private static final int FORMAT = 1;
   private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
   private static final int COMMAND_HEAD_BYTES = Integer.BYTES;
 
+  /** Room for the session of one command, so that the buffer of a typical entry does not grow. */
+  private static final int SPARE_BYTES = 32;
+
   private EntryCodec() {}
 
   /** Returns whether an entry with {@code count} commands has space for another command. */
-  static boolean fits(int count, long bytes, int command) {
+  public static boolean fits(int count, long bytes, int command) {
     return count == 0
         || (count < MAX_COMMANDS
             && HEAD_BYTES + bytes + command + (count + 1L) * COMMAND_HEAD_BYTES <= MAX_ENTRY_BYTES);
   }
 
-  /** Builds an entry from encoded commands, which must satisfy {@link #fits}. */
-  static Bytes encode(long timestamp, List<Bytes> commands) {
-    int bytes = HEAD_BYTES;
-    for (Bytes command : commands) {
-      bytes += COMMAND_HEAD_BYTES + command.length();
+  /**
+   * Encodes the commands of an entry, which must satisfy {@link #fits}.
+   *
+   * @param bytes the approximate total size of the commands
+   * @param combine whether adjacent writes of a session become one {@link CombinedWrites} command
+   */
+  public static Bytes encode(
+      long timestamp, List<Submission> submissions, int bytes, boolean combine) {
+    BinaryWriter out = new BinaryWriter().reserve(HEAD_BYTES + bytes + SPARE_BYTES);
+    int[] starts = new int[submissions.size() + 1];
+    int count = 0;
+    skip(HEAD_BYTES, out);
+    for (int next = 0; next < submissions.size(); ) {
+      starts[count++] = out.length();
+      skip(COMMAND_HEAD_BYTES, out);
+      int run = combine ? CombinedWrites.runLength(submissions, next) : 1;
+      if (run == 1) {
+        CommandCodec.encode(submissions.get(next), out);
+      } else {
+        CombinedWrites.encode(submissions.subList(next, next + run), out);
+      }
+      next += run;
     }
-    byte[] entry = new byte[bytes];
-    ByteBuffer out = ByteBuffer.wrap(entry);
-    out.put((byte) FORMAT).putLong(timestamp).putInt(commands.size());
-    for (Bytes command : commands) {
-      out.putInt(command.length());
-      command.copyTo(entry, out.position());
-      out.position(out.position() + command.length());
+    starts[count] = out.length();
+    // The fixed-size fields are known only now. No other code has seen the array yet.
+    Bytes entry = out.finish();
+    ByteBuffer heads = ByteBuffer.wrap(UnsafeBytes.array(entry));
+    heads.put((byte) FORMAT).putLong(timestamp).putInt(count);
+    for (int i = 0; i < count; i++) {
+      heads.putInt(starts[i], starts[i + 1] - starts[i] - COMMAND_HEAD_BYTES);
     }
-    return UnsafeBytes.wrap(entry);
+    return entry;
+  }
+
+  private static void skip(int bytes, BinaryWriter out) {
+    for (int i = 0; i < bytes; i++) {
+      out.octet(0);
+    }
   }
 
   /** Returns the hybrid timestamp of a locally encoded entry, without validating the entry. */
-  static long timestamp(Bytes payload) {
+  public static long timestamp(Bytes payload) {
     return payload.asByteBuffer().getLong(1);
   }
 
@@ -103,7 +128,12 @@ public final class EntryCodec {
       int from = in.position();
       in.position(from + length);
       try {
-        commands.add(CommandCodec.decode(payload.slice(from, from + length)));
+        Bytes command = payload.slice(from, from + length);
+        if (CombinedWrites.isCombined(command)) {
+          CombinedWrites.decode(command, commands);
+        } else {
+          commands.add(CommandCodec.decode(command));
+        }
       } catch (KvException e) {
         throw new KvException(
             e.code() == ErrorCode.FORMAT_TOO_NEW ? e.code() : ErrorCode.DAMAGED,
@@ -115,7 +145,7 @@ public final class EntryCodec {
     if (in.hasRemaining()) {
       throw damaged(index, in.remaining() + " unexpected bytes follow the last command");
     }
-    return new LogEntry(index, timestamp, commands);
+    return new LogEntry(index, timestamp, commands, payload);
   }
 
   private static KvException damaged(long index, String why) {

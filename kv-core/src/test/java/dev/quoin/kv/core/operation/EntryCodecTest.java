@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.replica;
+package dev.quoin.kv.core.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,10 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
-import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -21,19 +18,75 @@ import org.junit.jupiter.api.Test;
 class EntryCodecTest {
   private static final List<Submission> COMMANDS =
       List.of(
-          Submission.of(TestGroup.put("k", "v")),
-          new Submission(5, 2, 1, TestGroup.putIfAbsent("a", "")),
+          Submission.of(put("k", Bytes.utf8("v"), Condition.ALWAYS)),
+          new Submission(5, 2, 1, put("a", Bytes.EMPTY, Condition.ABSENT)),
           Submission.of(new Command.RegisterSession(5)));
 
   private static Bytes encode(long timestamp, List<Submission> commands) {
-    return EntryCodec.encode(timestamp, commands.stream().map(CommandCodec::encode).toList());
+    return EntryCodec.encode(timestamp, commands, 0, false);
+  }
+
+  private static Operation put(String key, Bytes value, Condition condition) {
+    return new PutOperation(1, Bytes.utf8(key), value, condition, 0);
+  }
+
+  @Test
+  void combinedWritesHaveAFrozenForm() {
+    List<Submission> writes =
+        List.of(
+            new Submission(5, 9, 7, put("k", Bytes.utf8("v"), Condition.ALWAYS)),
+            new Submission(5, 8, 6, new DeleteOperation(1, Bytes.utf8("k"), Condition.ALWAYS)));
+    assertThat(HexFormat.of().formatHex(EntryCodec.encode(1, writes, 0, true).toByteArray()))
+        .isEqualTo(
+            "01"
+                + "0000000000000001"
+                + "00000001"
+                + "00000016"
+                + "010018"
+                + "0506"
+                + "0301"
+                + "0101016b01760000"
+                + "0200"
+                + "0201016b00");
+  }
+
+  @Test
+  void combiningKeepsEveryWriteAndItsSession() {
+    SplittableRandom random = new SplittableRandom(Seeds.next("combined writes"));
+    for (int round = 0; round < 500; round++) {
+      List<Submission> commands = new ArrayList<>();
+      for (int i = random.nextInt(40); i > 0; i--) {
+        long session = -random.nextInt(2);
+        long acknowledged = session == 0 ? 0 : random.nextLong(1L << random.nextInt(1, 62));
+        long sequence = session == 0 ? 0 : acknowledged + 1 + random.nextInt(1024);
+        Command command =
+            switch (random.nextInt(8)) {
+              case 0 -> new Command.RegisterSession(5);
+              case 1 -> new DeleteOperation(2, Bytes.utf8("d" + i), Condition.ABSENT);
+              default ->
+                  put("k" + i, Bytes.copyOf(new byte[random.nextInt(300)]), Condition.ALWAYS);
+            };
+        commands.add(new Submission(session, sequence, acknowledged, command));
+      }
+      Bytes entry = EntryCodec.encode(1, commands, random.nextInt(5_000), true);
+      assertThat(EntryCodec.decode(1, entry).submissions()).isEqualTo(commands);
+
+      byte[] damaged = entry.toByteArray();
+      damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+      try {
+        EntryCodec.decode(1, UnsafeBytes.wrap(damaged));
+      } catch (KvException e) {
+        assertThat(e.code()).isIn(ErrorCode.DAMAGED, ErrorCode.FORMAT_TOO_NEW);
+      }
+    }
   }
 
   @Test
   void whatGoesInComesOut() {
-    assertThat(EntryCodec.decode(9, encode(77, COMMANDS))).isEqualTo(new LogEntry(9, 77, COMMANDS));
+    assertThat(EntryCodec.decode(9, encode(77, COMMANDS)))
+        .isEqualTo(new LogEntry(9, 77, COMMANDS, encode(77, COMMANDS)));
     assertThat(EntryCodec.decode(1, encode(-1, List.of())))
-        .isEqualTo(new LogEntry(1, -1, List.of()));
+        .isEqualTo(new LogEntry(1, -1, List.of(), encode(-1, List.of())));
   }
 
   /** Entries of a released version must be read for ever. */
@@ -98,14 +151,15 @@ class EntryCodecTest {
     assertThat(EntryCodec.fits(0, 0, EntryCodec.MAX_COMMAND_BYTES)).isTrue();
     assertThat(EntryCodec.fits(1, 100, EntryCodec.MAX_ENTRY_BYTES)).isFalse();
     assertThat(EntryCodec.fits(EntryCodec.MAX_COMMANDS, 0, 1)).isFalse();
-    List<Bytes> commands = new ArrayList<>();
-    Bytes command = CommandCodec.encode(Submission.of(TestGroup.put("k", 100_000)));
+    List<Submission> commands = new ArrayList<>();
+    Submission command = Submission.of(put("k", Bytes.copyOf(new byte[100_000]), Condition.ALWAYS));
+    int length = CommandCodec.encode(command).length();
     long bytes = 0;
-    while (EntryCodec.fits(commands.size(), bytes, command.length())) {
+    while (EntryCodec.fits(commands.size(), bytes, length)) {
       commands.add(command);
-      bytes += command.length();
+      bytes += length;
     }
-    assertThat(EntryCodec.encode(1, commands).length())
+    assertThat(encode(1, commands).length())
         .isBetween(EntryCodec.MAX_ENTRY_BYTES - 100_100, EntryCodec.MAX_ENTRY_BYTES);
   }
 }

@@ -1,0 +1,194 @@
+package dev.quoin.kv.consensus.group;
+
+import dev.quoin.kv.consensus.peer.GroupPeers;
+import dev.quoin.kv.consensus.peer.LocalShard;
+import dev.quoin.kv.consensus.peer.Standing;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms the leaders of all groups on a node for linearizable reads, with one request to each
+ * peer at a time. Thread-safe and non-blocking. Needs {@link Feature#SHARED_READS}.
+ *
+ * <p>A leader's commit index covers every write that completed before a read began, unless a leader
+ * of a later term had been elected by then. That election would have raised the term of a majority.
+ * It is therefore enough to ask for the {@link Standing} of the leader and of a majority, in any
+ * order, after the read began. With three replicas, this node and one other make that majority, so
+ * even a follower needs only one round trip, and no Raft loop takes part.
+ */
+public final class ReadRounds {
+  /** The result of a round in which the replicas disagree, as during an election or a move. */
+  static final long UNCONFIRMED = 0;
+
+  /** How long a round waits for a peer. After that time, the client should try another node. */
+  static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  /** The confirmation of one group's leader. */
+  private static final class Round {
+    final long group;
+    final Standing own;
+    final CompletableFuture<Long> index = new CompletableFuture<>();
+
+    // Guarded by this.
+    private int missingVotes;
+    private int missingResponses;
+    private long commitIndex;
+
+    Round(long group, Standing own, int missingVotes, int responses) {
+      this.group = group;
+      this.own = own;
+      this.missingVotes = missingVotes;
+      this.missingResponses = responses;
+      this.commitIndex = own.commitIndex();
+    }
+
+    /** Counts a peer's standing, or its failure to respond. */
+    void count(Standing standing, @Nullable Throwable failure) {
+      long confirmed;
+      synchronized (this) {
+        missingResponses--;
+        if (own.agreesWith(standing)) {
+          missingVotes--;
+          commitIndex = Math.max(commitIndex, standing.commitIndex());
+        }
+        confirmed = missingVotes <= 0 ? commitIndex : UNCONFIRMED;
+        if (confirmed == UNCONFIRMED && missingResponses > 0) {
+          return;
+        }
+      }
+      // A follower whose leader is silent would wait just as long in a Raft round.
+      if (confirmed == UNCONFIRMED && failure != null && own.commitIndex() == 0) {
+        index.completeExceptionally(failure);
+      } else {
+        index.complete(confirmed);
+      }
+    }
+  }
+
+  /** The rounds that need one peer. A request counts only for those that began before it. */
+  private final class Peer {
+    final String node;
+    final SerialTask sender = new SerialTask(this::send);
+
+    // Guarded by this.
+    private List<Round> waiting = new ArrayList<>();
+    private boolean isInFlight;
+
+    Peer(String node) {
+      this.node = node;
+    }
+
+    synchronized void add(Round round) {
+      waiting.add(round);
+    }
+
+    private synchronized List<Round> take() {
+      List<Round> rounds = waiting;
+      waiting = new ArrayList<>();
+      // The other follower may have confirmed a round in the meantime.
+      rounds.removeIf(round -> round.index.isDone());
+      return rounds;
+    }
+
+    private void send() {
+      List<Round> rounds;
+      synchronized (this) {
+        if (isInFlight || waiting.isEmpty()) {
+          return;
+        }
+        rounds = take();
+        if (rounds.isEmpty()) {
+          return;
+        }
+        isInFlight = true;
+      }
+      List<Long> groups = new ArrayList<>(rounds.size());
+      rounds.forEach(round -> groups.add(round.group));
+      var unused =
+          calls
+              .standings(node, groups, clock.nanos() + TIMEOUT.toNanos())
+              .whenComplete(
+                  (standings, failure) -> together(() -> ended(rounds, standings, failure)));
+    }
+
+    private void ended(
+        List<Round> rounds, @Nullable List<Standing> standings, @Nullable Throwable failure) {
+      synchronized (this) {
+        isInFlight = false;
+        if (standings == null) {
+          // The waiting rounds would otherwise wait for a second timeout.
+          rounds.addAll(take());
+        }
+      }
+      for (int i = 0; i < rounds.size(); i++) {
+        rounds.get(i).count(standings == null ? Standing.NONE : standings.get(i), failure);
+      }
+    }
+  }
+
+  private final GroupPeers calls;
+  private final Clock clock;
+  private final Map<String, Peer> peers = new ConcurrentSkipListMap<>();
+
+  /** The number of threads inside {@link #together}, each of which sends when it leaves. */
+  private final AtomicInteger gathering = new AtomicInteger();
+
+  public ReadRounds(GroupPeers calls, Clock clock) {
+    this.calls = calls;
+    this.clock = clock;
+  }
+
+  /** Runs a task on the calling thread, and then sends one request per peer for its reads. */
+  public void together(Runnable task) {
+    gathering.incrementAndGet();
+    try {
+      task.run();
+    } finally {
+      gathering.decrementAndGet();
+      send();
+    }
+  }
+
+  private void send() {
+    peers.values().forEach(peer -> peer.sender.run());
+  }
+
+  /**
+   * Returns a read index as described in {@link LocalShard#readIndex}, or {@link #UNCONFIRMED}.
+   * Fails as NOT_APPLIED if the leader does not respond.
+   */
+  CompletableFuture<Long> confirm(GroupMember member) {
+    GroupMember.Voters voters = member.currentVoters();
+    Standing own = member.standing();
+    NodeId leader = member.leader();
+    boolean leads = member.self().equals(leader);
+    if (leader == null
+        || own.membershipIndex() != voters.index()
+        || (leads && own.commitIndex() == 0)) {
+      return CompletableFuture.completedFuture(UNCONFIRMED);
+    }
+    int missingVotes = voters.majority() - 1;
+    List<String> nodes = leads || missingVotes > 1 ? voters.otherNodes() : List.of(leader.name());
+    if (nodes.isEmpty()) {
+      return CompletableFuture.completedFuture(missingVotes == 0 ? own.commitIndex() : UNCONFIRMED);
+    }
+    Round round = new Round(member.group().id(), own, missingVotes, nodes.size());
+    for (String node : nodes) {
+      peers.computeIfAbsent(node, Peer::new).add(round);
+    }
+    if (gathering.get() == 0) {
+      send();
+    }
+    return round.index;
+  }
+}

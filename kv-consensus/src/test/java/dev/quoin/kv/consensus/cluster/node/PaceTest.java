@@ -1,0 +1,40 @@
+package dev.quoin.kv.consensus.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.consensus.replica.Worlds;
+import org.junit.jupiter.api.Test;
+
+class PaceTest {
+  private final Worlds.HandClock clock = new Worlds.HandClock();
+  private final Pace pace = new Pace(clock);
+  private int wakes;
+
+  private void pass(int seconds, boolean hasPendingWork) {
+    clock.forwardMillis(1_000L * seconds);
+    pace.update(hasPendingWork);
+  }
+
+  @Test
+  void becomesIdleAfterTheLastActivityAndWakesOnceForTheNext() {
+    pace.onWake(() -> wakes++);
+    pace.recordActivity();
+    pass(2, false);
+    pass(1, false);
+    assertThat(pace.isIdle()).isFalse();
+    pass(1, false);
+    assertThat(pace.isIdle()).isTrue();
+    assertThat(wakes).isZero();
+
+    pace.recordActivity();
+    pace.recordActivity();
+    assertThat(pace.isIdle()).isFalse();
+    assertThat(wakes).isEqualTo(1);
+  }
+
+  @Test
+  void isNotIdleWhileWorkIsPending() {
+    pass(60, true);
+    assertThat(pace.isIdle()).isFalse();
+  }
+}
