@@ -14,6 +14,14 @@ RUN mkdir /opt/quoin \
  && useradd --uid 7400 --gid 7400 --home-dir /data --no-create-home quoin \
  && install -d -o quoin -g quoin /data /backups
 
+# Archives the classes of a running cluster, so that nodes start sooner and need less memory.
+RUN cd /tmp \
+ && (timeout 20 env KV_JAVA_OPTS=-XX:DumpLoadedClassList=loaded kv dev --in-process --port 0 || test $? = 124) \
+ && grep -v '^@.*\(picocli\|quoin/kv/cli\)' loaded >list \
+ && java -Xshare:dump -XX:SharedClassListFile=list -XX:SharedArchiveFile=/opt/quoin/lib/node-classes \
+      -cp /opt/quoin/lib/quoin.jar \
+ && rm -r loaded list quoin-dev
+
 # A numeric ID lets Kubernetes verify that the user is not root.
 USER 7400:7400
 WORKDIR /data

@@ -10,10 +10,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,35 @@ class DistributionTest {
     watched.environment().put("KV_JAVA_OPTS", "-Xlog:class+load");
     assertThat(Distribution.text(watched.start()).lines())
         .anyMatch(line -> line.contains("dev.quoin.kv.cli.Main source: shared objects file"));
+  }
+
+  @Test
+  void aNodeHasJvmDefaultsThatGiveWayToTheUsersFlags() throws Exception {
+    assertThat(flagsOfANode("KV_JAVA_OPTS", ""))
+        .containsKeys("MaxHeapSize", "MaxDirectMemorySize", "MaxNewSize");
+    for (String variable : List.of("KV_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
+      assertThat(flagsOfANode(variable, "-Xmx100m -XX:+UseParallelGC -XX:MaxInlineLevel=7"))
+          .containsEntry("MaxHeapSize", Long.toString(100 << 20))
+          .containsEntry("MaxInlineLevel", "7")
+          .containsEntry("MaxDirectMemorySize", Long.toString(75 << 20));
+    }
+    assertThat(flagsOfANode("KV_JAVA_OPTS", "-Xmx64m"))
+        .containsEntry("MaxNewSize", Long.toString(16 << 20));
+    assertThat(flagsOfANode("KV_JAVA_OPTS", "-Xms1g -Xmx1g"))
+        .containsEntry("InitialHeapSize", Long.toString(1 << 30));
+  }
+
+  private static Map<String, String> flagsOfANode(String variable, String flags) throws Exception {
+    ProcessBuilder node =
+        kv.builder(kv.home().resolve("bin/kv"), "server", "--help").redirectErrorStream(true);
+    node.environment().put(variable, flags + " -XX:+PrintCommandLineFlags");
+    String output = Distribution.text(node.start());
+    assertThat(output).contains("Run a node.").doesNotContainIgnoringCase("warning");
+    return Pattern.compile("-XX:(\\w+)=(\\S+)")
+        .matcher(output)
+        .results()
+        .collect(
+            Collectors.toMap(flag -> flag.group(1), flag -> flag.group(2), (first, last) -> last));
   }
 
   private static boolean isKept(Path cache) throws IOException {
