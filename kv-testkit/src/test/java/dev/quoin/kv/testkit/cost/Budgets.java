@@ -20,6 +20,9 @@ record Budgets(Map<String, Cost> rows) {
 
   private static final double ALLOCATION_MARGIN = 0.05;
 
+  /** Only a row that counts many operations as one allocates more than this. */
+  private static final int MANY_OPERATIONS_BYTES = 1 << 20;
+
   /** Where the budgets were measured. Other JDKs and systems allocate a little more or less. */
   private static final boolean REFERENCE_PLATFORM =
       Runtime.version().feature() == 17 && OS.LINUX.isCurrentOs();
@@ -69,11 +72,16 @@ record Budgets(Map<String, Cost> rows) {
     }
   }
 
-  /** The margin stays below the size of a large value, so that one more copy of it fails. */
+  /**
+   * For a single operation, the margin stays below the size of a large value, so that one more copy
+   * of it fails.
+   */
   private static boolean matches(Cost cost, Cost budget) {
     Cost excess = cost.minus(budget);
     double margin = LARGE_VALUE_BYTES / 2.0;
-    if (REFERENCE_PLATFORM) {
+    if (budget.allocatedBytes() > MANY_OPERATIONS_BYTES) {
+      margin = budget.allocatedBytes() * ALLOCATION_MARGIN;
+    } else if (REFERENCE_PLATFORM) {
       margin = Math.min(margin, budget.allocatedBytes() * ALLOCATION_MARGIN);
     }
     return Math.abs(excess.allocatedBytes()) <= margin
