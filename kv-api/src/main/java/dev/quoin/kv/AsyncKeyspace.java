@@ -59,7 +59,11 @@ public interface AsyncKeyspace {
 
   /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   default CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value, Expiry expiry) {
-    return put(key, value, PutOptions.ifAbsent().expires(expiry))
+    return putIf(key, value, PutOptions.ifAbsent().expires(expiry));
+  }
+
+  private CompletableFuture<Optional<Version>> putIf(Bytes key, Bytes value, PutOptions options) {
+    return put(key, value, options)
         .handle(
             (version, failure) -> {
               Throwable cause =
@@ -76,6 +80,12 @@ public interface AsyncKeyspace {
 
   /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */
   CompletableFuture<Optional<Version>> compareAndSet(Bytes key, Version expected, Bytes value);
+
+  /** Also sets the expiry; see {@link Keyspace#compareAndSet(Bytes, Version, Bytes, Expiry)}. */
+  default CompletableFuture<Optional<Version>> compareAndSet(
+      Bytes key, Version expected, Bytes value, Expiry expiry) {
+    return putIf(key, value, PutOptions.ifVersion(expected).expires(expiry));
+  }
 
   /** Deletes an entry; see {@link Keyspace#delete(Bytes)}. */
   default CompletableFuture<Boolean> delete(Bytes key) {

@@ -84,6 +84,13 @@ public final class AsyncTypedKeyspace<K, V> {
     return call(() -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value)));
   }
 
+  /** Also sets the expiry; see {@link Keyspace#compareAndSet(Bytes, Version, Bytes, Expiry)}. */
+  public CompletableFuture<Optional<Version>> compareAndSet(
+      K key, Version expected, V value, Expiry expiry) {
+    return call(
+        () -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value), expiry));
+  }
+
   /** Deletes an entry; see {@link Keyspace#delete(Bytes)}. */
   public CompletableFuture<Boolean> delete(K key) {
     return delete(key, DeleteOptions.ALWAYS);

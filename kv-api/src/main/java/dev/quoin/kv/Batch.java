@@ -25,6 +25,16 @@ public final class Batch {
     return writes;
   }
 
+  /** Returns whether any put has an expiry other than {@link Expiry#NEVER}. */
+  public boolean hasExpiry() {
+    for (Write write : writes) {
+      if (write instanceof Put put && !(put.expiry() instanceof Expiry.Never)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** A single write in a batch: a {@link Put} or a {@link Delete}. */
   public sealed interface Write {
     /** Returns the key that this write affects. */
@@ -32,16 +42,23 @@ public final class Batch {
   }
 
   /**
-   * A write that stores a value with no expiration time.
+   * A write that stores a value.
    *
    * @param key the key
    * @param value the new value
+   * @param expiry when the entry expires
    */
-  public record Put(Bytes key, Bytes value) implements Write {
+  public record Put(Bytes key, Bytes value, Expiry expiry) implements Write {
     /** Creates a put, throwing {@link NullPointerException} if an argument is null. */
     public Put {
       Objects.requireNonNull(key, "key");
       Objects.requireNonNull(value, "value");
+      Objects.requireNonNull(expiry, "expiry");
+    }
+
+    /** Creates a put of an entry that never expires. */
+    public Put(Bytes key, Bytes value) {
+      this(key, value, Expiry.NEVER);
     }
   }
 
@@ -63,9 +80,17 @@ public final class Batch {
 
     private Builder() {}
 
-    /** Adds a put of {@code value} under {@code key}. */
+    /** Adds a put of an entry that never expires. */
     public Builder put(Bytes key, Bytes value) {
-      writes.add(new Put(key, value));
+      return put(key, value, Expiry.NEVER);
+    }
+
+    /**
+     * Adds a put of an entry with the given expiry. {@link Expiry#KEPT} keeps the expiration time
+     * that the entry had before the batch.
+     */
+    public Builder put(Bytes key, Bytes value, Expiry expiry) {
+      writes.add(new Put(key, value, expiry));
       return this;
     }
 

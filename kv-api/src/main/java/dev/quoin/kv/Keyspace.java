@@ -109,8 +109,31 @@ public interface Keyspace {
    * @return the version of the new entry, or empty if the key already had a value
    */
   default Optional<Version> putIfAbsent(Bytes key, Bytes value, Expiry expiry) {
+    return putIf(key, value, PutOptions.ifAbsent().expires(expiry));
+  }
+
+  /**
+   * Atomically replaces a value if the entry has the {@code expected} version. This clears the
+   * expiration time; to keep it, pass {@link Expiry#KEPT} to {@link #compareAndSet(Bytes, Version,
+   * Bytes, Expiry)}.
+   *
+   * @return the new version, or empty if the key is absent or has a different version
+   */
+  Optional<Version> compareAndSet(Bytes key, Version expected, Bytes value);
+
+  /**
+   * Atomically replaces a value and sets its expiry if the entry has the {@code expected} version.
+   * {@link Expiry#KEPT} leaves the expiration time as it is.
+   *
+   * @return the new version, or empty if the key is absent or has a different version
+   */
+  default Optional<Version> compareAndSet(Bytes key, Version expected, Bytes value, Expiry expiry) {
+    return putIf(key, value, PutOptions.ifVersion(expected).expires(expiry));
+  }
+
+  private Optional<Version> putIf(Bytes key, Bytes value, PutOptions options) {
     try {
-      return Optional.of(put(key, value, PutOptions.ifAbsent().expires(expiry)));
+      return Optional.of(put(key, value, options));
     } catch (KvException e) {
       if (e.code() == ErrorCode.CONDITION_FAILED) {
         return Optional.empty();
@@ -118,15 +141,6 @@ public interface Keyspace {
       throw e;
     }
   }
-
-  /**
-   * Atomically replaces a value if the entry has the {@code expected} version. This clears the
-   * expiration time; to keep it, call {@code put} with {@link PutOptions#ifVersion} and {@link
-   * Expiry#KEPT}.
-   *
-   * @return the new version, or empty if the key is absent or has a different version
-   */
-  Optional<Version> compareAndSet(Bytes key, Version expected, Bytes value);
 
   /** Deletes an entry, and returns whether it existed. */
   default boolean delete(Bytes key) {

@@ -58,6 +58,10 @@ public interface Kv extends AutoCloseable {
    * has changed. Otherwise the function runs again, until the store's default timeout elapses, so
    * <b>it must have no side effects</b>.
    *
+   * <p>The function must read and write through its {@link Transaction}, or through {@link
+   * TypedKeyspace#in}. A call on a {@link Keyspace} or {@link TypedKeyspace} itself is not part of
+   * the transaction, and the first such write to each keyspace logs a warning.
+   *
    * <p>If the function throws an exception, nothing is written and the exception propagates to the
    * caller. However, the function may first be run again if the data it read has changed.
    *

@@ -15,6 +15,12 @@ public final class TypedBatch<K, V> {
     return this;
   }
 
+  /** Adds a put with the given expiry; see {@link Batch.Builder#put(Bytes, Bytes, Expiry)}. */
+  public TypedBatch<K, V> put(K key, V value, Expiry expiry) {
+    writes.put(codecs.key(key), codecs.value(value), expiry);
+    return this;
+  }
+
   /** Adds a delete of {@code key}. */
   public TypedBatch<K, V> delete(K key) {
     writes.delete(codecs.key(key));

@@ -24,15 +24,19 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
   }
 
   K key(Entry entry) {
-    return decode(keys, entry.key(), entry.key(), "a key");
+    return decodeKey(entry.key());
   }
 
-  V value(Entry entry) {
-    return decode(values, entry.value(), entry.key(), "a value");
+  K decodeKey(Bytes key) {
+    return decode(keys, key, key, "a key");
+  }
+
+  V decodeValue(Bytes key, Bytes value) {
+    return decode(values, value, key, "a value");
   }
 
   TypedEntry<K, V> entry(Entry entry) {
-    return new TypedEntry<>(key(entry), value(entry), entry.version());
+    return new TypedEntry<>(key(entry), decodeValue(entry.key(), entry.value()), entry.version());
   }
 
   TypedPage<K, V> page(Page page) {

@@ -48,6 +48,23 @@ public final class TypedKeyspace<K, V> {
     return new AsyncTypedKeyspace<>(keyspace.async(), codecs);
   }
 
+  /**
+   * Returns a view of this keyspace whose reads and writes belong to a transaction of the same
+   * store. Calls on this object itself never do, even inside the transaction function.
+   *
+   * <pre>{@code
+   * kv.transact(tx -> {
+   *   Order order = orders.in(tx).get(id).orElseThrow().value();
+   *   orders.in(tx).put(id, order.paid());
+   *   revenue.in(tx).increment(order.shop(), order.cents());
+   *   return order;
+   * });
+   * }</pre>
+   */
+  public TypedTransaction<K, V> in(Transaction transaction) {
+    return new TypedTransaction<>(transaction, codecs);
+  }
+
   /** Returns the entry for a key, or empty if it is absent; see {@link Keyspace#get(Bytes)}. */
   public Optional<TypedEntry<K, V>> get(K key) {
     return get(key, ReadOptions.DEFAULT);
@@ -98,6 +115,11 @@ public final class TypedKeyspace<K, V> {
     return keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value));
   }
 
+  /** Also sets the expiry; see {@link Keyspace#compareAndSet(Bytes, Version, Bytes, Expiry)}. */
+  public Optional<Version> compareAndSet(K key, Version expected, V value, Expiry expiry) {
+    return keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value), expiry);
+  }
+
   /** Deletes an entry, and returns whether it existed; see {@link Keyspace#delete(Bytes)}. */
   public boolean delete(K key) {
     return delete(key, DeleteOptions.ALWAYS);
@@ -145,6 +167,26 @@ public final class TypedKeyspace<K, V> {
    */
   public KeyRange range(K from, K to) {
     return KeyRange.of(codecs.key(from), codecs.key(to));
+  }
+
+  /** Returns the range of the keys whose encoding starts with that of {@code prefix}. */
+  public KeyRange prefix(K prefix) {
+    return KeyRange.prefix(codecs.key(prefix));
+  }
+
+  /** Returns the range that contains only {@code key}. */
+  public KeyRange single(K key) {
+    return KeyRange.single(codecs.key(key));
+  }
+
+  /** Watches a range for changes from now on; see {@link Keyspace#watch(KeyRange)}. */
+  public TypedWatch<K, V> watch(KeyRange range) {
+    return watch(range, WatchOptions.DEFAULT);
+  }
+
+  /** Opens a watch with the given options; see {@link Keyspace#watch(KeyRange, WatchOptions)}. */
+  public TypedWatch<K, V> watch(KeyRange range, WatchOptions options) {
+    return new TypedWatch<>(keyspace.watch(range, options), codecs);
   }
 
   /** Returns the number of entries in a range; see {@link Keyspace#count}. */

@@ -4,7 +4,9 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
@@ -130,6 +132,10 @@ final class MixedClusterTest {
 
   /** Nothing here may put a command into the log that the earlier build cannot read. */
   private void useNewerFeatures(KvClient kv) throws InterruptedException {
+    Batch expiring = Batch.builder().put(utf8("a"), utf8("1"), Expiry.KEPT).build();
+    assertThatThrownBy(() -> kv.keyspace("default").batch(expiring))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
     if (release == Release.FIRST) {
       assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
           .isInstanceOfSatisfying(

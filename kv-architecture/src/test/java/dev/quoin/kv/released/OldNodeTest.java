@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -65,6 +66,9 @@ final class OldNodeTest {
       refused(() -> keyspace.put(utf8("a"), utf8("2"), expiring));
       refused(() -> keyspace.increment(utf8("a"), 1));
       refused(() -> keyspace.expiry(utf8("a")));
+      refused(
+          () ->
+              keyspace.batch(Batch.builder().put(utf8("a"), utf8("2"), expiring.expiry()).build()));
       assertThat(keyspace.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("1"));
     }
   }

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -78,6 +79,30 @@ public final class ClusterAdmin {
    */
   public void createKeyspace(String name, String pool, RouteRule rule) {
     change(new Request.CreateKeyspace(name, pool, rule));
+  }
+
+  /**
+   * Creates a keyspace whose keys are spread over all shards of the first pool, if that is
+   * possible. This suits a library that would otherwise let its first write create the keyspace in
+   * one shard.
+   *
+   * @return false if the keyspace exists, the store is not a cluster, or the user may not create
+   *     keyspaces
+   */
+  public boolean trySpreadKeyspace(String name) {
+    try {
+      if (map().keyspaces().containsKey(name)) {
+        return false;
+      }
+      createKeyspace(name, "", RouteRule.whole());
+      return true;
+    } catch (KvException e) {
+      if (Set.of(ErrorCode.CONDITION_FAILED, ErrorCode.UNSUPPORTED, ErrorCode.FORBIDDEN)
+          .contains(e.code())) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /**

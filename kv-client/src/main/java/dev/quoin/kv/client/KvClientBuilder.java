@@ -88,14 +88,18 @@ public final class KvClientBuilder {
   }
 
   /**
-   * Adds node addresses of the form {@code host:port}. At least one is required. The client
-   * discovers the other nodes of a cluster from the shard map.
+   * Adds node addresses of the form {@code host:port}. An argument may be a comma-separated list,
+   * as {@code kv dev} prints it. At least one is required. The client discovers the other nodes of
+   * a cluster from the shard map.
    *
    * @throws KvException {@code INVALID_ARGUMENT} if an address is malformed
    */
   public KvClientBuilder endpoints(String... hostsAndPorts) {
-    for (String text : hostsAndPorts) {
-      Endpoint endpoint = Endpoint.parse(text);
+    if (hostsAndPorts.length == 0) {
+      return this;
+    }
+    for (String text : String.join(",", hostsAndPorts).split(",", -1)) {
+      Endpoint endpoint = Endpoint.parse(text.strip());
       if (endpoint.port() == 0) {
         throw Settings.invalid("endpoint", text, "a port from 1 to 65535");
       }

@@ -14,6 +14,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -67,18 +68,18 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Version> put(Bytes key, Bytes value, PutOptions options) {
-    return call(keyspace -> keyspace.put(key, value, options));
+    return write(keyspace -> keyspace.put(key, value, options));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value) {
-    return call(keyspace -> keyspace.putIfAbsent(key, value));
+    return write(keyspace -> keyspace.putIfAbsent(key, value));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> compareAndSet(
       Bytes key, Version expected, Bytes value) {
-    return call(keyspace -> keyspace.compareAndSet(key, expected, value));
+    return write(keyspace -> keyspace.compareAndSet(key, expected, value));
   }
 
   @Override
@@ -89,22 +90,22 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   @Override
   public <T> CompletableFuture<T> update(
       Bytes key, Edit edit, Function<Response.Updated, T> result) {
-    return call(keyspace -> result.apply(keyspace.update(key, edit)));
+    return write(keyspace -> result.apply(keyspace.update(key, edit)));
   }
 
   @Override
   public CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options) {
-    return call(keyspace -> keyspace.delete(key, options));
+    return write(keyspace -> keyspace.delete(key, options));
   }
 
   @Override
   public CompletableFuture<Long> deleteRange(KeyRange range) {
-    return call(keyspace -> keyspace.deleteRange(range));
+    return write(keyspace -> keyspace.deleteRange(range));
   }
 
   @Override
   public CompletableFuture<Version> batch(Batch batch) {
-    return call(keyspace -> keyspace.batch(batch));
+    return write(keyspace -> keyspace.batch(batch));
   }
 
   @Override
@@ -115,6 +116,11 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   @Override
   public CompletableFuture<Long> count(KeyRange range) {
     return call(keyspace -> keyspace.count(range));
+  }
+
+  private <T> CompletableFuture<T> write(Function<EmbeddedKeyspace, T> operation) {
+    EscapedWrites.checkWrite(name());
+    return call(operation);
   }
 
   private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> operation) {

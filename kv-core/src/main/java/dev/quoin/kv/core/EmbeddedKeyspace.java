@@ -16,6 +16,7 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -92,6 +93,7 @@ final class EmbeddedKeyspace implements Edits.Blocking {
   @Override
   public Version put(Bytes key, Bytes value, PutOptions options) {
     if (PutOptions.ALWAYS.equals(options)) {
+      EscapedWrites.checkWrite(name);
       return writes.put(key, value, timeoutNanos);
     }
     Result result = execute(new Request.Put(name, key, value, options));
@@ -134,6 +136,7 @@ final class EmbeddedKeyspace implements Edits.Blocking {
 
   @Override
   public long deleteRange(KeyRange range) {
+    EscapedWrites.checkWrite(name);
     return writes.deleteRange(range, deadline());
   }
 
@@ -159,6 +162,7 @@ final class EmbeddedKeyspace implements Edits.Blocking {
   }
 
   private Result execute(Request write) {
+    EscapedWrites.checkWrite(name);
     return writes.execute(write, null, deadline());
   }
 

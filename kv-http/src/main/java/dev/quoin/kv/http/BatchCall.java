@@ -56,8 +56,9 @@ final class BatchCall {
       String operation = json.nextFieldName();
       json.nextToken();
       if ("put".equals(operation)) {
-        JsonFields fields = JsonFields.read(json, operation, List.of("key", "value"));
-        batch.put(fields.bytes("key"), fields.bytes("value"));
+        JsonFields fields =
+            JsonFields.read(json, operation, List.of("key", "value", JsonFields.TTL));
+        batch.put(fields.bytes("key"), fields.bytes("value"), fields.expiry());
       } else {
         expect("delete".equals(operation));
         batch.delete(JsonFields.read(json, "delete", List.of("key")).bytes("key"));

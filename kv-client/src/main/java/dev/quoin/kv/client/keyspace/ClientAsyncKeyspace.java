@@ -14,6 +14,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -126,6 +127,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   }
 
   private Request putRequest(Bytes key, Bytes value, PutOptions options) {
+    EscapedWrites.checkWrite(name);
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(options, "options");
@@ -147,11 +149,13 @@ public final class ClientAsyncKeyspace implements Edits.Async {
 
   @Override
   public <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> result) {
+    EscapedWrites.checkWrite(name);
     return call(key, new Request.Update(name, key, edit), Response.Updated.class, result);
   }
 
   @Override
   public CallFuture<Boolean> delete(Bytes key, DeleteOptions options) {
+    EscapedWrites.checkWrite(name);
     Objects.requireNonNull(options, "options");
     Request request = new Request.Delete(name, key, options);
     return call(
@@ -167,6 +171,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
 
   @Override
   public CallFuture<Long> deleteRange(KeyRange range) {
+    EscapedWrites.checkWrite(name);
     Request.DeleteRange request =
         new Request.DeleteRange(name, Objects.requireNonNull(range, "range"));
     return calls.call(
@@ -178,6 +183,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
 
   @Override
   public CallFuture<Version> batch(Batch batch) {
+    EscapedWrites.checkWrite(name);
     Request request = new Request.Batch(name, Objects.requireNonNull(batch, "batch"));
     return calls.call(timeoutNanos, request, Response.Written.class, Response.Written::version);
   }

@@ -67,7 +67,9 @@ record Change(
       List<Bytes> keys = page.entries().stream().map(Entry::key).toList();
       return removal(
           range.keyspace(), keys, keys.size(), page.more() || keys.size() == range.limit());
-    } else if (command instanceof BatchOperation batch) {
+    } else if (command instanceof BatchOperation batch
+        && batch.writes().stream()
+            .noneMatch(write -> BatchOperation.lifespan(write) == Lifespan.KEPT)) {
       return batch(batch);
     }
     throw KvException.notApplied(
@@ -117,7 +119,11 @@ record Change(
           for (dev.quoin.kv.Batch.Write write : last.values()) {
             cells.add(
                 write instanceof dev.quoin.kv.Batch.Put put
-                    ? Cell.put(keyspace, put.key(), stamp, put.value())
+                    ? Cell.put(
+                        keyspace,
+                        put.key(),
+                        stamp.withLifespan(BatchOperation.lifespan(put), ValueHeader.NEVER),
+                        put.value())
                     : Cell.removal(keyspace, write.key(), stamp));
           }
           return cells;

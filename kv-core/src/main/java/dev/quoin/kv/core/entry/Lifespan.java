@@ -2,6 +2,7 @@ package dev.quoin.kv.core.entry;
 
 import dev.quoin.kv.Expiry;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Encodes the expiry of a write as one number: {@link ValueHeader#NEVER}, {@link #KEPT}, an
@@ -27,6 +28,18 @@ public final class Lifespan {
           : at.moment().getEpochSecond() <= 0 ? 1 : Math.max(1, at.moment().toEpochMilli());
     }
     return expiry instanceof Expiry.Kept ? KEPT : ValueHeader.NEVER;
+  }
+
+  /** Returns the expiry that {@link #of} encodes as the given lifespan. */
+  public static Expiry toExpiry(long lifespan) {
+    if (lifespan == ValueHeader.NEVER) {
+      return Expiry.NEVER;
+    } else if (lifespan == KEPT) {
+      return Expiry.KEPT;
+    }
+    return lifespan < 0
+        ? Expiry.after(Duration.ofMillis(-lifespan))
+        : Expiry.at(Instant.ofEpochMilli(lifespan));
   }
 
   /** Returns whether a write with this lifespan adds a record to the expiry index. */

@@ -2,13 +2,18 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes and deletes several entries atomically. The last write of a key wins. */
 public record BatchOperation(int keyspace, List<Batch.Write> writes) implements Operation {
@@ -30,27 +35,57 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
   }
 
   static BatchOperation decode(BinaryReader in) {
+    return decode(in, false);
+  }
+
+  static BatchOperation decodeExpiring(BinaryReader in) {
+    return decode(in, true);
+  }
+
+  private static BatchOperation decode(BinaryReader in, boolean hasExpiry) {
     int keyspace = CommandCodec.keyspace(in);
     int count = in.number("writes", 0, in.remaining() / MIN_WRITE_BYTES);
     List<Batch.Write> writes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Bytes key = CommandCodec.key(in);
       Bytes value = in.optional("value", CommandCodec.MAX_VALUE_BYTES);
-      writes.add(value == null ? new Batch.Delete(key) : new Batch.Put(key, value));
+      writes.add(
+          value == null
+              ? new Batch.Delete(key)
+              : new Batch.Put(
+                  key, value, hasExpiry ? Lifespan.toExpiry(in.number()) : Expiry.NEVER));
     }
     return new BatchOperation(keyspace, writes);
   }
 
   @Override
   public Type type() {
-    return Type.BATCH;
+    return hasExpiry() ? Type.EXPIRING_BATCH : Type.BATCH;
+  }
+
+  private boolean hasExpiry() {
+    for (Batch.Write write : writes) {
+      if (lifespan(write) != ValueHeader.NEVER) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the {@link Lifespan} of a put, or {@link ValueHeader#NEVER} for a delete. */
+  public static long lifespan(Batch.Write write) {
+    return write instanceof Batch.Put put ? Lifespan.of(put.expiry()) : ValueHeader.NEVER;
   }
 
   @Override
   public void encodeFields(BinaryWriter out) {
+    boolean hasExpiry = hasExpiry();
     out.number(keyspace).number(writes.size());
     for (Batch.Write write : writes) {
       out.bytes(write.key()).optional(write instanceof Batch.Put put ? put.value() : null);
+      if (hasExpiry && write instanceof Batch.Put) {
+        out.number(lifespan(write));
+      }
     }
   }
 
@@ -66,18 +101,35 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
 
   @Override
   public Result execute(WriteView view) {
+    int records = writes.size();
     long bytes = 0;
+    // Entries are read before any write, because only some views show a command its own changes.
+    Map<Bytes, @Nullable StoredEntry> before = new HashMap<>();
     for (Batch.Write write : writes) {
       bytes += write.key().length();
       bytes += write instanceof Batch.Put put ? put.value().length() : 0;
+      long lifespan = lifespan(write);
+      if (lifespan == Lifespan.KEPT) {
+        before.put(write.key(), view.find(keyspace, write.key()));
+      } else if (Lifespan.isIndexed(lifespan)) {
+        records++;
+        bytes += write.key().length();
+      }
     }
-    if (!view.hasRoom(writes.size(), bytes)) {
+    if (!view.hasRoom(records, bytes)) {
       return Result.Refused.entryTooLarge();
     }
     ValueHeader stamp = view.stamp();
     for (Batch.Write write : writes) {
       if (write instanceof Batch.Put put) {
-        view.put(keyspace, put.key(), put.value(), stamp);
+        long lifespan = lifespan(put);
+        view.write(
+            keyspace,
+            put.key(),
+            put.value(),
+            lifespan,
+            lifespan == Lifespan.KEPT ? before.get(put.key()) : null,
+            stamp);
       } else {
         view.remove(keyspace, write.key());
       }

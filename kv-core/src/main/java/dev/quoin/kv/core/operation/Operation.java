@@ -30,7 +30,8 @@ public interface Operation extends Command {
     EXPIRE(9, ExpireOperation::decode),
     READ(11, ReadOperation::decode),
     TRANSACT(12, TransactOperation::decode),
-    LEASE(22, LeaseOperation::decode);
+    LEASE(22, LeaseOperation::decode),
+    EXPIRING_BATCH(25, BatchOperation::decodeExpiring);
 
     private static final @Nullable Type[] BY_NUMBER = new Type[256];
 

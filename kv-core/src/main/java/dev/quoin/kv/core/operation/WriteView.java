@@ -46,16 +46,27 @@ public interface WriteView {
     if (!(isIndexed ? hasRoom(2, bytes + key.length()) : hasRoom(1, bytes))) {
       return null;
     }
-    long current = before == null ? ValueHeader.NEVER : before.header().expiresAtMillis();
     ValueHeader stamp = stamp();
+    write(keyspace, key, value, lifespan, before, stamp);
+    return stamp.version();
+  }
+
+  /** Writes an entry for which the caller has checked {@link #hasRoom}, with the given stamp. */
+  default void write(
+      int keyspace,
+      Bytes key,
+      Bytes value,
+      long lifespan,
+      @Nullable StoredEntry before,
+      ValueHeader stamp) {
+    long current = before == null ? ValueHeader.NEVER : before.header().expiresAtMillis();
     ValueHeader header = stamp.withLifespan(lifespan, current);
     put(keyspace, key, value, header);
-    if (isIndexed) {
+    if (Lifespan.isIndexed(lifespan)) {
       long now = HybridLogicalClock.millis(stamp.timestamp());
       Bytes record = ExpiryIndex.key(keyspace, key, header.expiresAtMillis(), now);
       put(ExpiryIndex.KEYSPACE, record, ExpiryIndex.value(key), stamp);
     }
-    return stamp.version();
   }
 
   /** Deletes an entry if it exists. */

@@ -29,7 +29,8 @@ public enum Feature {
   /** One log command for all puts and deletes of a session in a log entry. */
   COMBINED_WRITES(8, 0, "combined writes"),
   /** Nodes confirm the leaders of many groups, and read many shards, with one request. */
-  SHARED_READS(8, 0, "shared reads");
+  SHARED_READS(8, 0, "shared reads"),
+  EXPIRING_BATCHES(9, 128, "batches with an expiry");
 
   /** The feature level of the first release. */
   public static final int FIRST_LEVEL = 1;
@@ -72,6 +73,7 @@ public enum Feature {
               this == UPDATES
                   ? !(((Request.Put) request).options().expiry() instanceof Expiry.Never)
                   : isNeededToAcknowledge(request);
+          case BATCH -> this == EXPIRING_BATCHES && ((Request.Batch) request).batch().hasExpiry();
           case DELETE -> isNeededToAcknowledge(request);
           case UPDATE -> Edit.Type.of(((Request.Update) request).edit()).feature() == this;
           case MANY -> RequestType.parts(request).stream().anyMatch(this::isNeededBy);

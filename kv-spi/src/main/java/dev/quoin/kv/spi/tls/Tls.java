@@ -3,15 +3,10 @@ package dev.quoin.kv.spi.tls;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -31,30 +26,23 @@ public final class Tls {
   /** The only supported protocol version. */
   public static final String VERSION = "TLSv1.3";
 
-  private static final Logger LOG = System.getLogger(Tls.class.getName());
-  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
-  private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
   private static final int HANDSHAKE_BYTES = 128 << 10;
   private static final int HANDSHAKE_FLIGHTS = 8;
 
-  private final TlsFiles files;
-  private final Platform platform;
-  private volatile SSLContext context;
+  private final Supplier<SSLContext> context;
+  private final @Nullable WatchedFiles files;
 
-  // Accessed only by the reload task, which never runs concurrently with itself.
-  private TlsContent content;
-  private @Nullable String lastError;
-  private @Nullable Instant expiresAt;
-  private long warnedMillis;
-
-  private Tls(TlsFiles files, Platform platform) {
+  private Tls(Supplier<SSLContext> context, @Nullable WatchedFiles files) {
+    this.context = context;
     this.files = files;
-    this.platform = platform;
-    this.content = TlsContent.read(files, platform.files());
-    this.context = content.context(files);
-    this.expiresAt = content.expiresAt(files);
-    warnIfExpiring();
+  }
+
+  /**
+   * Returns the configuration of a client whose certificates come from elsewhere, such as a key
+   * store. The supplier is called for each new connection, and must not block.
+   */
+  public static Tls client(Supplier<SSLContext> context) {
+    return new Tls(Objects.requireNonNull(context, "context"), null);
   }
 
   /**
@@ -68,63 +56,8 @@ public final class Tls {
 
   /** Loads the files like {@link #open(TlsFiles)}, using the given platform. */
   public static Tls open(TlsFiles files, Platform platform) {
-    Tls tls = new Tls(files, platform);
-    watch(platform.scheduler(), new WeakReference<>(tls));
-    return tls;
-  }
-
-  /** Schedules reloads until the instance is garbage collected, so that it needs no closing. */
-  private static void watch(Scheduler scheduler, WeakReference<Tls> watched) {
-    scheduler.schedule(
-        () -> {
-          Tls tls = watched.get();
-          if (tls != null) {
-            tls.reload();
-            watch(scheduler, watched);
-          }
-        },
-        RELOAD_INTERVAL);
-  }
-
-  private void reload() {
-    try {
-      TlsContent found = TlsContent.read(files, platform.files());
-      if (!found.equals(content)) {
-        context = found.context(files);
-        content = found;
-        expiresAt = found.expiresAt(files);
-        LOG.log(
-            Level.INFO,
-            "reloaded the certificates, which now apply to new connections: {0}",
-            files);
-      }
-      lastError = null;
-      warnIfExpiring();
-    } catch (RuntimeException e) {
-      String why = String.valueOf(e.getMessage());
-      if (!why.equals(lastError)) {
-        lastError = why;
-        LOG.log(
-            Level.WARNING,
-            "cannot reload the certificates, so the previous ones stay in use: {0}",
-            why);
-      }
-    }
-  }
-
-  /** Logs a daily warning if the local certificate expires soon, as peers will then reject it. */
-  private void warnIfExpiring() {
-    long now = platform.clock().wallMillis();
-    if (expiresAt != null
-        && expiresAt.toEpochMilli() - now < EXPIRY_WARNING_PERIOD.toMillis()
-        && now - warnedMillis > WARNING_INTERVAL.toMillis()) {
-      warnedMillis = now;
-      LOG.log(
-          Level.WARNING,
-          "the certificate in {0} is valid until {1}; replace the file, no restart is needed",
-          files.certificate(),
-          expiresAt);
-    }
+    WatchedFiles watched = WatchedFiles.open(files, platform);
+    return new Tls(watched::context, watched);
   }
 
   /**
@@ -133,20 +66,8 @@ public final class Tls {
    * @throws KvException {@code INVALID_ARGUMENT} if it has expired or is not valid yet
    */
   public void checkValidity() {
-    Path file = files.certificate();
-    if (file == null) {
-      return;
-    }
-    Instant now = Instant.ofEpochMilli(platform.clock().wallMillis());
-    X509Certificate local =
-        Pem.certificates(
-            file, TlsContent.read(files, platform.files()).certificate().toByteArray())[0];
-    if (now.isAfter(local.getNotAfter().toInstant())
-        || now.isBefore(local.getNotBefore().toInstant())) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "the certificate in %s is not valid now, only from %s to %s; replace it"
-              .formatted(file, local.getNotBefore().toInstant(), local.getNotAfter().toInstant()));
+    if (files != null) {
+      files.checkValidity();
     }
   }
 
@@ -158,6 +79,10 @@ public final class Tls {
    * @throws KvException {@code INVALID_ARGUMENT} if the handshake fails
    */
   public void checkAsPeer(String host) {
+    if (files == null) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "a node needs TLS files, not the context of a client");
+    }
     SSLEngine[] ends = {connecting(host, 0), accepting()};
     ByteBuffer[] sent = {
       ByteBuffer.allocate(HANDSHAKE_BYTES), ByteBuffer.allocate(HANDSHAKE_BYTES)
@@ -172,7 +97,8 @@ public final class Tls {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "other nodes would reject the certificate in %s: %s. It must be issued by the CA in %s for %s, and allow both serverAuth and clientAuth"
-              .formatted(files.certificate(), e.getMessage(), files.authority(), host),
+              .formatted(
+                  files.paths().certificate(), e.getMessage(), files.paths().authority(), host),
           e);
     }
   }
@@ -197,17 +123,17 @@ public final class Tls {
 
   /** Returns the context for new connections, which is replaced when the files change. */
   public SSLContext context() {
-    return context;
+    return context.get();
   }
 
   /** Returns whether a CA is configured, so that the peer must present a certificate it issued. */
   public boolean verifies() {
-    return files.authority() != null;
+    return files != null && files.paths().authority() != null;
   }
 
   /** Returns a server-side engine for an accepted connection. */
   public SSLEngine accepting() {
-    SSLEngine engine = context.createSSLEngine();
+    SSLEngine engine = context().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(verifies());
     engine.setEnabledProtocols(new String[] {VERSION});
@@ -220,7 +146,7 @@ public final class Tls {
    * @param host the host name or address that the server's certificate must match
    */
   public SSLEngine connecting(String host, int port) {
-    SSLEngine engine = context.createSSLEngine(host, port);
+    SSLEngine engine = context().createSSLEngine(host, port);
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(new String[] {VERSION});
     SSLParameters parameters = engine.getSSLParameters();

@@ -12,6 +12,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,7 @@ public final class Transactions {
 
   /** Implements {@link dev.quoin.kv.Kv#transact(Function)}. */
   public <T extends @Nullable Object> T run(Function<Transaction, T> work) {
+    EscapedWrites.checkTransaction();
     long end = platform.clock().nanos() + timeout.toNanos();
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
@@ -83,7 +86,7 @@ public final class Transactions {
   private static <T extends @Nullable Object> Supplier<T> attempt(
       RunningTransaction transaction, Function<Transaction, T> work) {
     try {
-      T result = work.apply(transaction);
+      T result = EscapedWrites.detectIn(() -> work.apply(transaction));
       return () -> result;
     } catch (RuntimeException e) {
       // Inconsistent reads may have caused the exception, so validate them before rethrowing.
@@ -144,6 +147,7 @@ public final class Transactions {
 
   /** Implements {@link dev.quoin.kv.Kv#transact(TransactionRequest)}. */
   public TransactionResult run(TransactionRequest request) {
+    EscapedWrites.checkTransaction();
     if (request.comparisons().isEmpty() && request.operations().isEmpty()) {
       return new TransactionResult(true, List.of());
     }
@@ -162,13 +166,19 @@ public final class Transactions {
   /** Converts a node's response to the result that the API returns. */
   public static TransactionResult result(Response.Transacted done) {
     List<Optional<Entry>> entries = new ArrayList<>();
+    List<OptionalLong> counters = new ArrayList<>();
     for (Response response : done.responses()) {
       entries.add(
           response instanceof Response.Found found
               ? Optional.ofNullable(found.entry())
               : Optional.empty());
+      counters.add(
+          response instanceof Response.Updated updated
+              ? OptionalLong.of(updated.number())
+              : OptionalLong.empty());
     }
-    return new TransactionResult(done.failedCheck() == Response.Transacted.SUCCEEDED, entries);
+    return new TransactionResult(
+        done.failedCheck() == Response.Transacted.SUCCEEDED, entries, counters);
   }
 
   private static List<Request> parts(List<TransactionRequest.Operation> operations) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.grpc.mapping;
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
@@ -125,10 +126,14 @@ final class Requests {
         in(request.keyspace(), BatchRequest.newBuilder(), BatchRequest.Builder::setKeyspace);
     for (Batch.Write write : request.batch().writes()) {
       if (write instanceof Batch.Put put) {
-        sent.addWritesBuilder()
-            .getPutBuilder()
-            .setKey(Values.bytes(put.key()))
-            .setValue(Values.bytes(put.value()));
+        BatchRequest.Put.Builder sentPut =
+            sent.addWritesBuilder()
+                .getPutBuilder()
+                .setKey(Values.bytes(put.key()))
+                .setValue(Values.bytes(put.value()));
+        if (!put.expiry().equals(Expiry.NEVER)) {
+          sentPut.setExpiry(Updates.expiry(put.expiry()));
+        }
       } else {
         sent.addWritesBuilder().setDelete(Values.bytes(write.key()));
       }
@@ -142,7 +147,9 @@ final class Requests {
       switch (write.getWriteCase()) {
         case PUT ->
             batch.put(
-                Values.bytes(write.getPut().getKey()), Values.bytes(write.getPut().getValue()));
+                Values.bytes(write.getPut().getKey()),
+                Values.bytes(write.getPut().getValue()),
+                Updates.expiry(write.getPut().getExpiry()));
         case DELETE -> batch.delete(Values.bytes(write.getDelete()));
         case WRITE_NOT_SET ->
             throw new IllegalArgumentException(

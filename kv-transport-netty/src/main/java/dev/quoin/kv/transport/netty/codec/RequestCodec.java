@@ -59,6 +59,7 @@ public final class RequestCodec {
 
   private static final int BATCH_PUT = 1;
   private static final int BATCH_DELETE = 2;
+  private static final int BATCH_EXPIRING_PUT = 3;
 
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
@@ -179,10 +180,18 @@ public final class RequestCodec {
     List<Batch.Write> writes = request.batch().writes();
     out.varInt(writes.size());
     for (Batch.Write write : writes) {
-      out.unsignedByte(write instanceof Batch.Put ? BATCH_PUT : BATCH_DELETE);
-      out.bytes(write.key());
       if (write instanceof Batch.Put put) {
+        int expiry = UpdateCodec.tag(put.expiry());
+        out.unsignedByte(expiry == UpdateCodec.NEVER ? BATCH_PUT : BATCH_EXPIRING_PUT);
+        out.bytes(put.key());
         out.bytes(put.value());
+        if (expiry != UpdateCodec.NEVER) {
+          out.unsignedByte(expiry);
+          UpdateCodec.writeValue(out, put.expiry());
+        }
+      } else {
+        out.unsignedByte(BATCH_DELETE);
+        out.bytes(write.key());
       }
     }
   }
@@ -243,7 +252,9 @@ public final class RequestCodec {
       switch (tag) {
         case BATCH_PUT -> batch.put(in.bytes(), in.bytes());
         case BATCH_DELETE -> batch.delete(in.bytes());
-        default -> throw Frame.malformed("batch write type: " + tag + " (expected: 1 or 2)");
+        case BATCH_EXPIRING_PUT ->
+            batch.put(in.bytes(), in.bytes(), UpdateCodec.expiry(in, in.unsignedByte()));
+        default -> throw Frame.malformed("batch write type: " + tag + " (expected: 1 to 3)");
       }
     }
     return new Request.Batch(keyspace, batch.build());

@@ -1,0 +1,220 @@
+package dev.quoin.kv.spi.codec;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InvalidClassException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.ObjectStreamException;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the contents of an object as a string that is the same for equal objects in every
+ * process. Plain serialization would not do, because its bytes depend on which parts of an object
+ * are shared, and on the class, capacity and order of its collections. An instance describes one
+ * object.
+ */
+final class CanonicalForm {
+  /** Bound the work for a key that refers to a large graph of objects by mistake. */
+  private static final int MAX_DEPTH = 50;
+
+  private static final int MAX_OBJECTS = 1_000_000;
+
+  private static final Set<Class<?>> TEXTUAL =
+      Set.of(String.class, Long.class, Integer.class, Boolean.class, UUID.class);
+
+  /** The objects that contain the current one, outermost first. */
+  private final List<Object> path = new ArrayList<>();
+
+  private int objects;
+
+  @SuppressWarnings("ReferenceEquality") // A cycle leads back to the same instance.
+  String of(@Nullable Object object) throws IOException {
+    if (object == null) {
+      return "null";
+    } else if (TEXTUAL.contains(object.getClass())) {
+      return join(object.getClass().getSimpleName(), List.of(object.toString()));
+    } else if (object instanceof Enum<?> constant) {
+      return join(constant.getDeclaringClass().getName(), List.of(constant.name()));
+    }
+    for (int i = 0; i < path.size(); i++) {
+      if (path.get(i) == object) {
+        return "cycle" + (path.size() - i);
+      }
+    }
+    if (path.size() == MAX_DEPTH || ++objects > MAX_OBJECTS) {
+      throw new InvalidClassException(
+          path.get(0).getClass().getName(), "it refers to too many objects");
+    }
+    path.add(object);
+    String form = ofComposite(object);
+    path.remove(path.size() - 1);
+    return form;
+  }
+
+  private String ofComposite(Object object) throws IOException {
+    if (object instanceof List<?> list) {
+      return join("list", each(list));
+    } else if (object instanceof Object[] array) {
+      return join("array", each(Arrays.asList(array)));
+    } else if (object instanceof Set<?> set) {
+      return join("set", each(set).stream().sorted().toList());
+    } else if (object instanceof Map<?, ?> map) {
+      return join("map", each(map.entrySet()).stream().sorted().toList());
+    } else if (object instanceof Map.Entry<?, ?> entry) {
+      return join("entry", List.of(of(entry.getKey()), of(entry.getValue())));
+    } else if (object instanceof Optional<?> optional) {
+      return join("optional", each(optional.stream().toList()));
+    } else if (object instanceof Record record) {
+      return join(record.getClass().getName(), each(components(record)));
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
+    try (ObjectOutputStream out = new FieldOutput(bytes)) {
+      out.writeObject(object);
+    }
+    return join("object", List.of(bytes.toString(StandardCharsets.ISO_8859_1)));
+  }
+
+  private List<String> each(Collection<?> elements) throws IOException {
+    List<String> forms = new ArrayList<>(elements.size());
+    for (Object element : elements) {
+      forms.add(of(element));
+    }
+    return forms;
+  }
+
+  private static String join(String kind, List<String> parts) {
+    StringBuilder form = new StringBuilder(kind);
+    parts.forEach(part -> form.append(' ').append(part.length()).append(':').append(part));
+    return form.toString();
+  }
+
+  private static List<@Nullable Object> components(Record record) throws IOException {
+    List<@Nullable Object> values = new ArrayList<>();
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      Method accessor = component.getAccessor();
+      try {
+        var unused = accessor.trySetAccessible();
+        values.add(accessor.invoke(record));
+      } catch (ReflectiveOperationException e) {
+        throw new IOException("cannot read " + accessor, e);
+      }
+    }
+    return values;
+  }
+
+  /**
+   * Serializes one object, with the objects in its fields replaced by their forms. The stream is
+   * never read, so a replacement need not have the type of its field.
+   */
+  private final class FieldOutput extends ObjectOutputStream {
+    /** Makes equal parts one instance, so that they are written as identical parts are. */
+    private final Map<String, String> forms = new HashMap<>();
+
+    private boolean hasRoot;
+
+    FieldOutput(OutputStream bytes) throws IOException {
+      super(bytes);
+      enableReplaceObject(true);
+    }
+
+    /** Omits the serial version, which changes with the methods of a class that declares none. */
+    @Override
+    protected void writeClassDescriptor(ObjectStreamClass description) throws IOException {
+      writeUTF(description.getName());
+    }
+
+    @Override
+    protected Object replaceObject(Object object) throws IOException {
+      if (object instanceof ObjectStreamException) {
+        // After a failure, the stream serializes the exception before it throws it.
+        return "";
+      } else if (hasRoot) {
+        return forms.computeIfAbsent(of(recovered(object)), form -> form);
+      }
+      hasRoot = true;
+      checkSuperclasses(object.getClass());
+      return object;
+    }
+  }
+
+  /**
+   * Serialization omits the fields of a superclass that is not serializable, so keys would collide.
+   */
+  private static void checkSuperclasses(Class<?> type) throws InvalidClassException {
+    for (Class<?> above = type.getSuperclass();
+        above != null && !above.getName().startsWith("java.");
+        above = above.getSuperclass()) {
+      if (!Serializable.class.isAssignableFrom(above)
+          && Stream.of(above.getDeclaredFields())
+              .anyMatch(
+                  field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)) {
+        throw new InvalidClassException(
+            type.getName(), "its superclass " + above.getName() + " is not serializable");
+      }
+    }
+  }
+
+  /**
+   * Recovers a result of {@code List.of}, {@code Set.of} or {@code Map.of} from the private form
+   * into which it has already turned itself. That form has the elements of a set in an order that
+   * differs between JVMs. Only the form is serialized; its elements are passed by index.
+   */
+  private static Object recovered(Object form) throws IOException {
+    if (!form.getClass().getName().equals("java.util.CollSer")) {
+      return form;
+    }
+    List<Object> elements = new ArrayList<>();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ObjectOutputStream out =
+        new ObjectOutputStream(bytes) {
+          {
+            enableReplaceObject(true);
+          }
+
+          @Override
+          protected Object replaceObject(Object object) throws IOException {
+            if (form.equals(object)) {
+              return object;
+            }
+            elements.add(recovered(object));
+            return new int[] {elements.size() - 1};
+          }
+        }) {
+      out.writeObject(form);
+    }
+    try (ObjectInputStream in =
+        new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())) {
+          {
+            enableResolveObject(true);
+          }
+
+          @Override
+          protected Object resolveObject(Object object) {
+            return object instanceof int[] index ? elements.get(index[0]) : object;
+          }
+        }) {
+      return in.readObject();
+    } catch (ClassNotFoundException e) {
+      throw new IOException(e);
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package dev.quoin.kv.spi.codec;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.UnsafeBytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.ObjectInputFilter;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.OutputStream;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A codec for Java serialization that reads and writes only trusted classes, for integrations that
+ * must store arbitrary objects, such as caches and sessions. Thread-safe.
+ *
+ * <p>The JDK's value, collection and exception classes are always trusted. Writing applies the same
+ * rule as reading, so that a missing pattern is reported when an object is stored.
+ *
+ * <p>The first byte of a value gives its form: a UTF-8 string, a byte array, a long, or a
+ * serialization stream.
+ */
+public final class SerializationCodec implements Codec<Object> {
+  private static final List<String> JDK_VALUES =
+      List.of(
+          "java.lang.*",
+          "java.math.*",
+          "java.time.**",
+          "java.util.*",
+          "java.util.concurrent.*",
+          "java.util.concurrent.atomic.*",
+          "java.util.concurrent.locks.*",
+          "java.net.URI",
+          "java.sql.Date",
+          "java.sql.Time",
+          "java.sql.Timestamp",
+          "sun.util.calendar.ZoneInfo");
+
+  /** Hash tables allocate more slots than their stream has bytes, but not this many more. */
+  private static final int MAX_SLOTS_PER_BYTE = 16;
+
+  private static final byte STRING = 1;
+  private static final byte BYTES = 2;
+  private static final byte LONG = 3;
+
+  /** The first byte of every serialization stream. */
+  private static final byte STREAM = (byte) 0xAC;
+
+  private final ClassLoader loader;
+  private final ObjectInputFilter patterns;
+  private final String setting;
+  private final Map<String, Class<?>> trusted = new ConcurrentHashMap<>();
+
+  private SerializationCodec(ClassLoader loader, ObjectInputFilter patterns, String setting) {
+    this.loader = loader;
+    this.patterns = patterns;
+    this.setting = setting;
+  }
+
+  /**
+   * Returns a codec that also trusts the classes that match a pattern.
+   *
+   * @param patterns class patterns of {@link ObjectInputFilter.Config#createFilter}, such as {@code
+   *     com.example.**}; the first match decides
+   * @param setting the name of the setting that adds patterns, for error messages
+   * @throws IllegalArgumentException if a pattern is malformed
+   */
+  public static SerializationCodec of(
+      ClassLoader loader, Collection<String> patterns, String setting) {
+    String all =
+        Stream.concat(patterns.stream().map(String::strip), JDK_VALUES.stream())
+            .collect(Collectors.joining(";"));
+    return new SerializationCodec(loader, ObjectInputFilter.Config.createFilter(all), setting);
+  }
+
+  /**
+   * Serializes an object.
+   *
+   * @throws KvException {@code INVALID_ARGUMENT} if it holds an object that is not serializable or
+   *     not trusted
+   */
+  @Override
+  public Bytes encode(Object value) {
+    if (value instanceof String text && ObjectKeys.hasNoSurrogates(text)) {
+      return tagged(STRING, text.getBytes(StandardCharsets.UTF_8));
+    } else if (value instanceof byte[] bytes) {
+      return tagged(BYTES, bytes);
+    } else if (value instanceof Long number) {
+      return UnsafeBytes.wrap(
+          ByteBuffer.allocate(1 + Long.BYTES).put(LONG).putLong(number).array());
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    try (ObjectOutputStream out = new Output(bytes)) {
+      out.writeObject(value);
+    } catch (NotSerializableException e) {
+      throw invalid(
+          "class "
+              + e.getMessage()
+              + " is not serializable; make it implement java.io.Serializable, or copy its contents into a class that does",
+          e);
+    } catch (IOException | StackOverflowError e) {
+      throw invalid("cannot serialize a " + value.getClass().getName() + ": " + e, e);
+    }
+    return UnsafeBytes.wrap(bytes.toByteArray());
+  }
+
+  private static Bytes tagged(byte tag, byte[] body) {
+    return UnsafeBytes.wrap(ByteBuffer.allocate(1 + body.length).put(tag).put(body).array());
+  }
+
+  /**
+   * Deserializes an object.
+   *
+   * @throws KvException {@code INVALID_ARGUMENT} if the bytes are malformed, or name a class that
+   *     is untrusted, missing or incompatible
+   */
+  @Override
+  public Object decode(Bytes bytes) {
+    byte form = bytes.isEmpty() ? 0 : bytes.byteAt(0);
+    if (form == STRING) {
+      return bytes.slice(1, bytes.length()).toUtf8();
+    } else if (form == BYTES) {
+      return bytes.slice(1, bytes.length()).toByteArray();
+    } else if (form == LONG && bytes.length() == 1 + Long.BYTES) {
+      return bytes.slice(1, bytes.length()).asByteBuffer().getLong();
+    } else if (form != STREAM) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "the value is not a serialized Java object");
+    }
+    try (ObjectInputStream in = new Input(bytes)) {
+      return Objects.requireNonNull(in.readObject(), "the stream holds null");
+    } catch (KvException e) {
+      throw e;
+    } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
+      throw invalid("cannot deserialize the value: " + e, e);
+    }
+  }
+
+  private static KvException invalid(String message, Throwable cause) {
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, cause);
+  }
+
+  private void checkTrusted(Class<?> type) {
+    if (trusted.get(type.getName()) == type) {
+      return;
+    }
+    // The elements of an array are checked when they are read.
+    boolean isHarmless =
+        type.isArray()
+            || type.isPrimitive()
+            || (Throwable.class.isAssignableFrom(type) && type.getName().startsWith("java."));
+    if (!isHarmless
+        && patterns.checkInput(new ClassInfo(type)) != ObjectInputFilter.Status.ALLOWED) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "class %s is not trusted for serialization; if it is safe, add its name or a pattern such as %s.* to %s"
+              .formatted(type.getName(), type.getPackageName(), setting));
+    }
+    trusted.put(type.getName(), type);
+  }
+
+  private final class Output extends ObjectOutputStream {
+
+    Output(OutputStream bytes) throws IOException {
+      super(bytes);
+    }
+
+    @Override
+    protected void annotateClass(Class<?> type) {
+      checkTrusted(type);
+    }
+  }
+
+  private final class Input extends ObjectInputStream {
+    Input(Bytes bytes) throws IOException {
+      super(
+          new ByteArrayInputStream(
+              UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length()));
+      long maxLength = Math.max(1 << 16, (long) MAX_SLOTS_PER_BYTE * bytes.length());
+      ObjectInputFilter limits =
+          info ->
+              info.arrayLength() > maxLength
+                  ? ObjectInputFilter.Status.REJECTED
+                  : ObjectInputFilter.Status.UNDECIDED;
+      // The filter of the JVM, if there is one, still applies.
+      setObjectInputFilter(ObjectInputFilter.merge(limits, getObjectInputFilter()));
+    }
+
+    @Override
+    protected Class<?> resolveClass(ObjectStreamClass description)
+        throws IOException, ClassNotFoundException {
+      Class<?> type = trusted.get(description.getName());
+      if (type != null) {
+        return type;
+      }
+      try {
+        type = Class.forName(description.getName(), false, loader);
+      } catch (ClassNotFoundException e) {
+        type = super.resolveClass(description);
+      }
+      checkTrusted(type);
+      return type;
+    }
+
+    /** A proxy runs its handler's code in place of any interface, so it is trusted only by name. */
+    @Override
+    protected Class<?> resolveProxyClass(String[] interfaces)
+        throws IOException, ClassNotFoundException {
+      checkTrusted(Proxy.class);
+      return super.resolveProxyClass(interfaces);
+    }
+  }
+
+  /** Asks a filter about a class alone. */
+  private record ClassInfo(Class<?> serialClass) implements ObjectInputFilter.FilterInfo {
+    @Override
+    public long arrayLength() {
+      return -1;
+    }
+
+    @Override
+    public long depth() {
+      return 1;
+    }
+
+    @Override
+    public long references() {
+      return 0;
+    }
+
+    @Override
+    public long streamBytes() {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.quoin.kv.spi.lease;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.Lock;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lease that many callers share. It is created on first use, and replaced once it is lost.
+ * Thread-safe.
+ */
+public final class SharedLease implements AutoCloseable {
+  private final Kv kv;
+  private final Duration time;
+  private final ReentrantLock guard = new ReentrantLock();
+  private @Nullable Lease current;
+  private boolean isClosed;
+
+  /** Creates an instance whose leases last for {@code time} without renewal. */
+  public SharedLease(Kv kv, Duration time) {
+    this.kv = kv;
+    this.time = time;
+  }
+
+  /**
+   * Acquires a lock, waiting up to {@code timeout} for it. A lease that is lost meanwhile is
+   * replaced.
+   *
+   * @param timeout zero for a single attempt
+   * @return the hold, or empty if the lock did not become free in time
+   * @throws KvException for the other failures of {@link Lock#lock}
+   */
+  public Optional<Hold> tryLock(String name, Duration timeout) {
+    Clock clock = Platform.system().clock();
+    long start = clock.nanos();
+    while (true) {
+      Lease lease = lease();
+      Duration left = timeout.minusNanos(clock.nanos() - start);
+      boolean waits = left.compareTo(Duration.ZERO) > 0;
+      try {
+        return waits ? Optional.of(lease.lock(name).lock(left)) : lease.lock(name).tryLock();
+      } catch (KvException e) {
+        // After a timeout, one more attempt distinguishes a busy lock from an unreachable store.
+        boolean repeats =
+            waits
+                && (e.code() == ErrorCode.DEADLINE_EXCEEDED
+                    || (e.code() == ErrorCode.CLOSED && !lease.isValid()));
+        if (!repeats) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Lease lease() {
+    guard.lock();
+    try {
+      if (isClosed) {
+        throw KvException.notApplied(ErrorCode.CLOSED, "the owner of these locks is closed");
+      }
+      if (current == null || !current.isValid()) {
+        current = kv.lease(time);
+      }
+      return current;
+    } finally {
+      guard.unlock();
+    }
+  }
+
+  /** Releases a hold on another thread, so that an interrupt of this one cannot cancel that. */
+  public static void release(Hold hold) {
+    try {
+      CompletableFuture.runAsync(hold::close, Platform.system().scheduler()::execute).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof KvException failure ? failure : e;
+    }
+  }
+
+  /** Closes the current lease, which releases its locks. */
+  @Override
+  public void close() {
+    guard.lock();
+    try {
+      isClosed = true;
+      if (current != null) {
+        current.close();
+      }
+    } finally {
+      guard.unlock();
+    }
+  }
+}

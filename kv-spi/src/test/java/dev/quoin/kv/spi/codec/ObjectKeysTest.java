@@ -1,0 +1,130 @@
+package dev.quoin.kv.spi.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ObjectKeysTest {
+  private record Pair(Object first, Object second) {}
+
+  @Test
+  void equalObjectsHaveTheSameKey() {
+    String shared = "a".repeat(2);
+    Map<Integer, String> roomy = new HashMap<>(1_000);
+    roomy.putAll(Map.of(1, "a", 17, "b"));
+    assertThat(ObjectKeys.of(new Pair(shared, shared)))
+        .isEqualTo(ObjectKeys.of(new Pair(shared, "a".repeat(2))));
+    assertThat(ObjectKeys.of(new Pair(List.of(1), Set.of(1, 2, 3))))
+        .isEqualTo(
+            ObjectKeys.of(
+                new Pair(
+                    new ArrayList<>(List.of(1)), new TreeSet<>(Set.of(1, 2, 3)).descendingSet())));
+    assertThat(ObjectKeys.of(roomy)).isEqualTo(ObjectKeys.of(Map.of(17, "b", 1, "a")));
+    assertThat(ObjectKeys.of(Set.of(new Pair(List.of(0), Set.of(1, 2)))))
+        .isEqualTo(
+            ObjectKeys.of(
+                new HashSet<>(List.of(new Pair(Arrays.asList(0), new TreeSet<>(List.of(1, 2)))))));
+  }
+
+  @Test
+  void differentObjectsHaveDifferentShortKeys() {
+    List<Object> keys =
+        List.of(
+            "1",
+            1,
+            1L,
+            (short) 1,
+            "",
+            "\uD800",
+            "\uD801",
+            "x".repeat(999),
+            "x".repeat(1_000),
+            "é".repeat(150),
+            List.of("a,b"),
+            List.of("a", "b"),
+            Set.of("a", "b"),
+            Map.of("a", "b"),
+            Optional.of("a"),
+            Optional.empty(),
+            new Pair("a", null),
+            new Pair(null, "a"));
+    assertThat(keys.stream().map(ObjectKeys::of))
+        .doesNotHaveDuplicates()
+        .allMatch(key -> key.length() <= ObjectKeys.MAX_BYTES);
+  }
+
+  @Test
+  void keysAreStableBetweenReleases() {
+    assertThat(Stream.of("a", 1, 2L, List.of("a", 1)).map(key -> ObjectKeys.of(key).toUtf8()))
+        .containsExactly("sa", "i1", "l2", "#5gPV4hWWItejttwo_FVWZjfcuj_ct_uTNjimLzSq6Fw");
+  }
+
+  @Test
+  void anObjectWithoutAValueIsRejected() {
+    assertThatThrownBy(() -> ObjectKeys.of(new Object()))
+        .hasMessageContaining("cannot use the object as a key");
+  }
+
+  static class Base {
+    String tenant = "a";
+  }
+
+  static final class Query extends Base implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
+  static final class Fields implements Serializable {
+    private static final long serialVersionUID = 1;
+    Object first;
+    final Object second;
+
+    Fields(Object first, Object second) {
+      this.first = first;
+      this.second = second;
+    }
+  }
+
+  @Test
+  void fieldsThatSerializationOmitsCannotMakeKeysCollide() {
+    assertThatThrownBy(() -> ObjectKeys.of(new Fields(1, new Query())))
+        .hasMessageContaining("Base is not serializable");
+  }
+
+  @Test
+  void theFieldsOfAClassCountByTheirContents() {
+    for (Supplier<Object> part :
+        List.<Supplier<Object>>of(
+            () -> java.time.LocalDate.of(2030, 1, 1),
+            () -> new int[] {1},
+            () -> Set.of(List.of(0), 1),
+            () -> new Fields(TimeUnit.DAYS, "DAYS"))) {
+      Object shared = part.get();
+      assertThat(ObjectKeys.of(new Fields(shared, shared)))
+          .isEqualTo(ObjectKeys.of(new Fields(shared, part.get())))
+          .isNotEqualTo(ObjectKeys.of(new Fields(shared, null)));
+    }
+    assertThat(ObjectKeys.of(new Fields(Set.of(1, 2), Map.of(1, List.of(0)))))
+        .isEqualTo(
+            ObjectKeys.of(
+                new Fields(
+                    new TreeSet<>(Set.of(1, 2)), new TreeMap<>(Map.of(1, Arrays.asList(0))))));
+    Fields cyclic = new Fields(null, 1);
+    cyclic.first = new Fields(cyclic, 2);
+    assertThat(ObjectKeys.of(cyclic)).isNotEqualTo(ObjectKeys.of(cyclic.first));
+  }
+}

@@ -1,0 +1,109 @@
+package dev.quoin.kv.spi.codec;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class SerializationCodecTest {
+  record Order(String id, List<Object> lines) implements Serializable {}
+
+  /** Records that its code has run. */
+  static final class Gadget implements Serializable {
+    private static final long serialVersionUID = 1;
+    static volatile boolean hasRun;
+
+    private void readObject(ObjectInputStream in) {
+      hasRun = true;
+    }
+  }
+
+  private static SerializationCodec codec(String... patterns) {
+    return SerializationCodec.of(
+        SerializationCodecTest.class.getClassLoader(), List.of(patterns), "the.setting");
+  }
+
+  private final SerializationCodec trusting = codec("dev.quoin.**");
+
+  @Test
+  void valuesOfTheJdkNeedNoPattern() {
+    for (Object value :
+        List.of(
+            "",
+            "Grüße",
+            "\uD800",
+            new byte[] {0, 1},
+            Long.MIN_VALUE,
+            1,
+            new int[][] {{1}},
+            Arrays.asList(1, "a"),
+            new BigDecimal("1.50"),
+            ZonedDateTime.parse("2030-01-01T00:00Z[Europe/Paris]"),
+            new HashMap<>(Map.of(new UUID(1, 2), Set.of(TimeUnit.DAYS))),
+            new ConcurrentHashMap<>(Map.of(1, 2)))) {
+      assertThat(codec().decode(codec().encode(value))).isEqualTo(value);
+    }
+  }
+
+  @Test
+  void anUntrustedClassIsRejectedBeforeItsCodeRuns() {
+    Object order = new Order("a", List.of(new Gadget[] {new Gadget()}, "b"));
+    SerializationCodec orders = codec(Order.class.getName());
+    assertThatThrownBy(() -> orders.encode(order)).hasMessageContainingAll("Gadget", "the.setting");
+    assertThatThrownBy(() -> orders.decode(trusting.encode(order)))
+        .hasMessageContainingAll("Gadget", "the.setting");
+    assertThat(Gadget.hasRun).isFalse();
+    assertThat(trusting.decode(trusting.encode(order))).isInstanceOf(Order.class);
+    assertThat(Gadget.hasRun).isTrue();
+  }
+
+  @Test
+  void aProxyIsRejected() {
+    Object proxy =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Runnable.class},
+            (InvocationHandler & Serializable) (self, method, arguments) -> 0);
+    Bytes bytes = codec("*").encode(proxy);
+    assertThatThrownBy(() -> trusting.decode(bytes))
+        .hasMessageContaining("java.lang.reflect.Proxy");
+  }
+
+  @Test
+  void malformedInputIsRejectedWithoutExhaustingMemory() {
+    byte[] huge = trusting.encode(new long[0]).toByteArray();
+    ByteBuffer.wrap(huge).putInt(huge.length - 4, Integer.MAX_VALUE - 8);
+    Object deep = "end";
+    for (int i = 0; i < 100_000; i++) {
+      deep = new Object[] {deep};
+    }
+    Object tooDeep = deep;
+    assertThatThrownBy(() -> trusting.encode(tooDeep)).isInstanceOf(KvException.class);
+    for (Bytes bytes :
+        List.of(Bytes.EMPTY, utf8("{}"), Bytes.copyOf(huge), trusting.encode(1).slice(0, 20))) {
+
+      assertThatThrownBy(() -> trusting.decode(bytes)).isInstanceOf(KvException.class);
+    }
+    assertThatThrownBy(() -> trusting.encode(List.of(Optional.empty())))
+        .hasMessageContaining("java.util.Optional is not serializable");
+  }
+}
