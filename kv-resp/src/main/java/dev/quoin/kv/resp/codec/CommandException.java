@@ -1,6 +1,6 @@
 package dev.quoin.kv.resp.codec;
 
-/** Thrown to reject a command while its arguments are being parsed. */
+/** Thrown to reject a command because of its arguments or the value that it finds. */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

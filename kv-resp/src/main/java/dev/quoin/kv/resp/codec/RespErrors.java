@@ -23,6 +23,9 @@ public final class RespErrors {
       "WRONGPASS invalid username-password pair or user is disabled.";
   public static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
 
+  public static final String WRONG_TYPE =
+      "WRONGTYPE Operation against a key holding the wrong kind of value";
+
   private RespErrors() {}
 
   /** Returns a step that replies with an error. */

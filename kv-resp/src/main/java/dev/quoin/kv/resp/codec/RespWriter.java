@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Writes RESP replies. Methods whose encoding differs between RESP2 and RESP3 take the version. */
@@ -79,6 +80,12 @@ public final class RespWriter {
   /** Writes an array header. The caller then writes the elements. */
   public static void array(ByteBuf out, int elements) {
     header(out, '*', elements);
+  }
+
+  /** Writes an array of bulk strings. */
+  public static void bulks(ByteBuf out, Collection<Bytes> elements) {
+    array(out, elements.size());
+    elements.forEach(element -> bulk(out, element));
   }
 
   /** Writes the header of a push message, which is an array in RESP2. */

@@ -9,6 +9,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.Glob;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -164,10 +165,10 @@ final class KeyCommands {
   }
 
   private static Step type(RespArguments arguments, RespSession session) {
-    return StringCommands.read(
+    return StringCommands.readAny(
         session.keyspace(),
         arguments.bytes(1),
-        (entry, out) -> RespWriter.status(out, entry == null ? "none" : "string"));
+        (entry, out) -> RespWriter.status(out, Hash.typeOf(entry == null ? null : entry.value())));
   }
 
   private static boolean isFlush(RespArguments arguments) {
@@ -276,8 +277,7 @@ final class KeyCommands {
               Bytes last = entries.get(entries.size() - 1).key();
               return page(new KeyRange(KeyRange.after(last), range.to()));
             }
-            RespWriter.array(out, keys.size());
-            keys.forEach(key -> RespWriter.bulk(out, key));
+            RespWriter.bulks(out, keys);
             return null;
           });
     }

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -71,6 +72,10 @@ record Lcs(boolean lengthOnly, boolean withIndexes, long minMatchLength, boolean
   private record Match(int from, int otherFrom, int length) {}
 
   private void reply(Bytes one, Bytes other, RespSession session, ByteBuf out) {
+    if (Hash.isHash(one) || Hash.isHash(other)) {
+      RespWriter.error(out, "ERR The specified keys must contain string values");
+      return;
+    }
     if ((long) (one.length() + 1) * (other.length() + 1) > MAX_CELLS) {
       RespWriter.error(
           out, "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");

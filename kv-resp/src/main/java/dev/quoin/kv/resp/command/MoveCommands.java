@@ -91,7 +91,7 @@ final class MoveCommands {
         replaces = true;
       } else if (arguments.is(i, "DB") && i + 1 < arguments.count()) {
         try {
-          target = session.keyspaceOf(arguments, ++i);
+          target = session.keyspaceOf(Long.toString(arguments.integer(++i)));
         } catch (KvException e) {
           return RespErrors.reply("ERR " + e.getMessage());
         }

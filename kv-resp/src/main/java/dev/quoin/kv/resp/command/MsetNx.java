@@ -5,6 +5,7 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -38,7 +39,7 @@ final class MsetNx {
     }
     Map<Bytes, Bytes> pairs = new TreeMap<>();
     for (int i = 1; i < arguments.count(); i += 2) {
-      pairs.put(arguments.bytes(i), arguments.bytes(i + 1));
+      pairs.put(arguments.bytes(i), Hash.checkString(arguments.bytes(i + 1)));
     }
     return new MsetNx(session.keyspace(), List.copyOf(pairs.entrySet())).transact();
   }

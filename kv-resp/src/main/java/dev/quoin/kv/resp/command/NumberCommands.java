@@ -2,6 +2,7 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespNumbers;
@@ -70,36 +71,27 @@ final class NumberCommands {
         session.keyspace(),
         arguments.bytes(1),
         new Edit.Increment(amount),
-        found -> {
-          Long number = found == null ? Long.valueOf(0) : number(found);
-          if (number == null) {
-            return Decision.leave(RespErrors.reply(RespErrors.NOT_AN_INTEGER));
-          }
-          long sum = number + amount;
-          if (((number ^ sum) & (amount ^ sum)) < 0) {
-            return Decision.leave(RespErrors.reply("ERR increment or decrement would overflow"));
-          }
-          return Decision.write(
-              Bytes.utf8(Long.toString(sum)), out -> RespWriter.integer(out, sum));
-        });
+        StringCommands.onString(
+            found -> {
+              Long number = found == null ? Long.valueOf(0) : number(found);
+              if (number == null) {
+                return Decision.leave(RespErrors.reply(RespErrors.NOT_AN_INTEGER));
+              }
+              long sum = sum(number, amount);
+              return Decision.write(
+                  Bytes.utf8(Long.toString(sum)), out -> RespWriter.integer(out, sum));
+            }));
   }
 
-  private static @Nullable Long number(Bytes value) {
+  static @Nullable Long number(Bytes value) {
     return value.length() > RespNumbers.MAX_LENGTH ? null : RespNumbers.parse(value.toUtf8());
   }
 
   private static Step incrByFloat(RespArguments arguments, RespSession session) {
-    if (arguments.text(2, DECIMALS).toLowerCase(Locale.ROOT).matches("[+-]?inf(inity)?")) {
-      return RespErrors.reply("ERR increment would produce NaN or Infinity");
-    }
-    BigDecimal amount = decimal(arguments.bytes(2));
-    if (amount == null) {
-      return RespErrors.reply(NOT_A_FLOAT);
-    }
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
+    BigDecimal amount = floatArgument(arguments, 2, "ERR increment would produce NaN or Infinity");
+    return StringCommands.rewrite(
+        arguments,
+        session,
         found -> {
           BigDecimal number = found == null ? BigDecimal.ZERO : decimal(found);
           if (number == null) {
@@ -110,8 +102,29 @@ final class NumberCommands {
         });
   }
 
+  /** Returns an argument as a finite decimal number, or throws {@link CommandException}. */
+  static BigDecimal floatArgument(RespArguments arguments, int index, String infiniteError) {
+    if (arguments.text(index, DECIMALS).toLowerCase(Locale.ROOT).matches("[+-]?inf(inity)?")) {
+      throw new CommandException(infiniteError);
+    }
+    BigDecimal amount = decimal(arguments.bytes(index));
+    if (amount == null) {
+      throw new CommandException(NOT_A_FLOAT);
+    }
+    return amount;
+  }
+
+  /** Returns the sum, or throws {@link CommandException} if it overflows. */
+  static long sum(long number, long amount) {
+    try {
+      return Math.addExact(number, amount);
+    } catch (ArithmeticException e) {
+      throw new CommandException("ERR increment or decrement would overflow");
+    }
+  }
+
   /** Parses a decimal number; returns null if it is malformed or out of range. */
-  private static @Nullable BigDecimal decimal(Bytes text) {
+  static @Nullable BigDecimal decimal(Bytes text) {
     if (text.isEmpty() || text.length() > MAX_DIGITS + DECIMALS) {
       return null;
     }
@@ -130,7 +143,7 @@ final class NumberCommands {
     }
   }
 
-  private static String text(BigDecimal number) {
+  static String text(BigDecimal number) {
     return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
   }
 }

@@ -7,9 +7,7 @@ import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
-import dev.quoin.kv.resp.rewrite.Rewrite;
 import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
-import dev.quoin.kv.spi.message.Edit;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +49,9 @@ final class RangeCommands {
 
   private static Step append(RespArguments arguments, RespSession session) {
     Bytes more = arguments.bytes(2);
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
-        new Edit.Append(more),
+    return StringCommands.rewrite(
+        arguments,
+        session,
         found -> {
           if (found != null && (long) found.length() + more.length() > MAX_BYTES) {
             return Decision.leave(RespErrors.reply(TOO_LONG));
@@ -100,10 +96,9 @@ final class RangeCommands {
     } else if (!part.isEmpty() && offset > MAX_BYTES - part.length()) {
       return RespErrors.reply(TOO_LONG);
     }
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
+    return StringCommands.rewrite(
+        arguments,
+        session,
         found -> {
           int length = found == null ? 0 : found.length();
           if (part.isEmpty()) {
@@ -134,10 +129,9 @@ final class RangeCommands {
     }
     int at = (int) (offset / 8);
     int mask = 0x80 >> (offset % 8);
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
+    return StringCommands.rewrite(
+        arguments,
+        session,
         found -> {
           byte[] whole = grown(found, at + 1);
           int before = (whole[at] & mask) == 0 ? 0 : 1;

@@ -22,6 +22,8 @@ public final class RespCommands {
               ExpiryCommands.ALL,
               NumberCommands.ALL,
               RangeCommands.ALL,
+              HashReads.ALL,
+              HashWrites.ALL,
               KeyCommands.ALL,
               ConnectionCommands.ALL,
               TransactionCommands.ALL,

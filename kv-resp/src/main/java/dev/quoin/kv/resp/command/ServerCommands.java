@@ -12,11 +12,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Server commands: INFO, COMMAND and CONFIG. */
+/** Server commands: INFO, TIME, COMMAND and CONFIG. */
 final class ServerCommands {
   static final List<RespCommand> ALL =
       List.of(
           of("INFO", -1, "Returns information about the node.", InfoCommand::start),
+          of("TIME", 1, "Returns the time of the node.", ServerCommands::time),
           of("COMMAND", -1, "Describes the supported commands.", CommandCommand::start),
           of("CONFIG", -2, "Returns the settings that clients query.", ServerCommands::config));
 
@@ -42,6 +43,17 @@ final class ServerCommands {
             + "'. Try "
             + arguments.text(0).toUpperCase(Locale.ROOT)
             + " HELP.");
+  }
+
+  /** Replies with seconds and microseconds. The node's clock has a resolution of 1 ms. */
+  private static Step time(RespArguments arguments, RespSession session) {
+    return (Step.Reply)
+        out -> {
+          long millis = session.clock.wallMillis();
+          RespWriter.array(out, 2);
+          RespWriter.bulk(out, Long.toString(millis / 1_000));
+          RespWriter.bulk(out, Long.toString(millis % 1_000 * 1_000));
+        };
   }
 
   private static Step config(RespArguments arguments, RespSession session) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -91,13 +92,14 @@ final class SetCommands {
     }
     Expiry expiry = option.expiry(arguments, session);
     Bytes key = arguments.bytes(1);
-    Bytes value = arguments.bytes(2);
+    Bytes value = Hash.checkString(arguments.bytes(2));
     if (ifPresent || returnsOld) {
+      Rewrite.Change change = replacing(value, expiry, ifAbsent, ifPresent, returnsOld, session);
       return new Rewrite(
           session.rewrites,
           session.keyspace(),
           key,
-          replacing(value, expiry, ifAbsent, ifPresent, returnsOld, session));
+          returnsOld ? StringCommands.onString(change) : change);
     }
     PutOptions condition = ifAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
     return put(
@@ -147,15 +149,14 @@ final class SetCommands {
         put(
             session,
             arguments.bytes(1),
-            arguments.bytes(3),
+            Hash.checkString(arguments.bytes(3)),
             PutOptions.ALWAYS.expires(unit.forSet(arguments, 2, session)));
   }
 
   private static Step getSet(RespArguments arguments, RespSession session) {
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
+    return StringCommands.rewrite(
+        arguments,
+        session,
         replacing(arguments.bytes(2), Expiry.NEVER, false, false, true, session));
   }
 
@@ -170,10 +171,9 @@ final class SetCommands {
       i += taken;
     }
     Expiry expiry = option.expiry(arguments, session);
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
+    return StringCommands.rewrite(
+        arguments,
+        session,
         found -> {
           Step.Reply reply = out -> RespWriter.bulkOrNull(out, session, found);
           return found == null || expiry instanceof Expiry.Kept
@@ -184,7 +184,10 @@ final class SetCommands {
 
   private static Step setNx(RespArguments arguments, RespSession session) {
     return conditionalPut(
-        session.keyspace(), arguments.bytes(1), arguments.bytes(2), PutOptions.ifAbsent());
+        session.keyspace(),
+        arguments.bytes(1),
+        Hash.checkString(arguments.bytes(2)),
+        PutOptions.ifAbsent());
   }
 
   /** Returns a step that puts a value and replies 1 if it was written, or 0 if not. */

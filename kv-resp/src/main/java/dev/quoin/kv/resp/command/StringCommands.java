@@ -2,15 +2,18 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.CommandException;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.resp.rewrite.Rewrite;
+import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
@@ -85,7 +88,22 @@ final class StringCommands {
     void found(@Nullable Entry entry, ByteBuf out);
   }
 
+  /** Returns a step that reads a string, and replies {@code WRONGTYPE} if it finds a hash. */
   static Step read(String keyspace, Bytes key, OnEntry then) {
+    return readAny(
+        keyspace,
+        key,
+        (entry, out) -> {
+          if (entry != null && Hash.isHash(entry.value())) {
+            RespWriter.error(out, RespErrors.WRONG_TYPE);
+          } else {
+            then.found(entry, out);
+          }
+        });
+  }
+
+  /** Returns a step that reads a value of any type. */
+  static Step readAny(String keyspace, Bytes key, OnEntry then) {
     return new RespCall<>(
         new Request.Get(keyspace, key, ReadOptions.DEFAULT),
         Response.Found.class,
@@ -95,34 +113,31 @@ final class StringCommands {
         });
   }
 
-  private static Step getDel(RespArguments arguments, RespSession session) {
-    return getDel(session.keyspace(), arguments.bytes(1), session);
+  /** Returns a rewrite of the command's key, which must hold a string before and afterwards. */
+  static Step rewrite(RespArguments arguments, RespSession session, Rewrite.Change change) {
+    return new Rewrite(session.rewrites, session.keyspace(), arguments.bytes(1), onString(change));
   }
 
-  /** Reads a key and deletes that version, retrying if the key changed in between. */
-  private static Step getDel(String keyspace, Bytes key, RespSession session) {
-    return new RespCall<>(
-        new Request.Get(keyspace, key, ReadOptions.DEFAULT),
-        Response.Found.class,
-        (found, out) -> {
-          Entry entry = found.entry();
-          if (entry == null) {
-            RespWriter.nullBulk(out, session);
-            return null;
-          }
-          return new RespCall<>(
-              new Request.Delete(keyspace, key, DeleteOptions.ifVersion(entry.version())),
-              Response.class,
-              (response, rest) -> {
-                if (response instanceof Response.ConditionFailed) {
-                  return getDel(keyspace, key, session);
-                } else if (response instanceof Response.Failed failed) {
-                  RespWriter.error(rest, RespErrors.of(failed));
-                } else {
-                  RespWriter.bulk(rest, entry.value());
-                }
-                return null;
-              });
+  static Rewrite.Change onString(Rewrite.Change change) {
+    return found -> {
+      if (Hash.isHash(found)) {
+        throw new CommandException(RespErrors.WRONG_TYPE);
+      }
+      Decision decision = change.of(found);
+      if (Hash.isHash(decision.value())) {
+        throw new CommandException(Hash.RESERVED);
+      }
+      return decision;
+    };
+  }
+
+  private static Step getDel(RespArguments arguments, RespSession session) {
+    return rewrite(
+        arguments,
+        session,
+        found -> {
+          Step.Reply reply = out -> RespWriter.bulkOrNull(out, session, found);
+          return found == null ? Decision.leave(reply) : Decision.delete(reply);
         });
   }
 
@@ -132,7 +147,7 @@ final class StringCommands {
     }
     Batch.Builder batch = Batch.builder();
     for (int i = 1; i < arguments.count(); i += 2) {
-      batch.put(arguments.bytes(i), arguments.bytes(i + 1));
+      batch.put(arguments.bytes(i), Hash.checkString(arguments.bytes(i + 1)));
     }
     return new RespCall<>(
         new Request.Batch(session.keyspace(), batch.build()),
@@ -167,7 +182,8 @@ final class StringCommands {
       }
       for (Bytes key : next) {
         Entry entry = found.get(key);
-        RespWriter.bulkOrNull(out, session, entry == null ? null : entry.value());
+        RespWriter.bulkOrNull(
+            out, session, entry == null || Hash.isHash(entry.value()) ? null : entry.value());
       }
     }
 

@@ -2,18 +2,16 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.transaction.QueuedCommand;
 import dev.quoin.kv.resp.transaction.RespTransaction;
+import dev.quoin.kv.resp.transaction.TransactionPlan;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Locale;
@@ -33,13 +31,9 @@ final class TransactionCommands {
           of("WATCH", -2, Keys.ALL, "Aborts EXEC if keys change.", TransactionCommands::watch),
           of("UNWATCH", 1, Keys.NONE, "Stops watching all keys.", TransactionCommands::unwatch));
 
-  /** The result of an empty transaction, which is not sent to the node. */
-  private static final Response.Transacted DONE =
-      new Response.Transacted(Response.Transacted.SUCCEEDED, List.of());
-
   private static final String SUPPORTED =
       "get, set and expire without conditions, del, incr, decr, append, getset, getdel, mget, mset,"
-          + " exists and other single-value reads";
+          + " exists, other single-value reads and the hash commands";
 
   private TransactionCommands() {}
 
@@ -57,7 +51,7 @@ final class TransactionCommands {
   static Step queue(RespCommand command, RespArguments arguments, RespSession session) {
     RespTransaction transaction = session.transaction();
     QueuedCommand queued = null;
-    if (QueuedCommand.isSupported(command.name())) {
+    if (QueuedCommand.isSupported(command.name(), command.group())) {
       Step standalone = command.body().start(arguments, session);
       if (!(standalone instanceof Step.Call callStep)) {
         // The arguments are invalid, and the step is the error reply.
@@ -72,7 +66,7 @@ final class TransactionCommands {
           "ERR this %s command is not supported in a transaction; the supported commands are %s"
               .formatted(command.name().toLowerCase(Locale.ROOT), SUPPORTED));
     }
-    if (!transaction.add(queued)) {
+    if (!transaction.add(queued, arguments)) {
       transaction.refuse();
       return RespErrors.overloaded(session.connection);
     }
@@ -108,49 +102,7 @@ final class TransactionCommands {
     } else if (isWatchFailed) {
       return (Step.Reply) out -> RespWriter.nullArray(out, session);
     }
-    List<Request> parts = queued.stream().flatMap(command -> command.parts().stream()).toList();
-    if (parts.isEmpty() && watched.isEmpty()) {
-      return (Step.Reply) out -> reply(DONE, queued, session, out);
-    }
-    return RespCall.exclusive(
-        new Request.Transact(watched, parts, List.of()),
-        Response.class,
-        (response, out) -> {
-          if (response instanceof Response.Transacted transacted) {
-            reply(transacted, queued, session, out);
-          } else {
-            RespWriter.error(out, failure(response));
-          }
-          return null;
-        });
-  }
-
-  private static void reply(
-      Response.Transacted transacted,
-      List<QueuedCommand> queued,
-      RespSession session,
-      ByteBuf out) {
-    if (transacted.failedCheck() != Response.Transacted.SUCCEEDED) {
-      RespWriter.nullArray(out, session);
-      return;
-    }
-    RespWriter.array(out, queued.size());
-    int next = 0;
-    for (QueuedCommand command : queued) {
-      int end = next + command.parts().size();
-      command.reply().write(transacted.responses().subList(next, end), out);
-      next = end;
-    }
-  }
-
-  /**
-   * Returns the error for a failed EXEC. A transaction that was certainly not applied gets
-   * EXECABORT, as in Redis, so that clients do not resend EXEC without its commands.
-   */
-  private static String failure(Response response) {
-    return response instanceof Response.Failed failed && failed.outcome() == Outcome.NOT_APPLIED
-        ? "EXECABORT Transaction discarded because of: " + RespErrors.of(failed)
-        : RespErrors.of(response);
+    return new TransactionPlan(session.keyspace(), watched, queued, session.clock, session).start();
   }
 
   private static Step watch(RespArguments arguments, RespSession session) {
@@ -204,7 +156,7 @@ final class TransactionCommands {
       transaction.end();
       return (Step.Reply) RespWriter::ok;
     }
-    transaction.add(new QueuedCommand(List.of(), (unused, out) -> RespWriter.ok(out)));
+    transaction.add(new QueuedCommand(List.of(), (unused, out) -> RespWriter.ok(out)), arguments);
     return (Step.Reply) out -> RespWriter.status(out, "QUEUED");
   }
 }

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Edit;
@@ -20,7 +21,7 @@ public final class Rewrite implements Step.Call {
   private final Rewrites rewrites;
   private final String keyspace;
   private final Bytes key;
-  private final @Nullable Edit edit;
+  private final Edit.@Nullable Increment edit;
   private final Change change;
   private Step.@Nullable Reply reply;
 
@@ -36,7 +37,7 @@ public final class Rewrite implements Step.Call {
    *     Redis's error if the edit fails
    */
   public Rewrite(
-      Rewrites rewrites, String keyspace, Bytes key, @Nullable Edit edit, Change change) {
+      Rewrites rewrites, String keyspace, Bytes key, Edit.@Nullable Increment edit, Change change) {
     this.rewrites = rewrites;
     this.keyspace = keyspace;
     this.key = key;
@@ -47,6 +48,7 @@ public final class Rewrite implements Step.Call {
   /** Computes the outcome of a rewrite from the current value, or null for an absent key. */
   @FunctionalInterface
   public interface Change {
+    /** May throw {@link CommandException}, which leaves the value and becomes the reply. */
     Decision of(@Nullable Bytes found);
   }
 
@@ -54,34 +56,45 @@ public final class Rewrite implements Step.Call {
    * The outcome of a {@link Change}.
    *
    * @param value the value to write, or null to write nothing
+   * @param deletes whether to delete the key; {@code value} is then null
    * @param expiry the expiry of the new value
    * @param reply the reply to send after the write
    */
-  public record Decision(@Nullable Bytes value, Expiry expiry, Step.Reply reply) {
+  public record Decision(@Nullable Bytes value, boolean deletes, Expiry expiry, Step.Reply reply) {
     public static Decision leave(Step.Reply reply) {
-      return new Decision(null, Expiry.KEPT, reply);
+      return new Decision(null, false, Expiry.KEPT, reply);
+    }
+
+    /** Returns a decision to delete the key. A later rewrite creates it without an expiry. */
+    public static Decision delete(Step.Reply reply) {
+      return new Decision(null, true, Expiry.NEVER, reply);
     }
 
     /** Returns a decision to write a new value and keep the expiry. */
     public static Decision write(Bytes value, Step.Reply reply) {
-      return new Decision(value, Expiry.KEPT, reply);
+      return new Decision(value, false, Expiry.KEPT, reply);
     }
 
     /** Returns a decision to replace both the value and the expiry. */
     public static Decision replace(Bytes value, Expiry expiry, Step.Reply reply) {
-      return new Decision(value, expiry, reply);
+      return new Decision(value, false, expiry, reply);
     }
   }
 
   /** Applies the change to the current value. Called again if the write conflicts. */
-  Decision decide(@Nullable Bytes found) {
-    Decision decision = change.of(found);
+  public Decision decide(@Nullable Bytes found) {
+    Decision decision;
+    try {
+      decision = change.of(found);
+    } catch (CommandException e) {
+      decision = Decision.leave(RespErrors.reply(e.error()));
+    }
     reply = decision.reply();
     return decision;
   }
 
   /** Returns the native edit, or null if the change has none. */
-  public @Nullable Edit edit() {
+  public Edit.@Nullable Increment edit() {
     return edit;
   }
 

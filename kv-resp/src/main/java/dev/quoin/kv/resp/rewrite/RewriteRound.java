@@ -1,22 +1,25 @@
 package dev.quoin.kv.resp.rewrite;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Responder;
-import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  * Executes the pending rewrites of one key until none are left. The round reads the entry, applies
  * each rewrite to the result of the previous one, and writes the final value if the entry's version
  * is unchanged. On a conflict it reads and applies them all again. Rewrites that arrive in the
- * meantime start from the value just written, without another read. If all rewrites merge into one
- * native edit, the round sends only that edit.
+ * meantime start from the value just written, without another read. If all rewrites are increments,
+ * the round sends only their sum, as a native edit.
  *
  * <p>One request is in flight at a time, and the thread that delivers its response continues the
- * round. Only {@link #join} and {@link #hasWaiting} may be called concurrently.
+ * round. Only {@link #join} may be called concurrently.
  */
 final class RewriteRound {
   /** A pending rewrite with its deadline and responder. */
@@ -44,11 +47,14 @@ final class RewriteRound {
   private final Rewrites.Target target;
   private final Queue<Member> waiting = new ConcurrentLinkedQueue<>();
 
+  /** Members whose shared write was too large. Each now runs alone, so that only some fail. */
+  private final Queue<Member> isolated = new ArrayDeque<>();
+
   /** The members that the in-flight request serves. */
   private List<Member> members = new ArrayList<>();
 
-  /** The in-flight request if it is a put, and otherwise null. */
-  private Request.@Nullable Put written;
+  /** The in-flight request if it is a put or a delete, and otherwise null. */
+  private @Nullable Request written;
 
   /** Whether the in-flight request is a native edit. */
   private boolean edits;
@@ -72,7 +78,7 @@ final class RewriteRound {
   }
 
   boolean hasWaiting() {
-    return !waiting.isEmpty();
+    return !waiting.isEmpty() || !isolated.isEmpty();
   }
 
   void begin() {
@@ -116,23 +122,28 @@ final class RewriteRound {
       edits = false;
       return edited(response);
     }
-    Request.Put put = written;
+    Request write = written;
     written = null;
-    if (put == null && response instanceof Response.Found found) {
+    if (write == null && response instanceof Response.Found found) {
       return decide(found.entry());
-    } else if (put != null && response instanceof Response.ConditionFailed) {
+    } else if (write != null && response instanceof Response.ConditionFailed) {
       return read();
-    } else if (put != null && response instanceof Response.Written now) {
+    } else if (write != null && !(response instanceof Response.Failed)) {
+      Entry entry =
+          write instanceof Request.Put put && response instanceof Response.Written now
+              ? new Entry(target.key(), put.value(), now.version())
+              : null;
       release(members.size(), Response.Done.INSTANCE);
-      return rewrites.tryFinish(this)
-          ? null
-          : decide(new Entry(target.key(), put.value(), now.version()));
-    } else if (put != null
-        && put.options().expiry() instanceof Expiry.Kept
-        && response instanceof Response.Failed failed
-        && failed.code() == ErrorCode.UNSUPPORTED) {
-      // A cluster that does not support expiry yet has no expiry to keep.
-      return write(put.value(), put.options().expires(Expiry.NEVER));
+      return rewrites.tryFinish(this) ? null : decide(entry);
+    } else if (write instanceof Request.Put put && response instanceof Response.Failed failed) {
+      if (failed.code() == ErrorCode.UNSUPPORTED && put.options().expiry() instanceof Expiry.Kept) {
+        // A cluster that does not support expiry yet has no expiry to keep.
+        return write(put.value(), put.options().expires(Expiry.NEVER));
+      } else if (failed.code() == ErrorCode.TOO_LARGE && members.size() > 1) {
+        isolated.addAll(members);
+        members.clear();
+        return read();
+      }
     }
     release(members.size(), response);
     return rewrites.tryFinish(this) ? null : firstRequest();
@@ -141,7 +152,7 @@ final class RewriteRound {
   /** Returns the first request for the waiting members: a merged edit or else a read. */
   private Request firstRequest() {
     admit();
-    Edit edit = MergedEdit.of(members.stream().map(member -> member.rewrite().edit()).toList());
+    Edit edit = mergedIncrement();
     if (edit == null) {
       return read();
     }
@@ -155,7 +166,7 @@ final class RewriteRound {
       for (int i = members.size() - 1; i >= 0; i--) {
         Rewrite rewrite = members.get(i).rewrite();
         rewrite.applied(number);
-        number -= MergedEdit.contribution(rewrite.edit());
+        number -= Objects.requireNonNull(rewrite.edit()).delta();
       }
       release(members.size(), Response.Done.INSTANCE);
     } else if (response instanceof Response.Failed failed
@@ -174,6 +185,12 @@ final class RewriteRound {
 
   /** Moves the waiting members into the round. */
   private void admit() {
+    if (!isolated.isEmpty()) {
+      if (members.isEmpty()) {
+        members.add(isolated.remove());
+      }
+      return;
+    }
     for (Member member = waiting.poll(); member != null; member = waiting.poll()) {
       members.add(member);
     }
@@ -192,17 +209,27 @@ final class RewriteRound {
     // was still current. Without a write they need a new read.
     int before = members.size();
     admit();
-    Bytes value = null;
+    Bytes value = found == null ? null : found.value();
+    boolean isChanged = false;
     Expiry expiry = Expiry.KEPT;
     for (Member member : members) {
-      Bytes current = value == null && found != null ? found.value() : value;
-      Rewrite.Decision next = member.rewrite().decide(current);
-      value = next.value() == null ? value : next.value();
+      Rewrite.Decision next = member.rewrite().decide(value);
+      if (next.value() != null || next.deletes()) {
+        isChanged = true;
+        value = next.value();
+      }
       expiry = next.expiry() instanceof Expiry.Kept ? expiry : next.expiry();
     }
-    if (value == null) {
-      release(before, Response.Done.INSTANCE);
+    if (!isChanged || (value == null && found == null)) {
+      // Changes that cancel each other count only together.
+      release(isChanged && before < members.size() ? 0 : before, Response.Done.INSTANCE);
       return members.isEmpty() && rewrites.tryFinish(this) ? null : read();
+    }
+    if (value == null) {
+      Version version = Objects.requireNonNull(found).version();
+      written =
+          new Request.Delete(target.keyspace(), target.key(), DeleteOptions.ifVersion(version));
+      return written;
     }
     if (found == null) {
       boolean stays = expiry instanceof Expiry.Kept;
@@ -231,51 +258,23 @@ final class RewriteRound {
   }
 
   /**
-   * Merges several increments, or several appends, to one key into a single edit. The result of
-   * each original edit can be derived from the result of the merged one.
+   * Returns the sum of the members' increments, or null unless all are increments of the same sign.
+   * With mixed signs, an intermediate value could overflow even though the total does not.
    */
-  private static final class MergedEdit {
-
-    /** Returns the merged edit, or null if the edits cannot be merged. */
-    static @Nullable Edit of(List<? extends @Nullable Edit> edits) {
-      if (edits.stream().allMatch(Edit.Increment.class::isInstance)) {
-        return sum(edits);
-      }
-      if (!edits.stream().allMatch(Edit.Append.class::isInstance)) {
+  private @Nullable Edit mergedIncrement() {
+    long sum = 0;
+    for (Member member : members) {
+      Edit.Increment increment = member.rewrite().edit();
+      if (increment == null) {
         return null;
       }
-      if (edits.size() == 1) {
-        return edits.get(0);
+      long delta = increment.delta();
+      long next = sum + delta;
+      if ((sum < 0 && (delta > 0 || next >= 0)) || (sum > 0 && (delta < 0 || next < 0))) {
+        return null;
       }
-      ByteArrayOutputStream all = new ByteArrayOutputStream();
-      edits.forEach(edit -> all.writeBytes(((Edit.Append) edit).suffix().toByteArray()));
-      return new Edit.Append(Bytes.copyOf(all.toByteArray()));
+      sum = next;
     }
-
-    /**
-     * Sums increments of the same sign. With mixed signs, an intermediate value could overflow even
-     * though the total does not.
-     */
-    private static @Nullable Edit sum(List<? extends @Nullable Edit> edits) {
-      long sum = 0;
-      for (Edit edit : edits) {
-        long delta = contribution(edit);
-        long next = sum + delta;
-        if ((sum < 0 && delta > 0)
-            || (sum > 0 && (delta < 0 || next < 0))
-            || (sum < 0 && next >= 0)) {
-          return null;
-        }
-        sum = next;
-      }
-      return new Edit.Increment(sum);
-    }
-
-    /** Returns how much an edit adds to the numeric result: its delta or its suffix length. */
-    static long contribution(@Nullable Edit edit) {
-      return edit instanceof Edit.Increment increment
-          ? increment.delta()
-          : edit instanceof Edit.Append append ? append.suffix().length() : 0;
-    }
+    return new Edit.Increment(sum);
   }
 }

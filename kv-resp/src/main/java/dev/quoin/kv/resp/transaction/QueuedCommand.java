@@ -6,6 +6,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
@@ -27,8 +28,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parts the requests that implement the command
  * @param reply writes the command's reply from the responses to those requests
+ * @param rewrite a change whose parts depend on the current value, so that {@link TransactionPlan}
+ *     determines them; otherwise null
  */
-public record QueuedCommand(List<Request> parts, Reply reply) {
+public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite rewrite) {
+  public QueuedCommand(List<Request> parts, Reply reply) {
+    this(parts, reply, null);
+  }
+
   @FunctionalInterface
   public interface Reply {
     void write(List<Response> responses, ByteBuf out);
@@ -68,8 +75,8 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
   /** A stand-in response for a put. Transactions return no versions, and RESP replies need none. */
   private static final Response WRITTEN = new Response.Written(new Version(0, 0));
 
-  public static boolean isSupported(String command) {
-    return SUPPORTED.contains(command);
+  public static boolean isSupported(String command, String group) {
+    return group.equals("hash") || SUPPORTED.contains(command);
   }
 
   /**
@@ -89,7 +96,10 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
               each(arguments, key -> get(keyspace, key)),
               (responses, out) -> {
                 RespWriter.array(out, responses.size());
-                responses.forEach(response -> RespWriter.bulkOrNull(out, session, value(response)));
+                responses.forEach(
+                    response ->
+                        RespWriter.bulkOrNull(
+                            out, session, Hash.isHash(value(response)) ? null : value(response)));
               });
       case "EXISTS", "TOUCH" ->
           new QueuedCommand(
@@ -110,9 +120,7 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
         }
         yield new QueuedCommand(puts, (responses, out) -> RespWriter.ok(out));
       }
-      case "GETDEL" -> afterGet(keyspace, delete(keyspace, arguments.bytes(1)), session);
-      case "GETSET" ->
-          afterGet(keyspace, put(keyspace, arguments.bytes(1), arguments.bytes(2)), session);
+      case "SET" -> standalone instanceof Rewrite ? null : single(standalone);
       default -> single(standalone);
     };
   }
@@ -143,13 +151,6 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
     return response instanceof Response.Counted counted && counted.count() > 0;
   }
 
-  /** Returns a command that performs a write and replies with the previous value. */
-  private static QueuedCommand afterGet(String keyspace, Request write, RespVersion session) {
-    return new QueuedCommand(
-        List.of(get(keyspace, key(write)), write),
-        (responses, out) -> RespWriter.bulkOrNull(out, session, value(responses.get(0))));
-  }
-
   private static Bytes key(Request request) {
     return Objects.requireNonNull(request.key());
   }
@@ -160,7 +161,8 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
     if (standalone instanceof Rewrite rewrite) {
       Edit edit = rewrite.edit();
       return edit == null
-          ? null
+          ? new QueuedCommand(
+              List.of(), (unused, out) -> rewrite.onResponse(Response.Done.INSTANCE, out), rewrite)
           : new QueuedCommand(
               List.of(new Request.Update(String.valueOf(request.keyspace()), key(request), edit)),
               (responses, out) ->

@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.transaction;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.spi.message.Check;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class RespTransaction {
   /** The estimated memory overhead of a watched key or queued request. */
   private static final int OVERHEAD_BYTES = 128;
+
+  private static final int ARGUMENT_OVERHEAD_BYTES = 32;
 
   private record Watched(String keyspace, Bytes key) {}
 
@@ -53,12 +56,15 @@ public final class RespTransaction {
   }
 
   /** Queues a command; returns false if it would exceed the memory limit. */
-  public boolean add(QueuedCommand command) {
+  public boolean add(QueuedCommand command, RespArguments arguments) {
     if (refused) {
       return true;
     }
-    boolean hasRoom =
-        hold(command.parts().stream().mapToLong(part -> part.bytes() + OVERHEAD_BYTES).sum());
+    long bytes = (long) Math.max(1, command.parts().size()) * OVERHEAD_BYTES;
+    for (int i = 1; i < arguments.count(); i++) {
+      bytes += arguments.length(i) + ARGUMENT_OVERHEAD_BYTES;
+    }
+    boolean hasRoom = hold(bytes);
     if (hasRoom) {
       queued.add(command);
     }
