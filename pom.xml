@@ -56,6 +56,8 @@
     <module>kv-server</module>
     <module>kv-testkit</module>
     <module>kv-opentelemetry</module>
+    <module>kv-jcache</module>
+    <module>kv-spring-boot-starter</module>
     <module>kv-cli</module>
     <module>kv-bench</module>
     <module>kv-dist</module>
@@ -125,6 +127,16 @@
     <microraft.version>0.7</microraft.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
+    <jcache.version>1.1.1</jcache.version>
+
+    <!-- The starter is compiled against the oldest release line that it supports. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring.version>6.2.19</spring.version>
+    <spring-session.version>3.5.7</spring-session.version>
+    <spring-integration.version>6.5.10</spring-integration.version>
+    <shedlock.version>6.10.0</shedlock.version>
+    <!-- For the health indicator, whose interface moved in Spring Boot 4. -->
+    <spring-boot4.version>4.2.0</spring-boot4.version>
 
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
@@ -188,6 +200,16 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-jcache</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -957,6 +979,7 @@
       <modules>
         <module>kv-architecture/spring/boot3</module>
         <module>kv-architecture/spring/boot4</module>
+        <module>kv-examples/spring-boot</module>
       </modules>
       <properties>
         <excludedGroups/>

@@ -35,6 +35,16 @@
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
+        <artifactId>kv-jcache</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
         <artifactId>kv-tck</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -42,6 +42,20 @@ final class Modules {
     module("kv-client", "dev.quoin.kv.client..", "kv-spi");
     module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
     module(
+        "kv-jcache",
+        "dev.quoin.kv.jcache..",
+        "kv-core",
+        "kv-client",
+        "kv-storage-mmap",
+        "kv-transport-netty");
+    module(
+        "kv-spring-boot-starter",
+        "dev.quoin.kv.boot..",
+        "kv-core",
+        "kv-client",
+        "kv-storage-mmap",
+        "kv-transport-netty");
+    module(
         "kv-testkit",
         "dev.quoin.kv.testkit..",
         "kv-server",

@@ -32,16 +32,19 @@ final class Rules {
 
   /** Libraries whose types stay inside one module: package pattern to the owner's name. */
   static final Map<String, String> OWNERS =
-      Map.of(
-          "com.fasterxml.jackson.databind..", "kv-json",
-          "io.opentelemetry..", "kv-opentelemetry",
-          "io.netty..", "kv-netty",
-          "io.grpc..", "kv-transport-grpc",
-          "org.rocksdb..", "kv-storage-rocks",
-          "org.lmdbjava..", "kv-storage-lmdb",
-          "io.microraft..", "kv-consensus",
-          "io.github.resilience4j..", "kv-client",
-          "com.typesafe.config..", "kv-server");
+      Map.ofEntries(
+          Map.entry("com.fasterxml.jackson.databind..", "kv-json"),
+          Map.entry("io.opentelemetry..", "kv-opentelemetry"),
+          Map.entry("io.netty..", "kv-netty"),
+          Map.entry("io.grpc..", "kv-transport-grpc"),
+          Map.entry("org.rocksdb..", "kv-storage-rocks"),
+          Map.entry("org.lmdbjava..", "kv-storage-lmdb"),
+          Map.entry("io.microraft..", "kv-consensus"),
+          Map.entry("io.github.resilience4j..", "kv-client"),
+          Map.entry("com.typesafe.config..", "kv-server"),
+          Map.entry("org.springframework..", "kv-spring-boot-starter"),
+          Map.entry("net.javacrumbs.shedlock..", "kv-spring-boot-starter"),
+          Map.entry("javax.cache..", "kv-jcache"));
 
   /** Packages outside the owning module that may also use a library. */
   private static final Map<String, List<String>> SHARERS =
@@ -177,6 +180,12 @@ final class Rules {
     return noClasses()
         .that()
         .resideInAPackage("dev.quoin.kv..")
+        .and(
+            describe(
+                "do not implement a standard CacheManager",
+                type ->
+                    type.getRawInterfaces().stream()
+                        .noneMatch(face -> face.getSimpleName().equals("CacheManager"))))
         .should()
         .haveNameMatching(".*(Impl|Manager|Helper|Utils?)")
         .allowEmptyShould(true);

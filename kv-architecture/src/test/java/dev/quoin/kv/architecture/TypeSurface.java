@@ -29,6 +29,8 @@ final class TypeSurface {
           "dev.quoin.kv",
           "dev.quoin.kv.spi..",
           "dev.quoin.kv.json",
+          "dev.quoin.kv.jcache",
+          "dev.quoin.kv.boot..",
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
           "dev.quoin.kv.backup",

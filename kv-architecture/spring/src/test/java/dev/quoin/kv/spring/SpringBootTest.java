@@ -52,7 +52,8 @@ class SpringBootTest {
   @Test
   void everyProtocolServesWhatTheClientWrote(@TempDir Path data) throws Exception {
     try (ConfigurableApplicationContext context =
-        SpringApplication.run(Application.class, "--data=" + data)) {
+        SpringApplication.run(
+            Application.class, "--data=" + data, "--spring.main.web-application-type=none")) {
       context.getBean(Kv.class).keyspace("users").put(utf8("user:1"), utf8("Alice"));
 
       Node node = context.getBean(Node.class);

@@ -1,0 +1,234 @@
+package dev.quoin.kv.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.CookieManager;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the example's fat jar. {@code -Dshop.java.home=DIR} selects another JDK for it. */
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class ShopIT {
+  private static final String JAVA_HOME = System.getProperty("java.home");
+
+  @TempDir Path directory;
+  private final List<Process> processes = new ArrayList<>();
+  private final HttpClient browser =
+      HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
+  private final HttpClient probe = HttpClient.newHttpClient();
+  private final ExecutorService threads = Executors.newFixedThreadPool(8);
+  private int port;
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    threads.shutdownNow();
+    for (Process process : processes) {
+      process.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void anEmbeddedStoreKeepsEverythingAcrossACrash() throws Exception {
+    String store = "--quoin.data=" + directory.resolve("data");
+    Process shop = startShop(store);
+    String quote = use(1);
+    assertTrue(call("GET", "/actuator/metrics/quoin.storage.entries").contains("VALUE"));
+    shop.destroyForcibly().waitFor();
+    startShop(store);
+    assertEquals(quote, use(9));
+    logOut();
+  }
+
+  @Test
+  void aClusterSurvivesTheLossOfOneNodeAndReportsTheLossOfTwo() throws Exception {
+    int[] ports = freePorts(6);
+    List<Process> nodes = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      String settings =
+          """
+    quoin { node.name = n%s, store.data = "%s", listeners.main.endpoint = "127.0.0.1:%s" }
+    quoin.cluster.founders { n0 = "127.0.0.1:%s", n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s" }
+    """
+              .formatted(i, directory.resolve("n" + i), ports[i], ports[3], ports[4], ports[5]);
+      nodes.add(
+          start(
+              JAVA_HOME,
+              "-cp",
+              System.getProperty("java.class.path"),
+              NodeProcess.class.getName(),
+              settings));
+    }
+    String endpoints =
+        "127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s".formatted(ports[0], ports[1], ports[2]);
+    try (KvClient client =
+        KvClient.builder().transport(NettyTransport.client()).endpoints(endpoints).build()) {
+      await(() -> client.admin().map().serves(Kv.DEFAULT_KEYSPACE));
+    }
+    startShop("--quoin.endpoints=" + endpoints);
+    String quote = use(1);
+    assertTrue(call("GET", "/actuator/metrics/quoin.client.calls").contains("COUNT"));
+    nodes.get(0).destroyForcibly().waitFor();
+    assertEquals(quote, use(9));
+    await(() -> health() == 200);
+    logOut();
+    nodes.get(1).destroyForcibly().waitFor();
+    assertEquals(503, health());
+  }
+
+  @Test
+  void aMissingStoreIsExplained() throws Exception {
+    Process shop =
+        start(
+            System.getProperty("shop.java.home", JAVA_HOME),
+            "-jar",
+            "target/shop.jar",
+            "--server.port=0");
+    assertEquals(1, shop.waitFor());
+    assertTrue(
+        output()
+            .contains(
+                "Description:" + System.lineSeparator().repeat(2) + "Neither quoin.endpoints"),
+        output());
+  }
+
+  /** Fills the cart and takes eight invoice numbers concurrently, and returns a cached quote. */
+  private String use(int first) throws Exception {
+    call("POST", "/cart/tea");
+    List<Callable<Long>> requests = new ArrayList<>();
+    for (int i = first; i < first + 8; i++) {
+      String item = "item" + i;
+      requests.add(
+          () -> {
+            call("POST", "/cart/" + item);
+            return Long.valueOf(call("POST", "/invoices"));
+          });
+    }
+    Set<Long> numbers = new TreeSet<>();
+    for (Future<Long> number : threads.invokeAll(requests)) {
+      numbers.add(number.get());
+    }
+    assertEquals(LongStream.range(first, first + 8).boxed().toList(), List.copyOf(numbers));
+    String cart = call("GET", "/cart");
+    assertEquals(first + 8, cart.split(",").length, cart);
+    return call("GET", "/quotes/tea");
+  }
+
+  private void logOut() throws Exception {
+    call("POST", "/logout");
+    assertEquals("[]", call("GET", "/cart"));
+  }
+
+  private Process startShop(String store) throws Exception {
+    port = freePorts(1)[0];
+    Process shop =
+        start(
+            System.getProperty("shop.java.home", JAVA_HOME),
+            "-jar",
+            "target/shop.jar",
+            "--server.port=" + port,
+            "--quoin.lock.lease=5s",
+            store);
+    await(
+        () -> {
+          assertTrue(shop.isAlive(), output());
+          return health() == 200;
+        });
+    assertTrue(call("GET", "/actuator/health").contains("\"quoin\""));
+    return shop;
+  }
+
+  private Process start(String javaHome, String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(javaHome, "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("output").toFile()))
+            .start();
+    processes.add(process);
+    return process;
+  }
+
+  private String output() throws IOException {
+    return Files.readString(directory.resolve("output"));
+  }
+
+  private String call(String method, String path) throws Exception {
+    HttpResponse<String> response =
+        browser.send(request(method, path), HttpResponse.BodyHandlers.ofString());
+    assertEquals(200, response.statusCode(), path + "\n" + output());
+    return response.body();
+  }
+
+  /** A probe has no session cookie, whose lookup would fail before the health check. */
+  private int health() throws Exception {
+    return probe
+        .send(request("GET", "/actuator/health"), HttpResponse.BodyHandlers.discarding())
+        .statusCode();
+  }
+
+  private HttpRequest request(String method, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        .method(method, HttpRequest.BodyPublishers.noBody())
+        .build();
+  }
+
+  /** Waits for a condition of a process that may not listen yet. */
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (true) {
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (IOException | KvException e) {
+        // The test's timeout ends the wait.
+      }
+      Thread.sleep(200);
+    }
+  }
+
+  private static int[] freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < count) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+}

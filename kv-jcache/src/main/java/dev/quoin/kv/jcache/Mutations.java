@@ -1,0 +1,265 @@
+package dev.quoin.kv.jcache;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.lease.SharedLease;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.cache.CacheException;
+import javax.cache.integration.CacheWriter;
+import javax.cache.integration.CacheWriterException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the operations of a cache atomically: reads the key, decides, calls the writer, writes if
+ * the key is unchanged, and notifies the listeners. Thread-safe.
+ */
+final class Mutations<K, V> {
+  private final StoredEntries<K, V> entries;
+  private final Expiries expiries;
+  private final Integration<K, V> integration;
+  private final Listeners<K, V> listeners;
+  private final Statistics statistics;
+  private final KeyLocks locks;
+
+  /** The variations of an operation. */
+  enum Mode {
+    /** Counts as a hit or a miss. */
+    READING,
+    /** Does not count as a hit or a miss. */
+    WRITING,
+    /** Part of a bulk operation that has already called the writer. */
+    WRITTEN
+  }
+
+  Mutations(
+      StoredEntries<K, V> entries,
+      Expiries expiries,
+      Integration<K, V> integration,
+      Listeners<K, V> listeners,
+      Statistics statistics,
+      SharedLease lease) {
+    this.entries = entries;
+    this.expiries = expiries;
+    this.integration = integration;
+    this.listeners = listeners;
+    this.statistics = statistics;
+    this.locks = new KeyLocks(integration.writesThrough() ? lease : null);
+  }
+
+  /** Runs an operation. It runs again after a conflict, unless the writer has been called. */
+  <T extends @Nullable Object> T run(K key, Mode mode, Function<Mutation<K, V>, T> operation) {
+    Bytes id = entries.id(key);
+    long start = statistics.start();
+    return locks.with(
+        id,
+        () -> {
+          while (true) {
+            StoredEntries.Found found = entries.read(id);
+            Mutation<K, V> mutation =
+                new Mutation<>(key, found.value(), entries, integration::readThrough);
+            T result = operation.apply(mutation);
+            if (commit(id, found, mutation, mode, start)) {
+              return result;
+            }
+          }
+        });
+  }
+
+  /** Returns false if the key has changed and nothing was done. */
+  private boolean commit(
+      Bytes id, StoredEntries.Found found, Mutation<K, V> mutation, Mode mode, long start) {
+    Mutation.Action action = mutation.action();
+    if (action == Mutation.Action.NONE || action == Mutation.Action.ACCESS) {
+      if (action == Mutation.Action.ACCESS) {
+        entries.expire(id, expiries.forAccess());
+      }
+      count(mutation, mode, start);
+      return true;
+    }
+    Bytes key = entries.encodeKey(mutation.getKey());
+    boolean isWritten = integration.writesThrough() && action != Mutation.Action.LOAD;
+    if (isWritten && mode != Mode.WRITTEN) {
+      writeThrough(mutation);
+    }
+    StoredEntries.Found before = found;
+    Bytes value = mutation.encoded();
+    Expiry expiry = expiry(before, value);
+    try {
+      while (changes(before, value, expiry) && !entries.write(id, before, key, value, expiry)) {
+        before = entries.read(id);
+        // A read that changed only the expiry is no conflict. Nor is anything after a
+        // write-through:
+        // other writers wait for the lock, so the entry has at most expired or been cleared.
+        if (!isWritten && !Objects.equals(before.value(), found.value())) {
+          return false;
+        }
+        expiry = expiry(before, value);
+      }
+    } catch (CacheException e) {
+      if (isWritten) {
+        discard(id, e);
+      }
+      throw e;
+    }
+    count(mutation, mode, start);
+    if (changes(before, value, expiry)) {
+      if (action == Mutation.Action.SET) {
+        statistics.put(start);
+      } else if (action == Mutation.Action.REMOVE) {
+        statistics.removal(start);
+      }
+      listeners.changed(key, before.value(), value);
+    }
+    return true;
+  }
+
+  /** Deletes an entry that is older than what the writer has written, if the store allows it. */
+  private void discard(Bytes id, CacheException cause) {
+    try {
+      entries.delete(id);
+    } catch (CacheException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
+  private void writeThrough(Mutation<K, V> mutation) {
+    V value = mutation.peek();
+    integration.write(
+        writer -> {
+          if (value == null) {
+            writer.delete(mutation.getKey());
+          } else {
+            writer.write(new QuoinCacheEntry<>(mutation.getKey(), value));
+          }
+        });
+  }
+
+  private Expiry expiry(StoredEntries.Found before, @Nullable Bytes value) {
+    return value == null
+        ? Expiry.NEVER
+        : before.value() == null ? expiries.forCreation() : expiries.forUpdate();
+  }
+
+  /** An entry that would expire as it is created is not stored. */
+  private static boolean changes(StoredEntries.Found before, @Nullable Bytes value, Expiry expiry) {
+    return before.value() != null || (value != null && !expiry.equals(Expiries.IMMEDIATE));
+  }
+
+  private void count(Mutation<K, V> mutation, Mode mode, long start) {
+    if (mode == Mode.READING) {
+      statistics.get(mutation.existed(), start);
+    }
+  }
+
+  /** Stores a value, without reading the key if nothing depends on its state. */
+  void put(K key, V value, Mode mode) {
+    if (integration.writesThrough() || !listeners.isEmpty() || !expiries.isUniform()) {
+      run(
+          key,
+          mode,
+          mutation -> {
+            mutation.setValue(value);
+            return true;
+          });
+      return;
+    }
+    long start = statistics.start();
+    entries.write(
+        entries.id(key),
+        null,
+        entries.encodeKey(key),
+        entries.encodeValue(value),
+        expiries.forCreation());
+    statistics.put(start);
+  }
+
+  /** Removes a key, and returns whether it existed. */
+  boolean remove(K key, Mode mode) {
+    return run(
+        key,
+        mode,
+        mutation -> {
+          mutation.remove();
+          return mutation.existed();
+        });
+  }
+
+  /**
+   * Runs a bulk operation. The writer removes the items that it has written from the collection,
+   * and if it fails, the cache still changes for those. No failure keeps a written item from being
+   * applied.
+   *
+   * @param write calls the writer
+   * @param apply changes the cache for one item
+   */
+  <T> void bulk(
+      List<T> items,
+      Function<T, K> keyOf,
+      BiConsumer<CacheWriter<K, V>, Collection<T>> write,
+      Consumer<T> apply) {
+    if (!integration.writesThrough() || items.isEmpty()) {
+      items.forEach(apply);
+      return;
+    }
+    locks.withAll(
+        items.stream().map(keyOf).map(entries::id).toList(),
+        () -> {
+          Set<T> unwritten = new LinkedHashSet<>(items);
+          List<RuntimeException> failures = new ArrayList<>();
+          try {
+            integration.write(writer -> write.accept(writer, unwritten));
+            unwritten.clear();
+          } catch (CacheWriterException e) {
+            failures.add(e);
+          }
+          for (T item : items) {
+            try {
+              if (!unwritten.contains(item)) {
+                apply.accept(item);
+              }
+            } catch (RuntimeException e) {
+              failures.add(e);
+            }
+          }
+          if (!failures.isEmpty()) {
+            throw failures.get(0);
+          }
+        });
+  }
+
+  /** Loads keys with one call of the loader, and returns the values that it found. */
+  Map<K, V> load(List<K> keys, boolean replaces) {
+    Map<K, V> loaded = new HashMap<>();
+    locks.withAll(
+        keys.stream().map(entries::id).toList(),
+        () -> {
+          Map<K, V> found = integration.loadAll(keys);
+          for (K key : keys) {
+            V value = found.get(key);
+            if (value != null) {
+              loaded.put(key, value);
+              run(
+                  key,
+                  Mode.WRITING,
+                  mutation -> {
+                    if (replaces || !mutation.exists()) {
+                      mutation.load(value);
+                    }
+                    return true;
+                  });
+            }
+          }
+        });
+    return loaded;
+  }
+}

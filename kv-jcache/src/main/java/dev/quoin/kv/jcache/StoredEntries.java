@@ -1,0 +1,222 @@
+package dev.quoin.kv.jcache;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of one cache in the store. Failures are thrown as {@link CacheException}s.
+ * Thread-safe.
+ *
+ * <p>A key in the store consists of the namespace, the cache's name and the entry's key, each
+ * mapped by {@link ObjectKeys}. Its value is a {@link Stored}.
+ */
+final class StoredEntries<K, V> {
+  private static final int FORMAT = 1;
+
+  /** Keeps the prefix short enough to leave room for any key. */
+  private static final int MAX_PREFIX_BYTES = 200;
+
+  private static final Expiry TOMBSTONE_EXPIRY = Expiry.after(Duration.ofMillis(1));
+
+  /**
+   * The value of an entry in the store. A removal writes a tombstone that expires at once, so that
+   * the listeners in other processes can tell it from {@code clear}, which they must not see.
+   *
+   * @param origin identifies the cache instance that wrote the entry
+   * @param sequence distinguishes that instance's writes, so that only a change of expiry repeats a
+   *     value
+   * @param value the serialized value, or null for a tombstone
+   */
+  record Stored(long origin, long sequence, Bytes key, @Nullable Bytes value) {
+    static Stored decode(Bytes bytes) {
+      return call(
+          () -> {
+            BinaryReader in = new BinaryReader(bytes, "cache entry");
+            in.format(FORMAT);
+            Stored stored =
+                new Stored(
+                    in.number(),
+                    in.number(),
+                    in.bytes("key", in.remaining()),
+                    in.optional("value", in.remaining()));
+            in.end();
+            return stored;
+          });
+    }
+
+    Bytes encode() {
+      return new BinaryWriter()
+          .octet(FORMAT)
+          .number(origin)
+          .number(sequence)
+          .bytes(key)
+          .optional(value)
+          .finish();
+    }
+  }
+
+  /**
+   * The state of a key when it was read.
+   *
+   * @param version the version of its entry or tombstone, or null if it has neither
+   * @param value the serialized value, or null if the cache has no such key
+   */
+  record Found(@Nullable Version version, @Nullable Bytes value) {
+    static Found of(@Nullable Entry entry) {
+      return entry == null
+          ? new Found(null, null)
+          : new Found(entry.version(), Stored.decode(entry.value()).value());
+    }
+  }
+
+  private final Keyspace keyspace;
+  private final Bytes prefix;
+  private final SerializationCodec codec;
+  private final Class<K> keyType;
+  private final Class<V> valueType;
+  private final long origin = Platform.system().random().nextLong() >>> 1;
+  private final AtomicLong sequence = new AtomicLong();
+
+  StoredEntries(
+      Keyspace keyspace,
+      String namespace,
+      String name,
+      SerializationCodec codec,
+      Class<K> keyType,
+      Class<V> valueType) {
+    this.keyspace = keyspace;
+    this.codec = codec;
+    this.keyType = keyType;
+    this.valueType = valueType;
+    Bytes plain = new BinaryWriter().text(namespace).text(name).finish();
+    this.prefix =
+        plain.length() <= MAX_PREFIX_BYTES
+            ? Bytes.utf8("n").concat(plain)
+            : ObjectKeys.of(List.of(namespace, name));
+  }
+
+  static <T> T call(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (KvException e) {
+      throw new CacheException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the key in the store. */
+  Bytes id(K key) {
+    return call(() -> prefix.concat(ObjectKeys.of(Objects.requireNonNull(key, "key"))));
+  }
+
+  /** Serializes a key, or throws {@link ClassCastException} if it has the wrong type. */
+  Bytes encodeKey(K key) {
+    return call(() -> codec.encode(keyType.cast(key)));
+  }
+
+  /** Serializes a value, or throws {@link ClassCastException} if it has the wrong type. */
+  Bytes encodeValue(V value) {
+    return call(() -> codec.encode(valueType.cast(Objects.requireNonNull(value, "value"))));
+  }
+
+  K decodeKey(Bytes key) {
+    return keyType.cast(call(() -> codec.decode(key)));
+  }
+
+  V decodeValue(Bytes value) {
+    return valueType.cast(call(() -> codec.decode(value)));
+  }
+
+  boolean isOwn(Stored stored) {
+    return stored.origin() == origin;
+  }
+
+  Found read(Bytes id) {
+    return Found.of(call(() -> keyspace.get(id)).orElse(null));
+  }
+
+  Map<Bytes, Entry> readAll(Collection<Bytes> ids) {
+    return call(() -> keyspace.getAll(ids));
+  }
+
+  /**
+   * Writes a value, or a tombstone for null.
+   *
+   * @param expected the state that the key must still have, or null to write unconditionally
+   * @return false if the key has changed
+   */
+  boolean write(
+      Bytes id, @Nullable Found expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
+    Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
+    Expiry effective = value == null ? TOMBSTONE_EXPIRY : expiry;
+    if (expected == null) {
+      call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(effective)));
+      return true;
+    }
+    Version version = expected.version();
+    return call(() ->
+            version == null
+                ? keyspace.putIfAbsent(id, stored, effective)
+                : keyspace.compareAndSet(id, version, stored, effective))
+        .isPresent();
+  }
+
+  /** Changes the expiry of an entry that has just been read. */
+  void expire(Bytes id, Expiry expiry) {
+    if (!expiry.equals(Expiry.KEPT)) {
+      call(() -> keyspace.expire(id, expiry));
+    }
+  }
+
+  void delete(Bytes id) {
+    call(() -> keyspace.delete(id));
+  }
+
+  void clear() {
+    call(() -> keyspace.deleteRange(KeyRange.prefix(prefix)));
+  }
+
+  /** Returns the entries without the tombstones. It fetches pages lazily. */
+  Iterator<Stored> iterator() {
+    ScanIterator entries = new ScanIterator(keyspace, Scan.prefix(prefix));
+    return Stream.generate(
+            () ->
+                call(
+                    () ->
+                        entries.hasNext() ? Optional.of(entries.next()) : Optional.<Entry>empty()))
+        .takeWhile(Optional::isPresent)
+        .map(entry -> Stored.decode(entry.orElseThrow().value()))
+        .filter(stored -> stored.value() != null)
+        .iterator();
+  }
+
+  Watch watch() {
+    return call(() -> keyspace.watch(KeyRange.prefix(prefix), WatchOptions.DEFAULT.withPrevious()));
+  }
+}

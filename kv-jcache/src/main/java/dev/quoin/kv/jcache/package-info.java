@@ -1,0 +1,8 @@
+/**
+ * JCache (JSR 107) on any {@link dev.quoin.kv.Kv}. Depends on the embedded store, the client and
+ * the JCache API. Start with {@link dev.quoin.kv.jcache.QuoinCachingProvider}.
+ */
+@NullMarked
+package dev.quoin.kv.jcache;
+
+import org.jspecify.annotations.NullMarked;

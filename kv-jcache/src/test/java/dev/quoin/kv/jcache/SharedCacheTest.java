@@ -1,0 +1,366 @@
+package dev.quoin.kv.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
+import java.io.IOException;
+import java.io.Serializable;
+import java.net.URI;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheException;
+import javax.cache.CacheManager;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.event.CacheEntryCreatedListener;
+import javax.cache.event.CacheEntryEvent;
+import javax.cache.event.CacheEntryExpiredListener;
+import javax.cache.event.CacheEntryRemovedListener;
+import javax.cache.event.CacheEntryUpdatedListener;
+import javax.cache.expiry.AccessedExpiryPolicy;
+import javax.cache.expiry.CreatedExpiryPolicy;
+import javax.cache.integration.CacheWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the TCK does not cover: several processes, the choice of a store, and untrusted classes. */
+final class SharedCacheTest {
+  record Price(long cents) implements Serializable {}
+
+  private final List<QuoinCachingProvider> providers = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    providers.forEach(QuoinCachingProvider::close);
+  }
+
+  /** Returns a manager that shares nothing but the store with the others, like another process. */
+  private CacheManager process(URI uri, Map<String, Object> settings) {
+    QuoinCachingProvider provider = new QuoinCachingProvider();
+    providers.add(provider);
+    Properties properties = new Properties();
+    // The TCK may run with endpoints in the system properties.
+    properties.put("quoin.endpoints", "");
+    properties.putAll(settings);
+    return provider.getCacheManager(uri, null, properties);
+  }
+
+  private CacheManager process(Kv kv) {
+    return process(null, Map.of(QuoinCachingProvider.KV, kv));
+  }
+
+  private static MutableConfiguration<String, Long> counters() {
+    return new MutableConfiguration<String, Long>().setTypes(String.class, Long.class);
+  }
+
+  private static void incrementEverywhere(List<Cache<String, Long>> caches, int times) {
+    caches.stream()
+        .map(
+            cache ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      for (int i = 0; i < times; i++) {
+                        cache.invoke(
+                            "n",
+                            (entry, arguments) -> {
+                              entry.setValue(entry.exists() ? entry.getValue() + 1 : 1);
+                              return null;
+                            });
+                      }
+                    },
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void processorsAreAtomicAndTheWriterSeesEachChangeOnceAndInOrder(@TestKv(cluster = true) Kv kv) {
+    List<Long> written = new CopyOnWriteArrayList<>();
+    CacheWriter<String, Long> writer =
+        new CacheWriter<>() {
+          @Override
+          public void write(Cache.Entry<? extends String, ? extends Long> entry) {
+            written.add(entry.getValue());
+          }
+
+          @Override
+          public void writeAll(Collection<Cache.Entry<? extends String, ? extends Long>> entries) {
+            throw new AssertionError();
+          }
+
+          @Override
+          public void delete(Object key) {
+            throw new AssertionError();
+          }
+
+          @Override
+          public void deleteAll(Collection<?> keys) {
+            throw new AssertionError();
+          }
+        };
+    for (boolean writesThrough : List.of(false, true)) {
+      List<Cache<String, Long>> caches =
+          Stream.generate(
+                  () ->
+                      process(kv)
+                          .createCache(
+                              "c" + writesThrough,
+                              counters()
+                                  .setWriteThrough(writesThrough)
+                                  .setCacheWriterFactory(() -> writer)))
+              .limit(3)
+              .toList();
+      incrementEverywhere(caches, 20);
+      assertThat(caches.get(0).get("n")).isEqualTo(60);
+    }
+    assertThat(written)
+        .containsExactlyElementsOf(Stream.iterate(1L, n -> n + 1).limit(60).toList());
+    assertThat(((KvClient) kv).admin().map().keyspace("jcache").rule())
+        .isEqualTo(RouteRule.whole());
+  }
+
+  private static final class Recorder
+      implements CacheEntryCreatedListener<String, Long>,
+          CacheEntryUpdatedListener<String, Long>,
+          CacheEntryRemovedListener<String, Long>,
+          CacheEntryExpiredListener<String, Long> {
+    final List<String> events = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void onCreated(Iterable<CacheEntryEvent<? extends String, ? extends Long>> all) {
+      all.forEach(
+          event ->
+              events.add(
+                  event.getEventType()
+                      + " "
+                      + event.getKey()
+                      + " "
+                      + event.getOldValue()
+                      + " "
+                      + event.getValue()));
+    }
+
+    @Override
+    public void onUpdated(Iterable<CacheEntryEvent<? extends String, ? extends Long>> all) {
+      onCreated(all);
+    }
+
+    @Override
+    public void onRemoved(Iterable<CacheEntryEvent<? extends String, ? extends Long>> all) {
+      onCreated(all);
+    }
+
+    @Override
+    public void onExpired(Iterable<CacheEntryEvent<? extends String, ? extends Long>> all) {
+      onCreated(all);
+    }
+  }
+
+  private static List<String> listen(Cache<String, Long> cache, boolean isSynchronous) {
+    Recorder recorder = new Recorder();
+    cache.registerCacheEntryListener(
+        new MutableCacheEntryListenerConfiguration<>(() -> recorder, null, true, isSynchronous));
+    return recorder.events;
+  }
+
+  @Test
+  void listenersInEveryProcessSeeChangesButNeitherAccessesNorClear(
+      @TestKv Kv embedded, @TestKv(cluster = true) Kv cluster) throws Exception {
+    for (Kv kv : List.of(embedded, cluster)) {
+      Cache<String, Long> here =
+          process(kv)
+              .createCache(
+                  "c",
+                  counters()
+                      .setExpiryPolicyFactory(
+                          AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ONE_HOUR)));
+      Cache<String, Long> brief =
+          process(kv)
+              .createCache(
+                  "c",
+                  counters()
+                      .setExpiryPolicyFactory(
+                          CreatedExpiryPolicy.factoryOf(
+                              new javax.cache.expiry.Duration(TimeUnit.MILLISECONDS, 1))));
+      List<List<String>> all =
+          List.of(listen(here, true), listen(here, false), listen(brief, true));
+      here.put("a", 1L);
+      here.get("a");
+      here.put("a", 1L);
+      here.remove("a");
+      here.put("a", 2L);
+      here.clear();
+      List<String> expected =
+          new ArrayList<>(
+              List.of("CREATED a null 1", "UPDATED a 1 1", "REMOVED a 1 1", "CREATED a null 2"));
+      assertThat(all.get(0)).isEqualTo(expected);
+      Awaits.until(() -> all.get(2).size() >= 4);
+      brief.put("a", 3L);
+      expected.addAll(List.of("CREATED a null 3", "EXPIRED a 3 3"));
+      for (List<String> events : all) {
+        Awaits.until(() -> events.size() >= expected.size());
+        assertThat(events).isEqualTo(expected);
+      }
+    }
+  }
+
+  @Test
+  void onlyTheConfiguredTypesAreDeserialized(@TestKv Kv kv) {
+    process(kv)
+        .createCache(
+            "c", new MutableConfiguration<String, Price>().setTypes(String.class, Price.class))
+        .put("a", new Price(1));
+    Cache<Object, Object> untyped = process(kv).createCache("c", new MutableConfiguration<>());
+    assertThatThrownBy(() -> untyped.get("a"))
+        .isInstanceOf(CacheException.class)
+        .hasMessageContainingAll("Price", "quoin.trusted-classes");
+    assertThatThrownBy(() -> untyped.put("b", new Price(2))).isInstanceOf(CacheException.class);
+    assertThat(
+            process(
+                    null,
+                    Map.of(
+                        QuoinCachingProvider.KV,
+                        kv,
+                        "quoin.trusted-classes",
+                        "a.B, dev.quoin.kv.jcache.*"))
+                .createCache("c", new MutableConfiguration<>())
+                .get("a"))
+        .isEqualTo(new Price(1));
+    assertThat(untyped.remove("a")).isTrue();
+  }
+
+  @Test
+  void aFileSelectsADirectoryWhoseEntriesOutliveTheManager(@TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("cache.properties");
+    String key = "k".repeat(5_000);
+    long count = 0;
+    for (Charset charset :
+        List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      Files.writeString(file, "\uFEFFquoin.data = " + directory.resolve("data") + " \r\n", charset);
+      try (CacheManager manager = process(file.toUri(), Map.of())) {
+        assertThat(manager.createCache("c", counters()).getAndPut(key, count + 1))
+            .isEqualTo(count == 0 ? null : count);
+        assertThat(manager.unwrap(Kv.class)).isInstanceOf(EmbeddedKv.class);
+      }
+      count++;
+    }
+  }
+
+  @Test
+  void aMistakeInTheSettingsIsExplained() {
+    Map.of(
+            Map.<String, Object>of("quoin.data", "a", "quoin.endpoints", "b:1"),
+            "remove one",
+            Map.<String, Object>of("quoin.endpoints", "localhost"),
+            "host:port",
+            Map.<String, Object>of("quoin.endpoints", "localhost:1", "quoin.tls.ca", "missing.pem"),
+            "missing.pem",
+            Map.<String, Object>of("quoin.kv", "text"),
+            "must be a Kv")
+        .forEach(
+            (settings, message) ->
+                assertThatThrownBy(() -> process(null, settings))
+                    .isInstanceOf(CacheException.class)
+                    .hasMessageContaining(message));
+    assertThatThrownBy(() -> process(URI.create("classpath:missing.properties"), Map.of()))
+        .hasMessageContaining("Cannot find");
+  }
+
+  @Test
+  void aFailureAfterTheWriterLeavesNoStaleEntry(@TestKv Kv kv) {
+    Map<Object, Object> database = new HashMap<>();
+    CacheWriter<Object, Object> writer =
+        new CacheWriter<>() {
+          @Override
+          public void write(Cache.Entry<?, ?> entry) {
+            database.put(entry.getKey(), entry.getValue());
+          }
+
+          @Override
+          public void writeAll(Collection<Cache.Entry<?, ?>> entries) {
+            entries.forEach(this::write);
+          }
+
+          @Override
+          public void delete(Object key) {
+            database.remove(key);
+          }
+
+          @Override
+          public void deleteAll(Collection<?> keys) {
+            keys.forEach(this::delete);
+          }
+        };
+    Cache<Object, Object> cache =
+        process(kv)
+            .createCache(
+                "c",
+                new MutableConfiguration<>()
+                    .setWriteThrough(true)
+                    .setCacheWriterFactory(() -> writer));
+    cache.putAll(Map.of("a", "old", "b", "old"));
+    assertThatThrownBy(() -> cache.putAll(new TreeMap<>(Map.of("a", new Price(1), "b", "new"))))
+        .isInstanceOf(CacheException.class);
+    assertThat(database.values()).containsOnly("old");
+    assertThatThrownBy(
+            () -> cache.putAll(new TreeMap<>(Map.of("a", new byte[2 << 20], "b", "new"))))
+        .isInstanceOf(CacheException.class);
+    assertThat(cache.getAll(Set.of("a", "b"))).isEqualTo(Map.of("b", "new"));
+  }
+
+  @Test
+  void aReadDoesNotMakeAProcessorRunAgain(@TestKv Kv kv) {
+    Cache<String, Long> cache =
+        process(kv)
+            .createCache(
+                "c",
+                counters()
+                    .setExpiryPolicyFactory(
+                        AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ONE_HOUR)));
+    cache.put("n", 1L);
+    AtomicInteger runs = new AtomicInteger();
+    cache.invoke(
+        "n",
+        (entry, arguments) -> {
+          assertThat(runs.incrementAndGet()).isOne();
+          entry.setValue(cache.get("n") + 1);
+          return null;
+        });
+    assertThat(cache.get("n")).isEqualTo(2);
+  }
+
+  @Test
+  void aCacheWithoutAPolicyGetsTheDefaultTimeToLive(@TestKv Kv kv) {
+    process(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.default-ttl-seconds", "3600"))
+        .createCache("c", counters())
+        .put("a", 1L);
+    Keyspace stored = kv.keyspace("jcache");
+    assertThat(stored.expiry(stored.scan(Scan.all()).entries().get(0).key())).isPresent();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.Kv;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Provides the {@link Kv} bean, its metrics and its health indicator. */
+@AutoConfiguration
+@EnableConfigurationProperties(QuoinProperties.class)
+public final class QuoinAutoConfiguration {
+  private static final String HEALTH_ENABLED =
+      "${management.health.quoin.enabled:${management.health.defaults.enabled:true}}";
+
+  QuoinAutoConfiguration() {}
+
+  @Bean
+  @ConditionalOnMissingBean
+  Kv kv(
+      QuoinProperties properties,
+      ObjectProvider<QuoinConnectionDetails> details,
+      ObjectProvider<StoreObserver> observer,
+      ObjectProvider<SslBundles> bundles,
+      ApplicationContext context) {
+    return new StoreFactory(
+            properties,
+            observer.getIfAvailable(() -> StoreObserver.NONE),
+            bundles.getIfAvailable(),
+            context.getClassLoader())
+        .open(details.getIfAvailable());
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+  static class Meters {
+    @Bean
+    QuoinMetrics quoinMetrics() {
+      return new QuoinMetrics();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  static class Boot3Health {
+    @Bean
+    @ConditionalOnMissingBean(name = "quoinHealthIndicator")
+    org.springframework.boot.actuate.health.HealthIndicator quoinHealthIndicator(Kv kv) {
+      return () -> {
+        StoreHealth health = StoreHealth.of(kv);
+        return org.springframework.boot.actuate.health.Health.status(health.isUp() ? "UP" : "DOWN")
+            .withDetails(health.details())
+            .build();
+      };
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  static class Boot4Health {
+    @Bean
+    @ConditionalOnMissingBean(name = "quoinHealthIndicator")
+    org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(Kv kv) {
+      return () -> {
+        StoreHealth health = StoreHealth.of(kv);
+        return org.springframework.boot.health.contributor.Health.status(
+                health.isUp() ? "UP" : "DOWN")
+            .withDetails(health.details())
+            .build();
+      };
+    }
+  }
+}

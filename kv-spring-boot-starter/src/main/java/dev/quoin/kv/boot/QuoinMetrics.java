@@ -1,0 +1,70 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.boot.cache.QuoinCache;
+import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.client.KvClientMetrics;
+import dev.quoin.kv.spi.storage.EngineStatistics;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.util.function.ToLongFunction;
+
+/**
+ * The metrics of the store and the caches. They are collected in a registry of their own, so that
+ * the store does not depend on the application's registry, which may depend on the store.
+ */
+final class QuoinMetrics implements StoreObserver, MeterBinder {
+  private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    meters.add(registry);
+  }
+
+  @Override
+  public void configure(KvClientBuilder client) {
+    client.listener(KvClientMetrics.in(meters));
+  }
+
+  @Override
+  public void opened(StorageEngine engine) {
+    gauge("entries", engine, EngineStatistics::entries);
+    gauge("live.bytes", engine, EngineStatistics::liveBytes);
+    gauge("disk.bytes", engine, EngineStatistics::diskBytes);
+    gauge("index.bytes", engine, EngineStatistics::indexBytes);
+    gauge("pending.bytes", engine, EngineStatistics::pendingBytes);
+  }
+
+  private void gauge(String name, StorageEngine engine, ToLongFunction<EngineStatistics> value) {
+    Gauge.builder(
+            "quoin.storage." + name,
+            engine,
+            open -> {
+              try {
+                return (double) value.applyAsLong(open.statistics());
+              } catch (KvException e) {
+                // A registry may publish once more after the store has been closed.
+                if (e.code() == ErrorCode.CLOSED) {
+                  return Double.NaN;
+                }
+                throw e;
+              }
+            })
+        .register(meters);
+  }
+
+  @Override
+  public void created(QuoinCache cache) {
+    FunctionCounter.builder("quoin.cache.gets", cache, counted -> (double) counted.hits())
+        .tags("cache", cache.getName(), "result", "hit")
+        .register(meters);
+    FunctionCounter.builder("quoin.cache.gets", cache, counted -> (double) counted.misses())
+        .tags("cache", cache.getName(), "result", "miss")
+        .register(meters);
+  }
+}

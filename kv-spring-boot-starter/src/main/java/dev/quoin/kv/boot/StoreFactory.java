@@ -1,0 +1,154 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.transport.netty.NettyOptions;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundles;
+
+/** Opens the store that the properties select. Reports failures as {@link StartupException}s. */
+record StoreFactory(
+    QuoinProperties properties,
+    StoreObserver observer,
+    @Nullable SslBundles bundles,
+    @Nullable ClassLoader loader) {
+  Kv open(@Nullable QuoinConnectionDetails details) {
+    if (details != null) {
+      return connect(details.getEndpoints());
+    }
+    List<String> endpoints = properties.endpoints();
+    String data = Objects.requireNonNullElse(properties.data(), "");
+    if (endpoints.isEmpty() == data.isBlank()) {
+      throw new StartupException(
+          data.isBlank()
+              ? "Neither quoin.endpoints nor quoin.data is set."
+              : "Both quoin.endpoints and quoin.data are set.",
+          "Set quoin.endpoints=host:port to use a node or a cluster, or quoin.data=DIRECTORY to embed a store. A profile can unset the other one by giving it an empty value.",
+          null);
+    }
+    return data.isBlank() ? connect(endpoints) : embed(data.strip());
+  }
+
+  private Kv embed(String data) {
+    Map<String, StorageEngineFactory> engines = new TreeMap<>();
+    ServiceLoader.load(StorageEngineFactory.class, loader)
+        .forEach(found -> engines.put(found.name(), found));
+    StorageEngineFactory factory = engines.get(properties.engine());
+    if (factory == null) {
+      throw new StartupException(
+          "The storage engine '%s' is not on the class path.".formatted(properties.engine()),
+          "Set quoin.engine to one of %s, or add the engine's module, such as dev.quoin:kv-storage-rocks."
+              .formatted(engines.keySet()),
+          null);
+    }
+    try {
+      StorageEngine engine =
+          factory.open(
+              Path.of(data), Platform.system(), StorageListener.NONE, properties.engineSettings());
+      Kv kv =
+          EmbeddedKv.open(
+              engine,
+              EmbeddedOptions.defaults()
+                  .durability(properties.durability())
+                  .timeout(properties.timeout()));
+      observer.opened(engine);
+      return kv;
+    } catch (KvException | InvalidPathException e) {
+      throw new StartupException(
+          "Cannot open the embedded store in %s: %s".formatted(data, e.getMessage()),
+          e instanceof KvException known && known.code() == ErrorCode.IN_USE
+              ? "Stop the other instance, or give each instance and each test context its own quoin.data. Instances that share data need a node and quoin.endpoints."
+              : "Check quoin.data, quoin.engine and quoin.engine-settings.",
+          e);
+    }
+  }
+
+  private Kv connect(List<String> endpoints) {
+    KvClientBuilder builder = KvClient.builder().timeout(properties.timeout());
+    try {
+      builder.endpoints(String.join(",", endpoints));
+    } catch (KvException e) {
+      throw new StartupException(
+          "quoin.endpoints is malformed: " + e.getMessage(),
+          "List the nodes as host:port,host:port, without a scheme.",
+          e);
+    }
+    Credentials credentials = credentials();
+    observer.configure(builder);
+    KvClient client =
+        builder
+            .credentials(() -> credentials)
+            .transport(NettyTransport.client(transportOptions()))
+            .build();
+    try {
+      if (properties.connectAtStartup()) {
+        var unused = client.keyspaces();
+      }
+      return client;
+    } catch (KvException e) {
+      client.close();
+      throw new StartupException(
+          "Cannot connect to Quoin at %s: %s".formatted(endpoints, e.getMessage()),
+          e.code() == ErrorCode.UNAUTHENTICATED
+              ? "Check quoin.username and quoin.password, or quoin.token."
+              : "Check that the nodes are running, that quoin.endpoints names their client ports, and that quoin.ssl.bundle is set if they use TLS. To start without them, set quoin.connect-at-startup=false.",
+          e);
+    }
+  }
+
+  private Credentials credentials() {
+    String username = Objects.requireNonNullElse(properties.username(), "");
+    String password = Objects.requireNonNullElse(properties.password(), "");
+    String token = Objects.requireNonNullElse(properties.token(), "");
+    if (username.isEmpty() != password.isEmpty() || (!username.isEmpty() && !token.isEmpty())) {
+      throw new StartupException(
+          "The credentials for Quoin are incomplete or ambiguous.",
+          "Set both quoin.username and quoin.password, or only quoin.token.",
+          null);
+    }
+    return token.isEmpty() ? new Credentials(username, password) : Credentials.ofToken(token);
+  }
+
+  private NettyOptions transportOptions() {
+    String name = properties.ssl().bundle();
+    if (name == null || name.isBlank()) {
+      return NettyOptions.defaults();
+    }
+    try {
+      if (bundles == null) {
+        throw new NoSuchSslBundleException(name, "there are no SSL bundles");
+      }
+      AtomicReference<SSLContext> context =
+          new AtomicReference<>(bundles.getBundle(name).createSslContext());
+      bundles.addBundleUpdateHandler(name, updated -> context.set(updated.createSslContext()));
+      return NettyOptions.builder().tls(Tls.client(context::get)).build();
+    } catch (NoSuchSslBundleException | IllegalStateException e) {
+      throw new StartupException(
+          "Cannot load the SSL bundle '%s': %s".formatted(name, e.getMessage()),
+          "Check quoin.ssl.bundle and the properties under spring.ssl.bundle.",
+          e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.List;
+import java.util.Map;
+
+/** The result of a health check, which is independent of the version of Spring Boot. */
+record StoreHealth(boolean isUp, Map<String, Object> details) {
+  static StoreHealth of(Kv kv) {
+    try {
+      if (kv instanceof KvClient client) {
+        return of(client);
+      }
+      var unused = kv.keyspace(Kv.DEFAULT_KEYSPACE).get(Bytes.utf8("health"));
+      return new StoreHealth(true, Map.of("store", "embedded"));
+    } catch (KvException e) {
+      return new StoreHealth(false, Map.of("error", e.code() + ": " + e.getMessage()));
+    }
+  }
+
+  private static StoreHealth of(KvClient client) {
+    ShardMap map;
+    try {
+      map = client.admin().map();
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.UNSUPPORTED) {
+        return new StoreHealth(true, Map.of("store", "standalone"));
+      }
+      throw e;
+    }
+    ClusterStatus status = ClusterStatus.of(map, client.admin().replicas());
+    List<Long> unavailable =
+        status.groups().values().stream()
+            .filter(group -> !isAvailable(group, map))
+            .map(ClusterStatus.Group::number)
+            .toList();
+    return new StoreHealth(
+        unavailable.isEmpty() && !map.pools().isEmpty(),
+        Map.of(
+            "store",
+            "cluster",
+            "nodes",
+            map.nodes().size(),
+            "unreachableNodes",
+            status.silent(),
+            "unavailableGroups",
+            unavailable));
+  }
+
+  /**
+   * A group needs a majority, and a leader unless it is eventual. Only eventual pools have a time.
+   */
+  private static boolean isAvailable(ClusterStatus.Group group, ShardMap map) {
+    long reporting = group.members().stream().filter(group.replicas()::containsKey).count();
+    ShardMap.Pool pool = map.pools().get(group.pool());
+    return 2 * reporting > group.members().size()
+        && (group.leader() != null || (pool != null && pool.time() != 0));
+  }
+}

@@ -1,0 +1,16 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.boot.cache.QuoinCache;
+import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.spi.storage.StorageEngine;
+
+/** Instruments the store. It keeps Micrometer, which is optional, out of {@link StoreFactory}. */
+interface StoreObserver {
+  StoreObserver NONE = new StoreObserver() {};
+
+  default void configure(KvClientBuilder client) {}
+
+  default void opened(StorageEngine engine) {}
+
+  default void created(QuoinCache cache) {}
+}

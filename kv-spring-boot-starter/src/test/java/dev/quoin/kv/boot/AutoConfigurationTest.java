@@ -1,0 +1,271 @@
+package dev.quoin.kv.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.boot.cache.QuoinCacheManager;
+import dev.quoin.kv.boot.session.QuoinSessionRepository;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.testkit.TestCluster;
+import dev.quoin.kv.testkit.TestKv;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.session.SessionRepository;
+
+final class AutoConfigurationTest {
+  @TempDir Path directory;
+
+  private final WebApplicationContextRunner runner =
+      new WebApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  SslAutoConfiguration.class,
+                  QuoinAutoConfiguration.class,
+                  QuoinCacheAutoConfiguration.class,
+                  QuoinLockAutoConfiguration.class,
+                  QuoinSessionAutoConfiguration.class));
+
+  record Book(String title) implements Serializable {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableCaching
+  @AutoConfigurationPackage
+  static class Library {
+    final AtomicInteger loads = new AtomicInteger();
+
+    @Cacheable("books")
+    public Book find(String title, int edition) {
+      loads.incrementAndGet();
+      return edition == 0 ? null : new Book(title);
+    }
+
+    public int loads() {
+      return loads.get();
+    }
+  }
+
+  private WebApplicationContextRunner embedded() {
+    return runner.withPropertyValues("quoin.data=" + directory);
+  }
+
+  @Test
+  void aDirectoryGivesAStoreWithCachesSessionsLocksAndMetrics() {
+    embedded()
+        .withUserConfiguration(Library.class)
+        .withPropertyValues(
+            "quoin.cache.ttls.books=864000",
+            "quoin.cache.ttls.app/users.v2=5m",
+            "quoin.cache.ttl=60",
+            "server.servlet.session.timeout=90")
+        .run(
+            context -> {
+              assertThat(context)
+                  .hasSingleBean(LockRegistry.class)
+                  .hasSingleBean(LockProvider.class)
+                  .hasBean("springSessionRepositoryFilter");
+              MeterRegistry registry = new SimpleMeterRegistry();
+              context.getBean(MeterBinder.class).bindTo(registry);
+              assertThat(
+                      Stream.of("app/users.v2", "other")
+                          .map(context.getBean(QuoinProperties.class).cache()::ttlOf))
+                  .containsExactly(Duration.ofMinutes(5), Duration.ofMinutes(1));
+              Library library = context.getBean(Library.class);
+              for (int i = 0; i < 3; i++) {
+                assertThat(library.find("Emma", 1)).isEqualTo(new Book("Emma"));
+                assertThat(library.find("Emma", 0)).isNull();
+              }
+              assertThat(library.loads()).isEqualTo(2);
+              Keyspace cache = context.getBean(EmbeddedKv.class).keyspace("cache");
+              assertThat(cache.expiry(cache.scan(Scan.all()).entries().get(0).key()).orElseThrow())
+                  .isAfter(Instant.now().plus(Duration.ofDays(9)));
+              assertThat(
+                      registry
+                          .get("quoin.cache.gets")
+                          .tag("result", "hit")
+                          .functionCounter()
+                          .count())
+                  .isEqualTo(4);
+              assertThat(registry.get("quoin.storage.entries").gauge().value()).isPositive();
+              assertThat(
+                      context
+                          .getBean(QuoinSessionRepository.class)
+                          .createSession()
+                          .getMaxInactiveInterval())
+                  .hasSeconds(90);
+            });
+  }
+
+  @Test
+  void featuresNeedTheirLibrariesAndYieldToTheApplication() {
+    embedded()
+        .withClassLoader(
+            new FilteredClassLoader(
+                "org.springframework.session",
+                "org.springframework.integration",
+                "net.javacrumbs",
+                "io.micrometer.core",
+                "org.springframework.boot.actuate",
+                "org.springframework.boot.health"))
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(Kv.class)
+                    .doesNotHaveBean("sessionRepository")
+                    .doesNotHaveBean("lockRegistry")
+                    .doesNotHaveBean("lockProvider")
+                    .doesNotHaveBean("cacheManager")
+                    .doesNotHaveBean("quoinHealthIndicator"));
+    embedded()
+        .withUserConfiguration(Library.class)
+        .withConfiguration(
+            AutoConfigurations.of(
+                org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration.class))
+        .withPropertyValues("spring.cache.type=simple", "quoin.session.enabled=false")
+        .run(
+            context ->
+                assertThat(context)
+                    .hasNotFailed()
+                    .doesNotHaveBean(QuoinCacheManager.class)
+                    .doesNotHaveBean(SessionRepository.class));
+  }
+
+  @Test
+  void healthIsReportedThroughTheInterfacesOfBothGenerations() {
+    embedded()
+        .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
+        .run(
+            context ->
+                assertThat(context.getBean(HealthIndicator.class).health().getStatus().getCode())
+                    .isEqualTo("UP"));
+    embedded()
+        .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
+        .run(
+            context -> {
+              var indicator =
+                  context.getBean(
+                      org.springframework.boot.health.contributor.HealthIndicator.class);
+              assertThat(indicator.health().getStatus().getCode()).isEqualTo("UP");
+              context.getBean(Kv.class).close();
+              assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
+            });
+  }
+
+  @Test
+  void healthNeedsAMajority(@TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster)
+      throws Exception {
+    cluster.kill("n1");
+    Awaits.until(() -> StoreHealth.of(kv).isUp());
+    assertThat(StoreHealth.of(kv).details()).containsEntry("unreachableNodes", List.of("n1"));
+    cluster.cut("n2");
+    Awaits.until(() -> !StoreHealth.of(kv).isUp());
+    cluster.kill("n2");
+    assertThat(StoreHealth.of(kv).isUp()).isFalse();
+  }
+
+  private void assertExplained(String explanation, String... properties) {
+    runner
+        .withPropertyValues(properties)
+        .run(
+            context -> {
+              FailureAnalysis analysis =
+                  new StartupFailureAnalyzer().analyze(context.getStartupFailure());
+              assertThat(analysis).as("analysis of %s", context.getStartupFailure()).isNotNull();
+              assertThat(analysis.getDescription() + " " + analysis.getAction())
+                  .contains(explanation);
+            });
+  }
+
+  @Test
+  void aMistakeFailsAtStartupWithAnAnalysis() {
+    String data = "quoin.data=" + directory;
+    String endpoints = "quoin.endpoints=127.0.0.1:" + FreePorts.next(1);
+    assertExplained("Neither");
+    assertExplained("Both", data, endpoints);
+    assertExplained("without a scheme", "quoin.endpoints=http://localhost:7400");
+    assertExplained("one of [mmap]", data, "quoin.engine=rocks");
+    assertExplained("segment-byte", data, "quoin.engine-settings.segment-byte=1");
+    assertExplained("quoin.session.keyspace", data, "quoin.session.keyspace=a b");
+    assertExplained("quoin.password", endpoints, "quoin.username=a");
+    assertExplained("spring.ssl.bundle", endpoints, "quoin.ssl.bundle=none");
+    assertExplained("nodes are running", endpoints, "quoin.timeout=200ms");
+    embedded()
+        .withClassLoader(new FilteredClassLoader("org.springframework.boot.autoconfigure.session"))
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("cookie.secure"));
+    embedded().run(first -> assertExplained("its own quoin.data", data));
+    for (String wrong :
+        List.of("quoin.endpoint=a:1", "quoin.cache.ttls.a=0", "quoin.lock.lease=1ms")) {
+      embedded()
+          .withPropertyValues(wrong)
+          .run(
+              context ->
+                  assertThat(context)
+                      .getFailure()
+                      .rootCause()
+                      .hasMessageContaining(wrong.substring(0, wrong.indexOf('='))));
+    }
+    runner
+        .withPropertyValues(endpoints, "quoin.data=", "quoin.connect-at-startup=false")
+        .run(context -> assertThat(context).hasSingleBean(KvClient.class));
+  }
+
+  @Test
+  void connectionDetailsTakePrecedence() {
+    String settings =
+        "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }"
+            .formatted(directory);
+    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()))) {
+      embedded()
+          .withBean(
+              QuoinConnectionDetails.class,
+              () -> () -> List.of(node.endpoints().get("main").toString()))
+          .run(
+              context -> {
+                MeterRegistry registry = new SimpleMeterRegistry();
+                context.getBean(MeterBinder.class).bindTo(registry);
+                assertThat(StoreHealth.of(context.getBean(KvClient.class)))
+                    .isEqualTo(new StoreHealth(true, Map.of("store", "standalone")));
+                assertThat(registry.get("quoin.client.calls").timers())
+                    .anyMatch(timer -> timer.count() > 0);
+              });
+    }
+  }
+
+  @Test
+  void theMetadataDescribesTheProperties() throws IOException {
+    assertThat(
+            Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
+        .contains("quoin.endpoints", "quoin.cache.ttls", "Name of the SSL bundle");
+  }
+}

@@ -1,0 +1,110 @@
+package dev.quoin.kv.boot;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+final class SecureConnectionTest {
+  @TempDir Path directory;
+
+  /** Creates a self-signed certificate, as a key store and as PEM files. */
+  private void createCertificate() throws Exception {
+    Path store = directory.resolve("node.p12");
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-keystore",
+                store.toString()));
+    command.addAll(
+        List.of(
+            "-genkeypair -alias node -keyalg EC -dname CN=localhost -ext san=dns:localhost -storepass secret"
+                .split(" ", -1)));
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    KeyStore keys = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
+    writePem("node.pem", "CERTIFICATE", keys.getCertificate("node").getEncoded());
+    writePem("node.key", "PRIVATE KEY", keys.getKey("node", "secret".toCharArray()).getEncoded());
+  }
+
+  private void writePem(String file, String label, byte[] der) throws IOException {
+    Files.writeString(
+        directory.resolve(file),
+        "-----BEGIN %1$s-----%n%2$s%n-----END %1$s-----%n"
+            .formatted(label, Base64.getMimeEncoder().encodeToString(der)));
+  }
+
+  @Test
+  void theClientUsesTheBundleAndTheCredentials() throws Exception {
+    createCertificate();
+    String settings =
+        """
+    quoin.store.data = "%1$s/data"
+    quoin.security { enabled = true, administrator.password = sesame }
+    quoin.listeners.main {
+      endpoint = "localhost:0"
+      tls { certificate = "%1$s/node.pem", key = "%1$s/node.key" }
+    }
+    """
+            .formatted(directory);
+    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()))) {
+      ApplicationContextRunner runner =
+          new ApplicationContextRunner()
+              .withConfiguration(
+                  AutoConfigurations.of(SslAutoConfiguration.class, QuoinAutoConfiguration.class))
+              .withPropertyValues(
+                  "quoin.endpoints=localhost:" + node.endpoints().get("main").port(),
+                  "quoin.ssl.bundle=quoin",
+                  "spring.ssl.bundle.pem.quoin.truststore.certificate=file:"
+                      + directory.resolve("node.pem"),
+                  "quoin.username=admin",
+                  "quoin.password=sesame");
+      Awaits.until(
+          "the administrator to be created",
+          () -> {
+            AtomicBoolean hasStarted = new AtomicBoolean();
+            runner.run(context -> hasStarted.set(context.getStartupFailure() == null));
+            return hasStarted.get();
+          });
+      runner.run(
+          context ->
+              assertThat(context.getBean(Kv.class).keyspace("users").increment(utf8("a"), 1))
+                  .isOne());
+      runner
+          .withPropertyValues("quoin.password=wrong")
+          .run(
+              context ->
+                  assertThat(
+                          new StartupFailureAnalyzer()
+                              .analyze(context.getStartupFailure())
+                              .getAction())
+                      .contains("quoin.password"));
+      runner
+          .withPropertyValues("quoin.ssl.bundle=", "quoin.timeout=1s")
+          .run(
+              context ->
+                  assertThat(
+                          new StartupFailureAnalyzer()
+                              .analyze(context.getStartupFailure())
+                              .getAction())
+                      .contains("quoin.ssl.bundle"));
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package dev.quoin.kv.boot.cache;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
+
+final class QuoinCacheTest {
+  @TestKv Kv kv;
+
+  private Cache cache(String name, boolean cacheNulls) {
+    return new QuoinCacheManager(
+            kv.keyspace("cache"),
+            SerializationCodec.of(getClass().getClassLoader(), List.of(), "setting"),
+            any -> Duration.ofHours(1),
+            cacheNulls,
+            created -> {})
+        .getCache(name);
+  }
+
+  @Test
+  void cachesAreSeparateEvenIfOneNameStartsWithTheOther() {
+    Cache a = cache("a", true);
+    Cache ab = cache("ab", true);
+    a.put(new SimpleKey("x", 1), "1");
+    a.put("bsk", null);
+    assertThat(ab.putIfAbsent("k", "2")).isNull();
+    assertThat(ab.putIfAbsent("k", "3").get()).isEqualTo("2");
+    assertThat(a.get(new SimpleKey("x", 1), String.class)).isEqualTo("1");
+    assertThat(a.get(new SimpleKey("x", 1L))).isNull();
+    assertThat(a.get("bsk").get()).isNull();
+    a.clear();
+    assertThat(a.get("bsk")).isNull();
+    assertThat(ab.evictIfPresent("k")).isTrue();
+    assertThat(ab.invalidate()).isFalse();
+    assertThatThrownBy(() -> cache("a", false).put("k", null))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aValueThatCannotBeDecodedIsAMiss() {
+    Cache cache = cache("a", true);
+    cache.put("k", "1");
+    Keyspace keyspace = kv.keyspace("cache");
+    keyspace.put(keyspace.scan(Scan.all()).entries().get(0).key(), utf8("?garbage"));
+    assertThat(cache.get("k")).isNull();
+    assertThat(cache.putIfAbsent("k", "2")).isNull();
+    assertThat(cache.get("k", () -> "3")).isEqualTo("2");
+  }
+
+  @Test
+  void concurrentMissesShareOneLoad() throws Exception {
+    QuoinCache cache = (QuoinCache) cache("a", true);
+    AtomicInteger loads = new AtomicInteger();
+    CompletableFuture<String> slow = new CompletableFuture<>();
+    List<CompletableFuture<String>> calls = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      calls.add(
+          CompletableFuture.supplyAsync(
+              () ->
+                  cache.get(
+                      "k",
+                      () -> {
+                        loads.incrementAndGet();
+                        return slow.get();
+                      }),
+              task -> new Thread(task).start()));
+      calls.add(
+          cache.retrieve(
+              "other",
+              () -> {
+                loads.incrementAndGet();
+                return slow;
+              }));
+    }
+    Awaits.until(() -> cache.misses() == 8);
+    slow.complete("v");
+    assertThat(calls).extracting(CompletableFuture::join).containsOnly("v");
+    assertThat(loads).hasValue(2);
+    assertThat(cache.retrieve("other").join().get()).isEqualTo("v");
+    assertThat(cache.retrieve("none").join()).isNull();
+  }
+
+  @Test
+  void aFailedLoadIsNotCached() {
+    Cache cache = cache("a", true);
+    assertThatThrownBy(
+            () ->
+                cache.get(
+                    "k",
+                    () -> {
+                      throw new IOException();
+                    }))
+        .isInstanceOf(Cache.ValueRetrievalException.class)
+        .hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(() -> cache.get("k", () -> cache.get("k", () -> 1)))
+        .hasCauseInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(
+            cache.retrieve("k", () -> CompletableFuture.failedFuture(new IOException()))::join)
+        .hasCauseInstanceOf(IOException.class);
+    assertThat(cache.get("k", () -> 2)).isEqualTo(2);
+  }
+
+  @Test
+  void aLoadYieldsToAWriteOrAnEvictionDuringIt() {
+    Cache cache = cache("a", true);
+    Cache elsewhere = cache("a", true);
+    assertThat(
+            cache.get(
+                "put",
+                () -> {
+                  elsewhere.put("put", "new");
+                  return "old";
+                }))
+        .isEqualTo("old");
+    assertThat(cache.get("put", String.class)).isEqualTo("new");
+    assertThat(
+            cache
+                .retrieve(
+                    "evicted",
+                    () -> {
+                      cache.evict("evicted");
+                      return CompletableFuture.completedFuture("old");
+                    })
+                .join())
+        .isEqualTo("old");
+    assertThat(cache.get("evicted")).isNull();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.quoin.kv.boot.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+
+final class QuoinLockRegistryTest {
+  @TestKv Kv kv;
+  private QuoinLockRegistry here;
+  private QuoinLockRegistry there;
+
+  @BeforeEach
+  void open() {
+    here = new QuoinLockRegistry(kv, Duration.ofSeconds(3));
+    there = new QuoinLockRegistry(kv, Duration.ofSeconds(3));
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  @Test
+  void aLockIsReentrantAndOwnedByItsThread() throws Exception {
+    for (Object key : List.of("plain", "{braces}", "x".repeat(500), 7)) {
+      Lock lock = here.obtain(key);
+      assertThat(lock.tryLock()).isTrue();
+      assertThat(here.obtain(key).tryLock(1, TimeUnit.SECONDS)).isTrue();
+      assertThat(CompletableFuture.supplyAsync(lock::tryLock).join()).isFalse();
+      assertThatThrownBy(CompletableFuture.runAsync(lock::unlock)::join)
+          .hasCauseInstanceOf(IllegalMonitorStateException.class);
+      lock.unlock();
+      assertThat(there.obtain(key).tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
+      lock.unlock();
+      assertThat(there.obtain(key).tryLock()).isTrue();
+    }
+  }
+
+  @Test
+  @SuppressWarnings("LockNotBeforeTry")
+  void anInterruptEndsOnlyAnInterruptibleWait() throws Exception {
+    Lock lock = here.obtain("a");
+    Thread.currentThread().interrupt();
+    lock.lock();
+    lock.unlock();
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(there.obtain("a").tryLock()).isTrue();
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    Thread waiter =
+        new Thread(
+            () ->
+                failure.complete(
+                    org.assertj.core.api.Assertions.catchThrowable(lock::lockInterruptibly)));
+    waiter.start();
+    Awaits.until(
+        () ->
+            waiter.getState() == Thread.State.TIMED_WAITING
+                || waiter.getState() == Thread.State.WAITING);
+    waiter.interrupt();
+    assertThat(failure.join()).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void aLostLeaseIsReportedAndReplaced() throws Exception {
+    Lock lock = here.obtain("a");
+    assertThat(lock.tryLock()).isTrue();
+    kv.keyspace("locks").deleteRange(KeyRange.all());
+    Awaits.until(
+        () -> {
+          boolean isHeld = lock.tryLock();
+          if (isHeld) {
+            lock.unlock();
+          }
+          return !isHeld;
+        });
+    assertThatThrownBy(lock::unlock)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("was lost");
+    assertThat(lock.tryLock()).isTrue();
+    lock.unlock();
+  }
+
+  @Test
+  void leadershipPassesToTheOtherCandidate() throws Exception {
+    LockRegistryLeaderInitiator first = new LockRegistryLeaderInitiator(here);
+    LockRegistryLeaderInitiator second = new LockRegistryLeaderInitiator(there);
+    try {
+      first.start();
+      Awaits.until(() -> first.getContext().isLeader());
+      second.start();
+      assertThat(second.getContext().isLeader()).isFalse();
+      first.stop();
+      Awaits.until(() -> second.getContext().isLeader());
+    } finally {
+      first.destroy();
+      second.destroy();
+    }
+  }
+}

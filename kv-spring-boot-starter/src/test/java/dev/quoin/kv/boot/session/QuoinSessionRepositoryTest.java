@@ -1,0 +1,135 @@
+package dev.quoin.kv.boot.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+
+final class QuoinSessionRepositoryTest {
+  private static final String PRINCIPAL =
+      FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+
+  @TestKv Kv kv;
+  private QuoinSessionRepository sessions;
+
+  @BeforeEach
+  void open() {
+    sessions =
+        new QuoinSessionRepository(
+            kv,
+            "sessions",
+            SerializationCodec.of(getClass().getClassLoader(), List.of(), "setting"),
+            Duration.ofMinutes(30),
+            UuidSessionIdGenerator.getInstance());
+  }
+
+  private QuoinSession saved(String name, Object value) {
+    QuoinSession session = sessions.createSession();
+    session.setAttribute(name, value);
+    sessions.save(session);
+    return session;
+  }
+
+  @Test
+  void concurrentRequestsLoseNoAttribute() {
+    String id = saved("old", 1).getId();
+    List<QuoinSession> views = Stream.generate(() -> sessions.findById(id)).limit(8).toList();
+    views.get(0).removeAttribute("old");
+    views.get(1).setMaxInactiveInterval(Duration.ofSeconds(-1));
+    IntStream.range(0, 8)
+        .mapToObj(
+            i ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      views.get(i).setAttribute("a" + i, i);
+                      sessions.save(views.get(i));
+                    },
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    QuoinSession merged = sessions.findById(id);
+    assertThat(merged.getAttributeNames()).hasSize(8).doesNotContain("old");
+    assertThat(merged.<Integer>getAttribute("a7")).isEqualTo(7);
+    assertThat(merged.getMaxInactiveInterval()).isNegative();
+  }
+
+  @Test
+  void aRequestThatEndsAfterTheLogoutDoesNotReviveTheSession() {
+    QuoinSession session = saved(PRINCIPAL, "alice");
+    sessions.deleteById(session.getId());
+    session.setAttribute("a", 1);
+    sessions.save(session);
+    session.changeSessionId();
+    sessions.save(session);
+    assertThat(kv.keyspace("sessions").count(KeyRange.all())).isZero();
+  }
+
+  @Test
+  void theIndexFollowsTheIdAndThePrincipal() {
+    QuoinSession session = saved(PRINCIPAL, "alice");
+    String other = saved(PRINCIPAL, "alice").getId();
+    String first = session.getId();
+    String second = session.changeSessionId();
+    sessions.save(session);
+    assertThat(sessions.findById(first)).isNull();
+    assertThat(sessions.findByPrincipalName("alice")).containsOnlyKeys(second, other);
+    session.setAttribute(PRINCIPAL, "bob");
+    sessions.save(session);
+    assertThat(sessions.findByPrincipalName("alice")).containsOnlyKeys(other);
+    assertThat(sessions.findByPrincipalName("bob")).containsOnlyKeys(second);
+    assertThat(sessions.findByIndexNameAndIndexValue("other", "bob")).isEmpty();
+    assertThat(kv.keyspace("sessions").count(KeyRange.all())).isEqualTo(4);
+  }
+
+  @Test
+  void anInactiveSessionLeavesTheStore() throws Exception {
+    QuoinSession session = saved("a", 1);
+    session.setLastAccessedTime(session.getCreationTime());
+    session.setMaxInactiveInterval(Duration.ofMillis(50));
+    sessions.save(session);
+    Awaits.until(() -> kv.keyspace("sessions").count(KeyRange.all()) == 0);
+    assertThat(sessions.findById(session.getId())).isNull();
+  }
+
+  @Test
+  void anyCookieValueIsMerelyUnknown() {
+    assertThat(Stream.of("", "x".repeat(4_000), "\uD800").map(sessions::findById))
+        .containsOnlyNulls();
+  }
+
+  @Test
+  void aSessionIsDeletedUnderItsNewId() {
+    QuoinSession session = saved("a", 1);
+    sessions.deleteById(session.changeSessionId());
+    assertThat(kv.keyspace("sessions").count(KeyRange.all())).isZero();
+  }
+
+  private static final class DriverException extends Exception {
+    private static final long serialVersionUID = 1;
+  }
+
+  @Test
+  void onlyAnExceptionMayBeOmitted() {
+    assertThat(
+            sessions
+                .findById(
+                    saved("failure", new IllegalStateException(new DriverException())).getId())
+                .getAttributeNames())
+        .isEmpty();
+    assertThatThrownBy(() -> saved("cart", new Object())).isInstanceOf(KvException.class);
+  }
+}
