@@ -118,8 +118,7 @@ final class ScanCommandTest {
   void whatMakesNoSenseIsRefused() {
     assertThat(client.ask("SCAN x\r\nSCAN -1\r\nSCAN 12345\r\n"))
         .isEqualTo("-ERR invalid cursor\r\n".repeat(3));
-    assertThat(
-            client.ask("SCAN 0 MATCH\r\nSCAN 0 FOO a\r\nSCAN 0 COUNT 0\r\nSCAN 0 TYPE string\r\n"))
+    assertThat(client.ask("SCAN 0 MATCH\r\nSCAN 0 FOO a\r\nSCAN 0 COUNT 0\r\nSCAN 0 TYPE\r\n"))
         .isEqualTo("-ERR syntax error\r\n".repeat(4));
     assertThat(client.ask("SCAN 0 COUNT x\r\n"))
         .isEqualTo("-ERR value is not an integer or out of range\r\n");

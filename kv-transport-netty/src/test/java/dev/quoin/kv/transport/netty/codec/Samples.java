@@ -65,7 +65,11 @@ final class Samples {
         "welcome-exports",
         new Welcome(
             0, Hello.VERSION, eventual | Feature.EXPORTS.bit(), 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-stamps-and-leases", Welcome.of(20 << 20, "cluster-7"));
+    int leases = eventual | Feature.EXPORTS.bit() | Feature.STAMPS.bit() | Feature.LEASES.bit();
+    all.put(
+        "welcome-stamps-and-leases",
+        new Welcome(0, Hello.VERSION, leases, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-expiring-batches", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
