@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** The child process of {@link FullDiskTck}, which fills a small private file system. */
 final class FullDiskChild {
@@ -58,18 +60,34 @@ final class FullDiskChild {
     this.table = engine.table("t");
   }
 
-  /** Takes the scenario, the mount point, and the result of {@link EngineUnderTest#asArguments}. */
+  /**
+   * Takes the scenario, the mount point, the number of rounds, and the result of {@link
+   * EngineUnderTest#asArguments}.
+   */
   public static void main(String[] arguments) throws IOException {
     Path disk = Path.of(arguments[1]);
-    EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 2);
-    switch (Scenario.valueOf(arguments[0])) {
+    EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 3);
+    for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
+      run(Scenario.valueOf(arguments[0]), disk, subject, round);
+    }
+    System.out.println(DONE);
+  }
+
+  private static void run(Scenario scenario, Path disk, EngineUnderTest subject, int round)
+      throws IOException {
+    switch (scenario) {
       case FILLED_BY_WRITES -> {
-        fill(disk, FILLER_BYTES);
+        // The disk fills up at a different point in each round.
+        fill(disk, FILLER_BYTES + round * 1_234_567L % (16 << 20));
         new FullDiskChild(disk, subject).fillByWrites();
       }
       case OPENED_WHEN_FULL -> new FullDiskChild(disk, subject).openWhenFull();
     }
-    System.out.println(DONE);
+    try (Stream<Path> files = Files.walk(disk.resolve("data"))) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 
   private void fillByWrites() throws IOException {

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link StorageEngineTck}.
  *
  * <p>A child process mounts a small private tmpfs. This requires Linux with {@code unshare} and
- * user namespaces; elsewhere the tests are skipped.
+ * user namespaces; elsewhere the tests are skipped. {@code -Dquoin.disk.rounds=300} runs more
+ * rounds.
  */
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class FullDiskTck {
   private static final String MOUNT =
       "mount -t tmpfs -o size=" + FullDiskChild.DISK_BYTES + " tmpfs \"$0\" && exec \"$@\"";
@@ -57,7 +58,12 @@ public abstract class FullDiskTck {
     List<String> mounting =
         List.of("unshare", "--map-root-user", "--mount", "sh", "-c", MOUNT, disk.toString());
     assumeTrue(succeeds(mounting), "the current user cannot mount a private file system");
-    List<String> arguments = new ArrayList<>(List.of(scenario.name(), disk.toString()));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                scenario.name(),
+                disk.toString(),
+                Integer.toString(Integer.getInteger("quoin.disk.rounds", 1))));
     arguments.addAll(new EngineUnderTest(factory(), settings(), List.of()).asArguments());
     Path errors = scratch.resolve("errors");
     try (ChildJvm child = ChildJvm.start(mounting, FullDiskChild.class, arguments, errors)) {

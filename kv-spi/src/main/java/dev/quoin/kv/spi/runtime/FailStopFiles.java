@@ -79,5 +79,10 @@ public final class FailStopFiles extends ForwardingFiles {
     public void sync() throws IOException {
       FailStopFiles.this.sync(file.path(), file::sync);
     }
+
+    @Override
+    public @Nullable WritableMap mapWritable(int size) throws IOException {
+      return file.mapWritable(size);
+    }
   }
 }

@@ -4,7 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A file that forwards every call to another file. Subclasses override selected methods. */
+/**
+ * A file that forwards every call to another file. Subclasses override selected methods.
+ *
+ * <p>{@link #mapWritable} is not forwarded, because a mapping would bypass an overridden {@link
+ * #write}.
+ */
 public class ForwardingFile implements StorageFile {
   /** The delegate. */
   protected final StorageFile file;

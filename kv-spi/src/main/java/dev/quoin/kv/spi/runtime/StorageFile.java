@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** An open file with positional reads and writes. Implementations must be thread-safe. */
 public interface StorageFile extends AutoCloseable {
@@ -39,6 +40,16 @@ public interface StorageFile extends AutoCloseable {
    * that has been truncated.
    */
   ByteBuffer map(long position, int size) throws IOException;
+
+  /**
+   * Maps the first {@code size} bytes of a writable file, which must be at least that long, for
+   * reading and writing. The default implementation returns null.
+   *
+   * @return the mapping, or null unless the file system is known to overwrite in place
+   */
+  default @Nullable WritableMap mapWritable(int size) throws IOException {
+    return null;
+  }
 
   /** Closes the file without syncing it. Idempotent. */
   @Override

@@ -12,6 +12,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file that tolerates interrupts. The JDK closes a {@code FileChannel} for all threads when one
@@ -136,10 +137,19 @@ final class SystemFile implements StorageFile {
 
   @Override
   public ByteBuffer map(long position, int size) throws IOException {
+    return map(MapMode.READ_ONLY, position, size);
+  }
+
+  @Override
+  public @Nullable WritableMap mapWritable(int size) throws IOException {
+    return SystemMap.isSafeFor(path) ? new SystemMap(map(MapMode.READ_WRITE, 0, size)) : null;
+  }
+
+  private ByteBuffer map(MapMode mode, long position, int size) throws IOException {
     ByteBuffer[] mapped = new ByteBuffer[1];
     withChannel(
         current -> {
-          mapped[0] = current.map(MapMode.READ_ONLY, position, size);
+          mapped[0] = current.map(mode, position, size);
           return 0;
         });
     return mapped[0];

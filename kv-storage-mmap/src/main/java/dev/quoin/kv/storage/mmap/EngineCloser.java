@@ -32,6 +32,7 @@ final class EngineCloser {
       Segment unused = parts.roller().close();
       parts.compactor().close();
       parts.merger().close();
+      stopMappedAppends();
       KvException failed = parts.log().failure();
       if (failed != null) {
         throw KvException.inDoubt(
@@ -43,6 +44,15 @@ final class EngineCloser {
           Failures.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);
     } finally {
       release();
+    }
+  }
+
+  private void stopMappedAppends() {
+    parts.writeLock().lock();
+    try {
+      parts.log().stopMappedAppends();
+    } finally {
+      parts.writeLock().unlock();
     }
   }
 

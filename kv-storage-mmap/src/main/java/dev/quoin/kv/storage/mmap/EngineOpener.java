@@ -22,6 +22,7 @@ import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
+import dev.quoin.kv.storage.mmap.segment.MappedTail;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.PagesAhead;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -74,7 +75,7 @@ final class EngineOpener {
     this.damages = new DamageReports(listener);
     this.gate = new CloseGate("engine at " + path);
     this.spares = new SpareSegments(gate, views, platform.clock());
-    this.segmentFiles = new SegmentFiles(files, path, damages, spares);
+    this.segmentFiles = new SegmentFiles(files, path, damages, spares, options.mappedWrites());
   }
 
   /** The end of the log, where appending resumes. */
@@ -260,7 +261,8 @@ final class EngineOpener {
     if (active == null) {
       active = roller.createSegment(options.segmentBytes(), tail.lastSequence());
     }
-    SegmentLog log = new SegmentLog(roller, active, end, tail.lastSequence());
+    MappedTail mapped = new MappedTail(platform, options.segmentBytes(), listener);
+    SegmentLog log = new SegmentLog(roller, mapped, active, end, tail.lastSequence());
     LogSyncer syncer = new LogSyncer(log, roller, writeLock, platform.clock(), listener);
     Merger merger =
         new Merger(

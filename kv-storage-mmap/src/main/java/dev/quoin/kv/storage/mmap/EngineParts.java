@@ -83,11 +83,18 @@ record EngineParts(
         indexBytes(tables, merger, delta),
         compactor.pendingBytes(),
         Map.of(
-            "segments", (long) count,
-            "orderedSegments", (long) ordered,
-            "deltaEntries", delta.pending(),
-            "treeBytes", merger.latest().bytes(),
-            "lastSequence", log.lastSequence()));
+            "segments",
+            (long) count,
+            "orderedSegments",
+            (long) ordered,
+            "deltaEntries",
+            delta.pending(),
+            "treeBytes",
+            merger.latest().bytes(),
+            "lastSequence",
+            log.lastSequence(),
+            "mappedWriteBytes",
+            log.mappedBytes()));
   }
 
   private long bytesOf(Segment segment) {

@@ -10,8 +10,9 @@ import java.util.Map;
 
 /**
  * Opens a {@link MmapEngine} from string settings. The settings are {@code segment-bytes}, {@code
- * index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio} and {@code
- * compact-in-background}; each corresponds to a method of {@link MmapOptions.Builder}.
+ * index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio}, {@code
+ * compact-in-background} and {@code mapped-writes}; each corresponds to a method of {@link
+ * MmapOptions.Builder}.
  */
 public final class MmapEngineFactory implements StorageEngineFactory {
   /** Creates a factory. Also called by {@link java.util.ServiceLoader}. */
@@ -42,6 +43,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
         .decimal("garbage-ratio", options::garbageRatio)
         .decimal("busy-garbage-ratio", options::busyGarbageRatio)
         .flag("compact-in-background", options::compactInBackground)
+        .flag("mapped-writes", options::mappedWrites)
         .end();
     return options.build();
   }

@@ -19,6 +19,7 @@ public final class MmapOptions {
   private final double garbageRatio;
   private final double busyGarbageRatio;
   private final boolean compactInBackground;
+  private final boolean mappedWrites;
   private final Platform platform;
   private final StorageListener listener;
 
@@ -32,6 +33,7 @@ public final class MmapOptions {
             ? Math.max(BUSY_GARBAGE_RATIO, garbageRatio)
             : builder.busyGarbageRatio;
     this.compactInBackground = builder.compactInBackground;
+    this.mappedWrites = builder.mappedWrites;
     this.platform = builder.platform;
     this.listener = builder.listener;
   }
@@ -76,6 +78,11 @@ public final class MmapOptions {
     return compactInBackground;
   }
 
+  /** Returns whether records are appended through a memory mapping where that is safe. */
+  public boolean mappedWrites() {
+    return mappedWrites;
+  }
+
   /** Returns the platform that provides the clock, scheduler, randomness and file system. */
   public Platform platform() {
     return platform;
@@ -97,6 +104,7 @@ public final class MmapOptions {
     private double garbageRatio = 0.12;
     private double busyGarbageRatio = Double.NaN;
     private boolean compactInBackground = true;
+    private boolean mappedWrites = true;
     private Platform platform = Platform.system();
     private StorageListener listener = StorageListener.NONE;
 
@@ -158,6 +166,16 @@ public final class MmapOptions {
      */
     public Builder compactInBackground(boolean enabled) {
       compactInBackground = enabled;
+      return this;
+    }
+
+    /**
+     * Sets whether runs of unsynced writes are appended through a memory mapping, which is the
+     * default. That happens only on ext4, XFS and tmpfs under Linux. If false, every write is a
+     * system call. The durability and the file format are the same either way.
+     */
+    public Builder mappedWrites(boolean enabled) {
+      mappedWrites = enabled;
       return this;
     }
 

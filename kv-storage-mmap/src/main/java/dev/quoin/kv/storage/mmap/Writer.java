@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The engine's single write path.
  *
  * <p>Records are encoded and their keys looked up before the write lock is taken. Under the lock,
- * the writer assigns sequence numbers, computes the header checksums, appends the records with one
- * file write, and updates the hash index and then the delta. Log order therefore equals visibility
- * order, and recovery finds no holes. A SYNC write waits for the disk after releasing the lock.
+ * the writer assigns sequence numbers, computes the header checksums, appends the records, and
+ * updates the hash index and then the delta. Log order therefore equals visibility order, and
+ * recovery finds no holes. A SYNC write waits for the disk after releasing the lock.
  */
 final class Writer {
   private final WriteLock lock;

@@ -36,7 +36,8 @@ final class RecordBed {
             files,
             TestWorld.HOME,
             new DamageReports(StorageListener.NONE),
-            new SpareSegments(new CloseGate("a bed"), new OpenViews(), Platform.system().clock()));
+            new SpareSegments(new CloseGate("a bed"), new OpenViews(), Platform.system().clock()),
+            true);
     segment = segmentFiles.create(new SegmentHeader(1, false, 0), capacity);
     segments.add(segment);
   }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.tck.fault;
 
 import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.spi.runtime.WritableMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -40,12 +41,16 @@ final class CrashableFile implements StorageFile {
   public void write(ByteBuffer source, long position) throws IOException {
     synchronized (files) {
       checkWritable();
-      files.begin();
-      byte[] bytes = new byte[source.remaining()];
-      source.get(bytes);
-      inode.change(new Inode.Write(Math.toIntExact(position), bytes));
-      files.checkPower();
+      writeToInode(source, Math.toIntExact(position));
     }
+  }
+
+  private void writeToInode(ByteBuffer source, int position) throws IOException {
+    files.begin();
+    byte[] bytes = new byte[source.remaining()];
+    source.get(bytes);
+    inode.change(new Inode.Write(position, bytes));
+    files.checkPower();
   }
 
   @Override
@@ -82,6 +87,31 @@ final class CrashableFile implements StorageFile {
       files.checkPower();
       return inode.map(Math.toIntExact(position), size);
     }
+  }
+
+  @Override
+  public WritableMap mapWritable(int size) throws IOException {
+    checkWritable();
+    ByteBuffer view = map(0, size);
+    return new WritableMap() {
+      @Override
+      public ByteBuffer view() {
+        return view;
+      }
+
+      @Override
+      public boolean prepare(int position, int length) {
+        return true;
+      }
+
+      @Override
+      public boolean store(ByteBuffer source, int position) throws IOException {
+        synchronized (files) {
+          writeToInode(source.duplicate(), position);
+        }
+        return true;
+      }
+    };
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.quoin.kv.tck.fault;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.spi.runtime.WritableMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe file system wrapper that counts operations and injects failures: in all operations
@@ -228,6 +230,32 @@ public final class FaultyFiles extends ForwardingFiles {
     public ByteBuffer map(long position, int size) throws IOException {
       files.before(FileOperation.MAP, path());
       return file.map(position, size);
+    }
+
+    @Override
+    public @Nullable WritableMap mapWritable(int size) throws IOException {
+      WritableMap map = file.mapWritable(size);
+      if (map == null) {
+        return null;
+      }
+      files.before(FileOperation.MAP, path());
+      return new WritableMap() {
+        @Override
+        public ByteBuffer view() {
+          return map.view();
+        }
+
+        @Override
+        public boolean prepare(int position, int length) {
+          return map.prepare(position, length);
+        }
+
+        @Override
+        public boolean store(ByteBuffer source, int position) throws IOException {
+          files.before(FileOperation.WRITE, path());
+          return map.store(source, position);
+        }
+      };
     }
 
     /** Claims the space to grow the file to {@code end}, and returns how many bytes are missing. */

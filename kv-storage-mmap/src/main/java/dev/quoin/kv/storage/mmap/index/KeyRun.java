@@ -15,9 +15,9 @@ public final class KeyRun {
   private long[] addresses = new long[64];
   private boolean[] removals = new boolean[64];
   private int count;
-  private int[] order = new int[0];
+
+  /** The eight bytes of each key that follow the prefix common to all. Used only for sorting. */
   private long[] heads = new long[0];
-  private int size;
 
   public void add(Segment segment, int offset, long address) {
     if (count == ends.length) {
@@ -41,30 +41,55 @@ public final class KeyRun {
     return count == 0 ? 0 : ends[count - 1];
   }
 
-  /** Sorts the records by key, and drops all but the last record of each key. */
+  /**
+   * Sorts the records by key, and drops all but the last record of each key. No record may be added
+   * afterwards.
+   */
   public void sort() {
     int shared = sharedByAll();
     heads = new long[count];
-    int[] ascending = new int[count];
+    int[] order = new int[count];
     for (int i = 0; i < count; i++) {
-      heads[i] = Keys.head(keys, start(i) + shared, ends[i]);
-      ascending[i] = i;
+      heads[i] = Keys.head(keys, keyStart(i) + shared, ends[i]);
+      order[i] = i;
     }
-    order = ascending;
-    mergeSort(ascending.clone(), ascending, 0, count);
+    mergeSort(order.clone(), order, 0, count);
     int kept = 0;
     for (int i = 0; i < count; i++) {
       if (i + 1 == count || compare(order[i], order[i + 1]) != 0) {
         order[kept++] = order[i];
       }
     }
-    size = kept;
+    rearrange(order, kept);
+  }
+
+  /** Moves the records into the given order, so that the merge reads memory sequentially. */
+  private void rearrange(int[] order, int kept) {
+    byte[] sortedKeys = new byte[keyBytes()];
+    int[] sortedEnds = new int[kept];
+    long[] sortedAddresses = new long[kept];
+    boolean[] sortedRemovals = new boolean[kept];
+    int end = 0;
+    for (int i = 0; i < kept; i++) {
+      int record = order[i];
+      int length = keyEnd(record) - keyStart(record);
+      System.arraycopy(keys, keyStart(record), sortedKeys, end, length);
+      end += length;
+      sortedEnds[i] = end;
+      sortedAddresses[i] = addresses[record];
+      sortedRemovals[i] = removals[record];
+    }
+    keys = sortedKeys;
+    ends = sortedEnds;
+    addresses = sortedAddresses;
+    removals = sortedRemovals;
+    count = kept;
   }
 
   private int sharedByAll() {
     int shared = count == 0 ? 0 : ends[0];
     for (int i = 1; i < count && shared > 0; i++) {
-      shared = Keys.shared(keys, 0, shared, keys, start(i), ends[i]);
+      shared = Keys.shared(keys, 0, shared, keys, keyStart(i), ends[i]);
     }
     return shared;
   }
@@ -107,36 +132,32 @@ public final class KeyRun {
     int byHead = Long.compareUnsigned(heads[a], heads[b]);
     return byHead != 0
         ? byHead
-        : Arrays.compareUnsigned(keys, start(a), ends[a], keys, start(b), ends[b]);
-  }
-
-  private int start(int i) {
-    return i == 0 ? 0 : ends[i - 1];
+        : Arrays.compareUnsigned(keys, keyStart(a), ends[a], keys, keyStart(b), ends[b]);
   }
 
   /** Returns the number of distinct keys. Valid only after {@link #sort}. */
   int size() {
-    return size;
+    return count;
   }
 
   byte[] keyArray() {
     return keys;
   }
 
-  int keyStart(int sorted) {
-    return start(order[sorted]);
+  int keyStart(int i) {
+    return i == 0 ? 0 : ends[i - 1];
   }
 
-  int keyEnd(int sorted) {
-    return ends[order[sorted]];
+  int keyEnd(int i) {
+    return ends[i];
   }
 
-  long address(int sorted) {
-    return addresses[order[sorted]];
+  long address(int i) {
+    return addresses[i];
   }
 
-  boolean isRemoval(int sorted) {
-    return removals[order[sorted]];
+  boolean isRemoval(int i) {
+    return removals[i];
   }
 
   /** Returns the index of the first key in [from, to) that is at least {@code bound}. */

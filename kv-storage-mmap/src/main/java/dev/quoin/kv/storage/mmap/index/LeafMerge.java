@@ -38,6 +38,9 @@ final class LeafMerge {
       int keyStart = run.keyStart(i);
       int length = run.keyEnd(i) - keyStart;
       long head = Keys.head(run.keyArray(), keyStart + prefix.length, keyStart + length);
+      int smaller = firstNotBelow(old, leafIndex, head);
+      copy(old, leaf, leafIndex, smaller);
+      leafIndex = smaller;
       int order = -1;
       while (leafIndex < leaf.size() && (order = compare(leaf, old, leafIndex, head, i)) < 0) {
         add(old[leafIndex], leaf.addresses[leafIndex]);
@@ -52,10 +55,23 @@ final class LeafMerge {
         fresh = false;
       }
     }
-    for (; leafIndex < leaf.size(); leafIndex++) {
-      add(old[leafIndex], leaf.addresses[leafIndex]);
-    }
+    copy(old, leaf, leafIndex, leaf.size());
     return split();
+  }
+
+  private static int firstNotBelow(long[] heads, int from, long head) {
+    int at = from;
+    while (at < heads.length && Long.compareUnsigned(heads[at], head) < 0) {
+      at++;
+    }
+    return at;
+  }
+
+  /** Keeps the leaf's entries in [from, to), whose heads for the new prefix are in {@code old}. */
+  private void copy(long[] old, Leaf leaf, int from, int to) {
+    System.arraycopy(old, from, heads, size, to - from);
+    System.arraycopy(leaf.addresses, from, addresses, size, to - from);
+    size += to - from;
   }
 
   private void start(Leaf leaf, int from, int to) {
@@ -113,6 +129,9 @@ final class LeafMerge {
       if (shifted != null) {
         return shifted;
       }
+    }
+    if (to - from == heads.length) {
+      return new Leaf(prefix, heads, addresses, keyLength);
     }
     return new Leaf(
         prefix,

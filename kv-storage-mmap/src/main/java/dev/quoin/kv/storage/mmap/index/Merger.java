@@ -160,16 +160,21 @@ public final class Merger {
     int keyBytes = 0;
     KeyRun run = null;
     int runTable = -1;
-    for (long address : addresses) {
-      Segment segment = keys.segment(address);
-      int offset = Address.offset(address);
-      int table = RecordFormat.table(segment.shapeAt(offset));
+    // A loop of its own, so that the CPU can overlap its cache misses.
+    int[] tables = new int[addresses.length];
+    for (int i = 0; i < addresses.length; i++) {
+      tables[i] =
+          RecordFormat.table(keys.segment(addresses[i]).shapeAt(Address.offset(addresses[i])));
+    }
+    for (int i = 0; i < addresses.length; i++) {
+      long address = addresses[i];
+      int table = tables[i];
       if (run == null || table != runTable) {
         run = runs.computeIfAbsent(table, id -> new KeyRun());
         runTable = table;
       }
       int before = run.keyBytes();
-      run.add(segment, offset, address);
+      run.add(keys.segment(address), Address.offset(address), address);
       keyBytes += run.keyBytes() - before;
     }
     return keyBytes;

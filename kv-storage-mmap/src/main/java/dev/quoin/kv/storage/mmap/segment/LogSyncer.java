@@ -55,6 +55,7 @@ public final class LogSyncer {
     writeLock.lock();
     try {
       checkNotFailed();
+      log.stopMappedAppends();
       if (markSegment != 0) {
         recordWatermark();
       }

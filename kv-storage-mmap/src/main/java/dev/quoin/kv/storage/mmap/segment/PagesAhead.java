@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the kernel allocate the pages that the log is about to write, because a put that needs a
  * new page is several times slower. A background task reads the sparse region after the end of the
- * log. Since it only reads, it cannot damage a record however late it runs.
+ * log. Since it only reads, it cannot damage a record however late it runs. Segments with a
+ * writable mapping use {@link MappedTail} instead.
  */
 public final class PagesAhead {
   private static final int STEP_BYTES = 1 << 20;
@@ -43,7 +44,7 @@ public final class PagesAhead {
 
   /** Records that the log has grown between two offsets. Requires the write lock. */
   public void wrote(Segment segment, int from, int to) {
-    if (from / STEP_BYTES != to / STEP_BYTES) {
+    if (from / STEP_BYTES != to / STEP_BYTES && segment.mapping().writable() == null) {
       long now = clock.nanos();
       if (now - steppedNanos < FAST_STEP_NANOS) {
         written.set(new Place(segment, to));

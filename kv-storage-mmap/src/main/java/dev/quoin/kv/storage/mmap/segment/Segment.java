@@ -27,6 +27,7 @@ public final class Segment {
   final long epoch;
 
   private final int capacity;
+  private final Mapping mapping;
   private final ByteBuffer map;
   private final DamageReports damages;
   private final ColdReads cold;
@@ -58,7 +59,7 @@ public final class Segment {
       Path path,
       SegmentHeader header,
       StorageFile file,
-      ByteBuffer map,
+      Mapping mapping,
       int capacity,
       long epoch,
       DamageReports damages,
@@ -71,7 +72,8 @@ public final class Segment {
     this.salt = RecordFormat.salt(id);
     this.capacity = capacity;
     this.epoch = epoch;
-    this.map = map;
+    this.mapping = mapping;
+    this.map = mapping.view();
     this.file = file;
     this.limit = capacity;
     this.birthSequence = header.birthSequence();
@@ -82,8 +84,8 @@ public final class Segment {
     return capacity;
   }
 
-  ByteBuffer map() {
-    return map;
+  Mapping mapping() {
+    return mapping;
   }
 
   ByteBuffer written() {

@@ -19,14 +19,20 @@ public final class SegmentFiles {
   private final Path directory;
   private final DamageReports damages;
   private final SpareSegments spares;
+  private final boolean mappedWrites;
   private final ColdReads cold = new ColdReads();
 
   public SegmentFiles(
-      FileStore files, Path directory, DamageReports damages, SpareSegments spares) {
+      FileStore files,
+      Path directory,
+      DamageReports damages,
+      SpareSegments spares,
+      boolean mappedWrites) {
     this.files = files;
     this.directory = directory;
     this.damages = damages;
     this.spares = spares;
+    this.mappedWrites = mappedWrites;
   }
 
   public static String name(long id) {
@@ -54,14 +60,14 @@ public final class SegmentFiles {
     SpareSegments.FreeFile spare = spares.take(capacity);
     if (spare != null) {
       files.rename(spare.path(), path);
-      return write(header.asReused(), files.open(path, OpenMode.WRITE), spare.map(), capacity);
+      return write(header.asReused(), files.open(path, OpenMode.WRITE), spare.mapping(), capacity);
     }
     files.delete(path);
     return write(header, files.open(path, OpenMode.CREATE), null, capacity);
   }
 
   private Segment write(
-      SegmentHeader header, StorageFile file, @Nullable ByteBuffer mapped, int capacity)
+      SegmentHeader header, StorageFile file, @Nullable Mapping mapped, int capacity)
       throws IOException {
     Path path = file.path();
     boolean made = false;
@@ -70,7 +76,7 @@ public final class SegmentFiles {
       file.write(header.encode(), 0);
       file.sync();
       files.syncDirectory(directory);
-      ByteBuffer map = mapped == null ? file.map(0, capacity) : mapped;
+      Mapping map = mapped == null ? Mapping.of(file, capacity, mappedWrites) : mapped;
       Segment segment =
           new Segment(path, header, file, map, capacity, spares.epoch(), damages, cold);
       made = true;
@@ -95,7 +101,7 @@ public final class SegmentFiles {
           "the file has " + found + " bytes, but the manifest says " + size);
     }
     try (StorageFile file = files.open(path, OpenMode.READ)) {
-      ByteBuffer map = file.map(0, size);
+      Mapping map = Mapping.of(file, size, false);
       Segment segment =
           new Segment(path, header(file, entry.id()), file, map, size, 0, damages, cold);
       segment.markShared();
@@ -121,7 +127,7 @@ public final class SegmentFiles {
       if (size != entry.capacity()) {
         file.resize(entry.capacity());
       }
-      ByteBuffer map = file.map(0, entry.capacity());
+      Mapping map = Mapping.of(file, entry.capacity(), mappedWrites);
       Segment segment = new Segment(path, header, file, map, entry.capacity(), 0, damages, cold);
       segment.markShared();
       opened = true;
@@ -178,7 +184,7 @@ public final class SegmentFiles {
         }
         Path free = segment.path.resolveSibling(segment.path.getFileName() + FREE);
         files.rename(segment.path, free);
-        spares.keep(new SpareSegments.FreeFile(free, segment.map()));
+        spares.keep(new SpareSegments.FreeFile(free, segment.mapping()));
       }
     }
   }

@@ -25,6 +25,7 @@ public final class SegmentLog {
   private static final int RESERVED = 2 * (RecordFormat.HEADER + 16);
 
   private final SegmentRoller roller;
+  private final MappedTail tail;
   private final ByteBuffer control = ByteBuffer.allocateDirect(64);
   private final CRC32C crc = new CRC32C();
   private Segment active;
@@ -33,8 +34,10 @@ public final class SegmentLog {
   private volatile long appended;
   private final FailureLatch failure = new FailureLatch("the engine");
 
-  public SegmentLog(SegmentRoller roller, Segment active, int end, long lastSequence) {
+  public SegmentLog(
+      SegmentRoller roller, MappedTail tail, Segment active, int end, long lastSequence) {
     this.roller = roller;
+    this.tail = tail;
     this.active = active;
     this.end = end;
     this.lastSequence = lastSequence;
@@ -108,8 +111,11 @@ public final class SegmentLog {
     int at = end;
     int length = records.remaining();
     try {
-      active.write(records, at);
+      if (!tail.tryAppend(active, records, at)) {
+        active.write(records, at);
+      }
     } catch (IOException e) {
+      tail.stop();
       throw undo(at, e);
     }
     end = at + length;
@@ -141,6 +147,16 @@ public final class SegmentLog {
     }
   }
 
+  /** Returns to file writes, before a sync or before the engine closes; see {@link MappedTail}. */
+  public void stopMappedAppends() {
+    tail.stop();
+  }
+
+  /** Returns the number of bytes appended without a system call since the log was opened. */
+  public long mappedBytes() {
+    return tail.mappedBytes();
+  }
+
   /** Appends a record stating that the log is durable up to the given segment and offset. */
   void appendWatermark(long segment, int offset) {
     reserve(0);
@@ -167,6 +183,7 @@ public final class SegmentLog {
       roller.putBack(next);
       throw e;
     }
+    tail.leaveSegment();
     Segment full = active;
     full.limitTo(end);
     active = next;

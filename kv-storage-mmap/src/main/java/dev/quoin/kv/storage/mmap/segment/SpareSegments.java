@@ -2,7 +2,6 @@ package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
-import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -38,7 +37,7 @@ public final class SpareSegments {
   }
 
   /** A file that is ready for reuse, with its existing mapping. */
-  record FreeFile(Path path, ByteBuffer map) {}
+  record FreeFile(Path path, Mapping mapping) {}
 
   /** A retired segment, with the calls and epochs that may still be reading it. */
   private final class Spare {
@@ -85,12 +84,12 @@ public final class SpareSegments {
           && spare.hasNoReaders(empty)
           && spare.isInMemory()) {
         each.remove();
-        return new FreeFile(segment.path, segment.map());
+        return new FreeFile(segment.path, segment.mapping());
       }
     }
     for (Iterator<FreeFile> each = freeFiles.iterator(); each.hasNext(); ) {
       FreeFile file = each.next();
-      if (file.map().capacity() == capacity) {
+      if (file.mapping().view().capacity() == capacity) {
         each.remove();
         return file;
       }

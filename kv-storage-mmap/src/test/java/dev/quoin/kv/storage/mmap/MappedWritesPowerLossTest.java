@@ -1,0 +1,18 @@
+package dev.quoin.kv.storage.mmap;
+
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.tck.PowerLossTck;
+import java.util.Map;
+
+/** Runs the kit with small segments, in which 1 KiB without a sync starts the mapped appends. */
+class MappedWritesPowerLossTest extends PowerLossTck {
+  @Override
+  protected StorageEngineFactory factory() {
+    return new MmapEngineFactory();
+  }
+
+  @Override
+  protected Map<String, String> settings() {
+    return Map.of("segment-bytes", "16000");
+  }
+}
