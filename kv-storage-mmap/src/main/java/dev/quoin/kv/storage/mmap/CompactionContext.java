@@ -26,5 +26,6 @@ record CompactionContext(
     LogSyncer syncer,
     Delta delta,
     Merger merger,
+    Overwrites overwrites,
     int segmentBytes,
     long seed) {}

@@ -235,6 +235,7 @@ final class CompactionRound {
     }
     context.writeLock().lock();
     try {
+      context.overwrites().settle();
       for (int i = 0; i < count; i++) {
         switchEntry(copy, offsets[i], hashes[i], from[i]);
       }
@@ -244,19 +245,26 @@ final class CompactionRound {
     }
   }
 
-  private void switchEntry(Segment copy, int offset, long hash, long from) {
+  private void switchEntry(Segment copy, int offset, long hash, long seen) {
     long shape = copy.shapeAt(offset);
     if (copy.isTombstone(offset)) {
       copy.addTombstone(RecordFormat.size(shape));
       return;
     }
     MmapTable table = context.tables().byId(RecordFormat.table(shape));
-    Segment old = from == 0 ? null : context.segments().at(from);
-    if (table == null || table.isDropped() || old == null || !victimSet.contains(old)) {
+    if (table == null || table.isDropped()) {
       return;
     }
-    boolean same = old.sequenceAt(Address.offset(from)) == copy.sequenceAt(offset);
-    if (same && table.index.pointsTo(hash, from)) {
+    long from = seen;
+    if (from == 0 || !table.index.pointsTo(hash, from)) {
+      byte[] key = copy.keyAt(offset);
+      from = table.index.find(hash, key, 0, key.length);
+    }
+    Segment old = from == 0 ? null : context.segments().at(from);
+    if (old == null || !victimSet.contains(old)) {
+      return;
+    }
+    if (old.sequenceAt(Address.offset(from)) == copy.sequenceAt(offset)) {
       long address = copy.address(offset);
       table.index.put(hash, address, from);
       context.delta().append(address);
@@ -266,6 +274,7 @@ final class CompactionRound {
   }
 
   private void retire() throws IOException {
+    context.overwrites().settleWithLock();
     for (Segment victim : victims) {
       if (victim.live() != 0) {
         throw new IllegalStateException(

@@ -336,6 +336,7 @@ final class Compactor {
   }
 
   private CompactionPlan plan() {
+    context.overwrites().trySettle();
     Manifest manifest = context.manifest().current();
     Set<Long> sealedIds = new HashSet<>();
     for (Manifest.SegmentEntry entry : manifest.segments()) {

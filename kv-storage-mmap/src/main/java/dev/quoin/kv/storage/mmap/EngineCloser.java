@@ -1,7 +1,9 @@
 package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.Node;
@@ -42,6 +44,8 @@ final class EngineCloser {
     } catch (IOException e) {
       throw KvException.inDoubt(
           Failures.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);
+    } catch (InternalError e) {
+      throw MapFaults.unreadable(parts.directory().path().toString(), Outcome.IN_DOUBT, e);
     } finally {
       release();
     }
@@ -57,6 +61,7 @@ final class EngineCloser {
   }
 
   private void persist(@Nullable Segment unused) throws IOException {
+    parts.overwrites().settleWithLock();
     View view = parts.merger().current();
     parts.roller().sealAll();
     Segment active = parts.log().active();

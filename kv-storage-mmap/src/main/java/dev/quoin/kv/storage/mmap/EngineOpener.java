@@ -279,6 +279,14 @@ final class EngineOpener {
             () -> EngineParts.indexBytes(tables, merger, delta) + merger.latest().bytes(),
             () -> EngineParts.entries(tables),
             listener);
+    Overwrites overwrites =
+        new Overwrites(
+            writeLock,
+            segments,
+            log,
+            gate,
+            manifest.current().seed(),
+            platform.scheduler()::execute);
     DisorderCounter disorder = new DisorderCounter();
     Compactor compactor =
         new Compactor(
@@ -296,6 +304,7 @@ final class EngineOpener {
                 syncer,
                 delta,
                 merger,
+                overwrites,
                 options.segmentBytes(),
                 manifest.current().seed()),
             disorder);
@@ -311,7 +320,8 @@ final class EngineOpener {
             compactor,
             budget,
             new SpaceGuard(reserve, compactor::scheduleIdleCheck),
-            new PagesAhead(platform, listener));
+            new PagesAhead(platform, listener),
+            overwrites);
     return new EngineParts(
         options,
         directory,
@@ -329,6 +339,7 @@ final class EngineOpener {
         delta,
         merger,
         writer,
+        overwrites,
         disorder,
         compactor,
         damages);

@@ -41,6 +41,7 @@ record EngineParts(
     Delta delta,
     Merger merger,
     Writer writer,
+    Overwrites overwrites,
     DisorderCounter disorder,
     Compactor compactor,
     DamageReports damages) {
@@ -64,6 +65,7 @@ record EngineParts(
   }
 
   EngineStatistics statistics() {
+    overwrites.trySettle();
     long entries = entries(tables);
     long disk = 0;
     long live = 0;

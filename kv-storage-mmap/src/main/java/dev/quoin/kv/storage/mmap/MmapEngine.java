@@ -36,14 +36,16 @@ import org.jspecify.annotations.Nullable;
  * keys in memory. It suits data whose keys fit in the heap (about 30 bytes for a 16-byte key);
  * values need not fit in memory. Instances are thread-safe.
  *
- * <p>A read copies the value once from a memory-mapped segment and takes no lock. Background
- * compaction discards overwritten records and sorts the remaining ones by key.
+ * <p>A read copies the value once from a memory-mapped segment and takes no lock, except after a
+ * rare hash collision. Background compaction discards overwritten records and sorts the remaining
+ * ones by key.
  *
  * <h2>Implementation notes</h2>
  *
  * <pre>
  *   put ── RecordBuffer ── Writer ──┬── SegmentLog ── Segment files ── SegmentRoller (sealing)
  *                                   ├── HashIndex per table            LogSyncer (group commit)
+ *                                   ├── Overwrites                      MappedTail
  *                                   └── Delta ── Merger ── View (a copy-on-write tree per table)
  *   get ── Reader ── HashIndex ── Segment
  *   scan, snapshot ── View ── Segment
@@ -76,7 +78,7 @@ public final class MmapEngine implements StorageEngine {
     this.parts = parts;
     this.tables = parts.tables();
     this.writer = parts.writer();
-    this.reader = new Reader(parts.segments(), writer, parts.seed());
+    this.reader = new Reader(parts.segments(), writer, parts.overwrites(), parts.seed());
     this.buffers = new RecordBuffers(64, 256 << 10, parts.seed());
     this.batchBuffers = new RecordBuffers(1, 1 << 20, parts.seed());
     this.gate = parts.gate();
@@ -343,8 +345,7 @@ public final class MmapEngine implements StorageEngine {
         return;
       }
       // Wait for any write in progress. Later writes see that the table is dropped.
-      parts.writeLock().lock();
-      parts.writeLock().unlock();
+      parts.overwrites().settleWithLock();
       View view = parts.merger().current();
       TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
       walk.seek(null, 0, 0);

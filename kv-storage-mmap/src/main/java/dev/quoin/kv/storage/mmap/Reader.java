@@ -11,15 +11,18 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs lock-free point reads of the latest state. If a segment is retired between the index
- * lookup and the read, the lookup is retried and finds the record's new address.
+ * Performs point reads of the latest state, which take a lock only after a hash collision. If a
+ * segment is retired between the index lookup and the read, the lookup is retried and finds the
+ * record's new address.
  */
 final class Reader {
   private final SegmentSet segments;
   private final Writer writer;
+  private final Overwrites overwrites;
   private final long seed;
 
-  Reader(SegmentSet segments, Writer writer, long seed) {
+  Reader(SegmentSet segments, Writer writer, Overwrites overwrites, long seed) {
+    this.overwrites = overwrites;
     this.segments = segments;
     this.writer = writer;
     this.seed = seed;
@@ -31,7 +34,7 @@ final class Reader {
     int length = key.length();
     long hash = KeyHash.of(array, from, length, seed);
     while (true) {
-      long address = table.index.findChecked(hash, array, from, length);
+      long address = overwrites.find(table, hash, array, from, length);
       if (address == 0) {
         return null;
       }
@@ -51,6 +54,10 @@ final class Reader {
             continue;
           }
           record = segment.read(Address.offset(visible));
+          if (!key(record).equals(key)) {
+            writer.awaitWrite();
+            continue;
+          }
         }
       }
       return value(record);

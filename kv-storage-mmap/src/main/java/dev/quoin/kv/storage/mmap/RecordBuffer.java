@@ -28,6 +28,9 @@ final class RecordBuffer {
   private long[] previous = new long[1];
   private Bytes[] keys = new Bytes[1];
   private MmapTable[] tables = new MmapTable[1];
+  private boolean[] presumed = new boolean[1];
+  private boolean presumes;
+  private boolean hasTombstones;
   private int count;
   private int end;
 
@@ -59,6 +62,7 @@ final class RecordBuffer {
     starts[count] = at;
     hashes[count] = KeyHash.of(UnsafeBytes.array(key), UnsafeBytes.offset(key), key.length(), seed);
     keys[count] = key;
+    hasTombstones |= tombstone;
     tables[count] = table;
     count++;
     end = at + size;
@@ -84,6 +88,7 @@ final class RecordBuffer {
       starts = Arrays.copyOf(starts, more);
       hashes = Arrays.copyOf(hashes, more);
       previous = Arrays.copyOf(previous, more);
+      presumed = Arrays.copyOf(presumed, more);
       keys = Arrays.copyOf(keys, more);
       tables = Arrays.copyOf(tables, more);
     }
@@ -92,8 +97,16 @@ final class RecordBuffer {
   /**
    * Looks up every key before the write lock is taken. This warms the CPU cache, and under the lock
    * only new keys and entries that have changed since need a full lookup.
+   *
+   * @param presume whether the only entry that matches a key's hash counts as that key's entry; see
+   *     {@link Overwrites}
    */
-  void lookUp() {
+  void lookUp(boolean presume) {
+    presumes = presume;
+    // A loop of its own, so that the CPU can overlap its cache misses.
+    for (int i = 0; i < count; i++) {
+      previous[i] = tables[i].index.touch(hashes[i]);
+    }
     for (int i = 0; i < count; i++) {
       previous[i] = find(i);
     }
@@ -102,7 +115,8 @@ final class RecordBuffer {
   /** Returns the current address of record {@code i}'s key, or 0. Requires the write lock. */
   long lookUpAgain(int i) {
     long seen = previous[i];
-    previous[i] = seen != 0 && tables[i].index.pointsTo(hashes[i], seen) ? seen : find(i);
+    previous[i] =
+        seen != 0 && !presumes && tables[i].index.pointsTo(hashes[i], seen) ? seen : find(i);
     return previous[i];
   }
 
@@ -110,7 +124,21 @@ final class RecordBuffer {
     return previous[i];
   }
 
+  /** Returns whether the last lookup of record {@code i} left its key uncompared. */
+  boolean isPresumed(int i) {
+    return presumed[i];
+  }
+
+  boolean hasTombstones() {
+    return hasTombstones;
+  }
+
   private long find(int i) {
+    long candidate = presumes ? tables[i].index.soleCandidate(hashes[i]) : -1;
+    presumed[i] = candidate > 0;
+    if (candidate >= 0) {
+      return candidate;
+    }
     Bytes key = keys[i];
     return tables[i].index.find(
         hashes[i], UnsafeBytes.array(key), UnsafeBytes.offset(key), key.length());
@@ -177,5 +205,6 @@ final class RecordBuffer {
     Arrays.fill(keys, 0, count, Bytes.EMPTY);
     count = 0;
     end = 0;
+    hasTombstones = false;
   }
 }

@@ -37,6 +37,7 @@ final class Writer {
   private final IndexBudget budget;
   private final SpaceGuard spaceGuard;
   private final PagesAhead pages;
+  private final Overwrites overwrites;
 
   /** The batch being indexed. Batched records up to {@code batchesVisible} are fully indexed. */
   private volatile @Nullable BatchInFlight inFlight;
@@ -54,7 +55,8 @@ final class Writer {
       Compactor compactor,
       IndexBudget budget,
       SpaceGuard spaceGuard,
-      PagesAhead pages) {
+      PagesAhead pages,
+      Overwrites overwrites) {
     this.lock = lock;
     this.log = log;
     this.segments = segments;
@@ -66,27 +68,39 @@ final class Writer {
     this.budget = budget;
     this.spaceGuard = spaceGuard;
     this.pages = pages;
+    this.overwrites = overwrites;
   }
 
   /** Writes the records atomically, and returns once they have the requested durability. */
   void write(RecordBuffer records, Durability durability) {
-    records.lookUp();
+    // Deletes need exact lookups, and so does the count of new keys near the memory limit.
+    boolean exact = records.hasTombstones() || budget.isLow();
+    if (exact) {
+      overwrites.trySettle();
+    } else {
+      overwrites.throttle();
+    }
+    records.lookUp(!exact);
     merger.throttle();
     roller.throttle();
     compactor.throttle(records.length());
-    long position = lockAndApply(records);
+    long position = lockAndApply(records, exact);
     if (durability == Durability.SYNC) {
       syncer.syncTo(position);
     }
     merger.wake();
   }
 
-  private long lockAndApply(RecordBuffer records) {
+  private long lockAndApply(RecordBuffer records, boolean exact) {
     while (true) {
       spaceGuard.check(records);
       KvException refusal;
       lock.lock();
       try {
+        log.checkWritable();
+        if (exact) {
+          overwrites.settle();
+        }
         return apply(records);
       } catch (InternalError e) {
         throw log.indexFailed(e);
@@ -102,7 +116,6 @@ final class Writer {
   }
 
   private long apply(RecordBuffer records) {
-    log.checkWritable();
     int newKeys = 0;
     for (int i = 0; i < records.count(); i++) {
       records.table(i).checkNotDropped();
@@ -131,7 +144,7 @@ final class Writer {
     long address = segment.address(at + records.start(i));
     long previous = records.previous(i);
     HashIndex index = records.table(i).index;
-    account(records, i, segment, previous);
+    account(records, i, segment, address);
     if (!records.isTombstone(i)) {
       index.put(records.hash(i), address, previous);
     } else if (previous != 0) {
@@ -152,7 +165,7 @@ final class Writer {
     inFlight = new BatchInFlight(sequence, previous);
     for (int i = 0; i < count; i++) {
       long now = records.lookUpAgain(i);
-      account(records, i, segment, now);
+      account(records, i, segment, addresses[i]);
       records.table(i).index.put(records.hash(i), addresses[i], now);
       delta.append(addresses[i]);
     }
@@ -166,8 +179,11 @@ final class Writer {
     inFlight = null;
   }
 
-  private void account(RecordBuffer records, int i, Segment segment, long previous) {
-    if (previous != 0) {
+  private void account(RecordBuffer records, int i, Segment segment, long address) {
+    long previous = records.previous(i);
+    if (records.isPresumed(i)) {
+      overwrites.add(records.table(i), records.hash(i), previous, address);
+    } else if (previous != 0) {
       Segment old = segments.at(previous);
       int offset = Address.offset(previous);
       if (old != null && !old.isTombstone(offset)) {
@@ -183,7 +199,8 @@ final class Writer {
 
   /**
    * Decides what a reader that found a batched record should read: returns -1 for that record, 0 if
-   * the key is absent, or else the address of the record to read instead.
+   * the key is absent, or else the address of the record to read instead, which may have another
+   * key; see {@link Overwrites}.
    */
   long visibleAddress(long sequence) {
     if (sequence <= batchesVisible) {
@@ -191,6 +208,12 @@ final class Writer {
     }
     BatchInFlight batch = inFlight;
     return batch != null && batch.covers(sequence) ? batch.previousAddress(sequence) : -1;
+  }
+
+  /** Waits until the write in progress, if any, is visible. */
+  void awaitWrite() {
+    lock.lock();
+    lock.unlock();
   }
 
   /**

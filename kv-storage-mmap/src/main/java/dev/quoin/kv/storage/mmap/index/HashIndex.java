@@ -7,6 +7,7 @@ import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * one long per entry: the next 17 bits of the hash (the tag) above a 47-bit address. The tag also
  * determines where probing starts, so a partition can grow without reading any key. Partitions grow
  * independently, which keeps the pause to a few microseconds. A matching tag is confirmed by
- * comparing the key in the segment.
+ * comparing the key in the segment, which a put may leave for later.
  *
  * <p>Writers must hold the write lock; readers take no lock. Until its partition grows, an entry is
  * updated or marked as deleted in place and never shifted, so a concurrent probe cannot miss it. A
@@ -93,17 +94,66 @@ public final class HashIndex {
         if (segment == null) {
           return -1;
         }
-        int offset = Address.offset(address);
-        segment.fetch(offset, checked);
-        if (segment.holds(offset, table, key, from, length)) {
+        if (hasKey(segment, Address.offset(address), hash, key, from, length, checked)) {
           return address;
-        }
-        if (!segment.hasHash(offset, table, hash, seed)) {
-          checkMismatch(segment, offset, checked);
         }
       }
       i = i + 1 == slots.length ? 0 : i + 1;
     }
+  }
+
+  /**
+   * Returns whether the record at {@code address} has this key. Throws DAMAGED for a corrupt key.
+   */
+  public boolean hasKey(long address, long hash, byte[] key, int from, int length) {
+    return hasKey(
+        Objects.requireNonNull(segments.at(address)),
+        Address.offset(address),
+        hash,
+        key,
+        from,
+        length,
+        true);
+  }
+
+  private boolean hasKey(
+      Segment segment, int offset, long hash, byte[] key, int from, int length, boolean checked) {
+    segment.fetch(offset, checked);
+    if (segment.holds(offset, table, key, from, length)) {
+      return true;
+    }
+    if (!segment.hasHash(offset, table, hash, seed)) {
+      checkMismatch(segment, offset, checked);
+    }
+    return false;
+  }
+
+  /**
+   * Returns the address of the only entry that may be for this hash, 0 if there is no such entry,
+   * or -1 if there are several. Lock-free, and reads no record.
+   */
+  public long soleCandidate(long hash) {
+    long[] slots = slots(partition(hash));
+    if (slots == null) {
+      return 0;
+    }
+    long tag = tag(hash);
+    long found = 0;
+    for (int i = home(tag, slots.length); ; i = i + 1 == slots.length ? 0 : i + 1) {
+      long entry = (long) SLOT.getAcquire(slots, i);
+      if (entry == EMPTY) {
+        return found;
+      }
+      if (entry >>> Address.BITS == tag && entry != DELETED) {
+        found = found == 0 ? entry & Address.MASK : -1;
+      }
+    }
+  }
+
+  /** Loads the slot where a lookup starts into the CPU cache. The result has no meaning. */
+  public long touch(long hash) {
+    long[] slots = slots(partition(hash));
+    return slots == null ? 0 : (long) SLOT.getOpaque(slots, home(tag(hash), slots.length));
   }
 
   private static void checkMismatch(Segment segment, int offset, boolean checked) {

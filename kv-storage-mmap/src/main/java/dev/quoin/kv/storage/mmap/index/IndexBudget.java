@@ -23,7 +23,7 @@ public final class IndexBudget {
   private final LongSupplier entries;
   private final StorageListener listener;
   private long allowance;
-  private boolean warned;
+  private volatile boolean warned;
 
   public IndexBudget(
       long limit, LongSupplier indexBytes, LongSupplier entries, StorageListener listener) {
@@ -59,6 +59,11 @@ public final class IndexBudget {
       throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used));
     }
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
+  }
+
+  /** Returns whether the index is near its limit. Needs no lock. */
+  public boolean isLow() {
+    return warned;
   }
 
   private void warn(long used) {

@@ -10,6 +10,9 @@ import java.util.Arrays;
  * sorting reads each one many times.
  */
 public final class KeyRun {
+  /** For fewer records, a merge sort is faster than the passes of a radix sort. */
+  private static final int MIN_RADIX_COUNT = 256;
+
   private byte[] keys = new byte[1024];
   private int[] ends = new int[64];
   private long[] addresses = new long[64];
@@ -53,7 +56,12 @@ public final class KeyRun {
       heads[i] = Keys.head(keys, keyStart(i) + shared, ends[i]);
       order[i] = i;
     }
-    mergeSort(order.clone(), order, 0, count);
+    if (count < MIN_RADIX_COUNT) {
+      mergeSort(order.clone(), order, 0, count);
+    } else {
+      order = sortedByHead(order);
+      sortEqualHeads(order);
+    }
     int kept = 0;
     for (int i = 0; i < count; i++) {
       if (i + 1 == count || compare(order[i], order[i + 1]) != 0) {
@@ -92,6 +100,53 @@ public final class KeyRun {
       shared = Keys.shared(keys, 0, shared, keys, keyStart(i), ends[i]);
     }
     return shared;
+  }
+
+  /** A stable radix sort, which skips the bytes in which all heads agree. Reuses its argument. */
+  private int[] sortedByHead(int[] order) {
+    long differing = 0;
+    for (int i = 1; i < count; i++) {
+      differing |= heads[i] ^ heads[0];
+    }
+    int[] source = order;
+    int[] target = new int[count];
+    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
+      if (digit(differing, shift) != 0) {
+        distribute(source, target, shift);
+        int[] sorted = target;
+        target = source;
+        source = sorted;
+      }
+    }
+    return source;
+  }
+
+  private void distribute(int[] source, int[] target, int shift) {
+    int[] next = new int[(1 << Byte.SIZE) + 1];
+    for (int i = 0; i < count; i++) {
+      next[digit(heads[i], shift) + 1]++;
+    }
+    for (int i = 1; i < next.length; i++) {
+      next[i] += next[i - 1];
+    }
+    for (int record : source) {
+      target[next[digit(heads[record], shift)]++] = record;
+    }
+  }
+
+  private static int digit(long head, int shift) {
+    return (int) (head >>> shift) & 0xFF;
+  }
+
+  private void sortEqualHeads(int[] order) {
+    int[] copy = order.clone();
+    int from = 0;
+    for (int to = 1; to <= count; to++) {
+      if (to == count || heads[order[to]] != heads[order[from]]) {
+        mergeSort(copy, order, from, to);
+        from = to;
+      }
+    }
   }
 
   /** The sort is stable, so the newest of several records with the same key stays last. */

@@ -20,7 +20,7 @@ public final class KeyHash {
   private KeyHash() {}
 
   /** Returns whether two hashes have the same partition and tag. */
-  static boolean isSameEntry(long hash, long other) {
+  public static boolean isSameEntry(long hash, long other) {
     return (hash ^ other) >>> (64 - PARTITION_BITS - TAG_BITS) == 0;
   }
 

@@ -152,6 +152,23 @@ public final class Segment {
     return true;
   }
 
+  /** Returns whether the record at {@code offset} has the same table and key as another. */
+  public boolean hasSameKey(int offset, Segment other, int otherOffset) {
+    long shape = shapeAt(offset);
+    if (shape >>> 25 != other.shapeAt(otherOffset) >>> 25) {
+      return false;
+    }
+    int end = RecordFormat.HEADER + RecordFormat.keyLength(shape);
+    int i = RecordFormat.HEADER;
+    while (i + 8 <= end && map.getLong(offset + i) == other.map.getLong(otherOffset + i)) {
+      i += 8;
+    }
+    while (i < end && map.get(offset + i) == other.map.get(otherOffset + i)) {
+      i++;
+    }
+    return i == end;
+  }
+
   /**
    * Returns whether the record at {@code offset} has this table and a key that matches the hash's
    * partition and tag. This distinguishes a hash collision from a corrupt or unreadable record.

@@ -1,0 +1,237 @@
+package dev.quoin.kv.storage.mmap;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.CloseGate;
+import dev.quoin.kv.spi.runtime.MapFaults;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import dev.quoin.kv.storage.mmap.index.HashIndex;
+import dev.quoin.kv.storage.mmap.index.MmapTable;
+import dev.quoin.kv.storage.mmap.segment.Address;
+import dev.quoin.kv.storage.mmap.segment.KeyHash;
+import dev.quoin.kv.storage.mmap.segment.RecordFormat;
+import dev.quoin.kv.storage.mmap.segment.Segment;
+import dev.quoin.kv.storage.mmap.segment.SegmentLog;
+import dev.quoin.kv.storage.mmap.segment.SegmentSet;
+import dev.quoin.kv.storage.mmap.segment.WriteLock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The records that puts have displaced from the hash index without reading them.
+ *
+ * <p>An index entry has only 27 bits of its key's hash, and reading the old record to compare the
+ * keys would cost a put a cache miss or a disk read. So a put that finds exactly one entry with its
+ * bits takes that entry over, and adds the displaced record here. A background task later
+ * <em>settles</em> the list: a record with the same key is garbage, and any other goes back into
+ * the index.
+ *
+ * <p>Until then, a key may be missing from the index. These rules keep that invisible:
+ *
+ * <ul>
+ *   <li>Entries are removed or moved only while the list is empty. An entry with the same bits
+ *       therefore stands in for every missing key, and a reader that sees one searches the list.
+ *   <li>An entry with the same bits as another is added only while the list is empty, or by
+ *       settling it. A record that is found in the index is therefore the newest of its key.
+ * </ul>
+ *
+ * <p>Thread-safe. The list is guarded by the write lock.
+ */
+final class Overwrites {
+
+  /** The number of records that is worth waking a background thread for. */
+  private static final int BATCH = 512;
+
+  /** With this many records, the background task is too slow and writers settle the list. */
+  private static final int MAX_BACKLOG = 8 * BATCH;
+
+  private record Displaced(MmapTable table, long hash, long address, long successor) {}
+
+  private final WriteLock lock;
+  private final SegmentSet segments;
+  private final SegmentLog log;
+  private final CloseGate gate;
+  private final long seed;
+  private final SerialTask background;
+
+  /** Oldest first. */
+  private final List<Displaced> list = new ArrayList<>();
+
+  /** Counts records before they are displaced. Equals {@link #settled} if the list is empty. */
+  private final AtomicLong added = new AtomicLong();
+
+  private volatile long settled;
+
+  /** Keeps the compiler from removing the reads of {@link #load}. */
+  @SuppressWarnings("unused")
+  private long loaded;
+
+  Overwrites(
+      WriteLock lock,
+      SegmentSet segments,
+      SegmentLog log,
+      CloseGate gate,
+      long seed,
+      Executor executor) {
+    this.lock = lock;
+    this.segments = segments;
+    this.log = log;
+    this.gate = gate;
+    this.seed = seed;
+    this.background = new SerialTask(executor, this::trySettle);
+  }
+
+  /** Adds a record whose index entry is about to be taken over. Requires the write lock. */
+  void add(MmapTable table, long hash, long address, long successor) {
+    list.add(new Displaced(table, hash, address, successor));
+    added.setRelease(added.getPlain() + 1);
+    if (list.size() == BATCH) {
+      background.run();
+    }
+  }
+
+  /** Like {@link HashIndex#findChecked}, but also finds a displaced record. */
+  long find(MmapTable table, long hash, byte[] key, int from, int length) {
+    long before = settled;
+    long address = table.index.findChecked(hash, key, from, length);
+    if (address != 0
+        || added.get() == before
+        || (table.index.soleCandidate(hash) == 0 && settled == before)) {
+      return address;
+    }
+    lock.lock();
+    try {
+      address = table.index.findChecked(hash, key, from, length);
+      for (int i = list.size() - 1; i >= 0 && address == 0; i--) {
+        Displaced each = list.get(i);
+        if (each.table == table
+            && KeyHash.isSameEntry(each.hash, hash)
+            && table.index.hasKey(each.address, hash, key, from, length)) {
+          address = each.address;
+        }
+      }
+      return address;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Settles the list in the calling writer's thread if it is too long. */
+  void throttle() {
+    if (added.get() - settled >= MAX_BACKLOG) {
+      trySettle();
+    }
+  }
+
+  /**
+   * Settles the list, unless the engine is closing. The caller must not hold the write lock. A read
+   * error stops the log, and is reported by the next write.
+   */
+  void trySettle() {
+    if (added.get() == settled) {
+      return;
+    }
+    int ticket;
+    try {
+      ticket = gate.enter();
+    } catch (KvException closed) {
+      return; // closing settles the list
+    }
+    try {
+      load();
+      settleWithLock();
+    } catch (InternalError e) {
+      var unused = log.indexFailed(e);
+    } finally {
+      gate.leave(ticket);
+    }
+  }
+
+  /** Brings the displaced records into the CPU cache, so that the lock is held only briefly. */
+  private void load() {
+    List<Displaced> copy;
+    lock.lock();
+    try {
+      copy = new ArrayList<>(list);
+    } finally {
+      lock.unlock();
+    }
+    long sum = 0;
+    for (Displaced each : copy) {
+      sum += touch(each.address) + touch(each.successor);
+    }
+    loaded = sum;
+    MapFaults.surface();
+  }
+
+  private long touch(long address) {
+    Segment segment = segments.at(address);
+    if (segment == null) {
+      return 0; // settled and compacted in the meantime
+    }
+    segment.fetch(Address.offset(address), false);
+    return segment.shapeAt(Address.offset(address));
+  }
+
+  /** Like {@link #settle}, for a caller that does not hold the write lock. */
+  void settleWithLock() {
+    lock.lock();
+    try {
+      settle();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Empties the list, which makes the indexes and the live-byte counts exact. Requires the write
+   * lock.
+   *
+   * @throws InternalError if a record cannot be read, which also stops the log
+   */
+  void settle() {
+    if (list.isEmpty()) {
+      return;
+    }
+    try {
+      // Newest first, so that the newest displaced record of a key is the one that returns.
+      for (int i = list.size() - 1; i >= 0; i--) {
+        settle(list.get(i));
+        list.remove(i);
+      }
+      MapFaults.surface();
+    } catch (InternalError e) {
+      var unused = log.indexFailed(e);
+      throw e;
+    }
+    settled = added.getPlain();
+  }
+
+  private void settle(Displaced record) {
+    Segment segment = segmentOf(record.address);
+    int offset = Address.offset(record.address);
+    if (segment.hasSameKey(offset, segmentOf(record.successor), Address.offset(record.successor))
+        || isSuperseded(record, segment, offset)) {
+      segment.addLive(-RecordFormat.size(segment.shapeAt(offset)));
+    } else {
+      MapFaults.surface();
+      record.table.index.put(record.hash, record.address, 0);
+    }
+  }
+
+  /** A record with a corrupt key is not superseded, so that reads go on reporting the damage. */
+  private boolean isSuperseded(Displaced record, Segment segment, int offset) {
+    if (!segment.hasHash(offset, record.table.id, record.hash, seed)) {
+      return false;
+    }
+    byte[] key = segment.keyAt(offset);
+    return record.table.index.find(record.hash, key, 0, key.length) != 0;
+  }
+
+  /** Never null, because compaction settles the list before it retires a segment. */
+  private Segment segmentOf(long address) {
+    return Objects.requireNonNull(segments.at(address));
+  }
+}
