@@ -32,6 +32,12 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- Native TLS for the Netty and HTTP transports. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For the tests of deploy/. -->
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -137,6 +143,12 @@
               <excludes>
                 <!-- Without BoringSSL, gRPC uses the JDK's TLS implementation. -->
                 <exclude>META-INF/native/*tcnative*</exclude>
+              </excludes>
+            </filter>
+            <filter>
+              <artifact>io.netty:netty-tcnative-boringssl-static</artifact>
+              <excludes>
+                <exclude>META-INF/native/*windows*</exclude>
               </excludes>
             </filter>
             <filter>

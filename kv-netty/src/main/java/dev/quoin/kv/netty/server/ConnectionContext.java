@@ -56,6 +56,7 @@ public final class ConnectionContext {
   private boolean draining;
   private boolean readingStopped;
   private boolean closing;
+  private boolean allowsHalfClose = true;
   private volatile String wire = "";
   private volatile @Nullable Identity identity;
   private Runnable onDrained = () -> {};
@@ -151,6 +152,16 @@ public final class ConnectionContext {
 
   void setProtocol(WireProtocol protocol) {
     wire = protocol.name();
+    allowsHalfClose = !protocol.announcesDrain();
+  }
+
+  /** Returns false for the framed protocols, whose clients close only when they are done. */
+  boolean allowsHalfClose() {
+    return allowsHalfClose;
+  }
+
+  boolean hasRequests() {
+    return requests > 0;
   }
 
   public ListenOptions options() {

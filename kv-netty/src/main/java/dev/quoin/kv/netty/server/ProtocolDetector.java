@@ -72,7 +72,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
       pendingTls = null;
       first = null;
       context.clearInbound();
-      TlsHandshake.begin(ctx, tls, context.options().handshakeTimeout(), bytes);
+      TlsHandshake.begin(ctx, tls, context, bytes);
       return;
     }
     boolean undecided = false;

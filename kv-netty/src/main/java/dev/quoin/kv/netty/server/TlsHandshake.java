@@ -8,9 +8,9 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,12 +33,17 @@ final class TlsHandshake extends ChannelDuplexHandler {
   }
 
   /** Inserts the TLS handlers before the given one and feeds them the bytes received so far. */
-  static void begin(ChannelHandlerContext before, Tls tls, Duration timeout, ByteBuf first) {
+  static void begin(
+      ChannelHandlerContext before, Tls tls, ConnectionContext context, ByteBuf first) {
     ChannelPipeline pipeline = before.pipeline();
     TlsHandshake handshake = new TlsHandshake();
-    SslHandler handler = new SslHandler(tls.accepting());
-    handler.setHandshakeTimeoutMillis(timeout.toMillis());
-    pipeline.addBefore(before.name(), null, handshake).addBefore(before.name(), null, handler);
+    SslHandler handler = TlsHandlers.accepting(tls, before.alloc());
+    handler.setHandshakeTimeoutMillis(context.options().handshakeTimeout().toMillis());
+    pipeline.addBefore(before.name(), null, handshake);
+    if (handler.engine() instanceof ReferenceCountedOpenSslEngine) {
+      pipeline.addBefore(before.name(), null, new TlsHalfClose(context));
+    }
+    pipeline.addBefore(before.name(), null, handler);
     handler
         .handshakeFuture()
         .addListener(

@@ -57,7 +57,7 @@ public final class Tls {
   /** Loads the files like {@link #open(TlsFiles)}, using the given platform. */
   public static Tls open(TlsFiles files, Platform platform) {
     WatchedFiles watched = WatchedFiles.open(files, platform);
-    return new Tls(watched::context, watched);
+    return new Tls(() -> watched.material().context(), watched);
   }
 
   /**
@@ -124,6 +124,11 @@ public final class Tls {
   /** Returns the context for new connections, which is replaced when the files change. */
   public SSLContext context() {
     return context.get();
+  }
+
+  /** Returns the contents of the files for new connections, or null if this has no files. */
+  public @Nullable TlsMaterial material() {
+    return files == null ? null : files.material();
   }
 
   /** Returns whether a CA is configured, so that the peer must present a certificate it issued. */

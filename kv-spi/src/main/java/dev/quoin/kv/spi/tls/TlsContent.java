@@ -8,8 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -45,15 +48,30 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     }
   }
 
-  /** Builds an SSL context, throwing {@code INVALID_ARGUMENT} if a file is invalid. */
-  SSLContext context(TlsFiles names) {
+  /** Parses the files, throwing {@code INVALID_ARGUMENT} if one is invalid. */
+  TlsMaterial parse(TlsFiles names) {
     try {
+      KeyManagerFactory keys = keyManagers(names);
+      TrustManagerFactory trust = trustManagers(names);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(keyManagers(names), trustManagers(names), null);
-      return context;
+      context.init(
+          keys == null ? new KeyManager[0] : keys.getKeyManagers(),
+          trust == null ? new TrustManager[0] : trust.getTrustManagers(),
+          null);
+      List<PublicKey> publicKeys =
+          Stream.concat(
+                  certificates(names.certificate(), certificate),
+                  certificates(names.authority(), authority))
+              .map(X509Certificate::getPublicKey)
+              .toList();
+      return new TlsMaterial(context, keys, trust, publicKeys);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this Java runtime does not support TLS 1.3", e);
     }
+  }
+
+  private static Stream<X509Certificate> certificates(@Nullable Path file, Bytes content) {
+    return file == null ? Stream.empty() : Stream.of(Pem.certificates(file, content.toByteArray()));
   }
 
   /** Returns when the local certificate expires, or null if there is no certificate. */
@@ -64,11 +82,12 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
         : Pem.certificates(file, certificate.toByteArray())[0].getNotAfter().toInstant();
   }
 
-  private KeyManager[] keyManagers(TlsFiles names) throws GeneralSecurityException, IOException {
+  private @Nullable KeyManagerFactory keyManagers(TlsFiles names)
+      throws GeneralSecurityException, IOException {
     Path file = names.certificate();
     Path keyFile = names.key();
     if (file == null || keyFile == null) {
-      return new KeyManager[0];
+      return null;
     }
     X509Certificate[] chain = Pem.certificates(file, certificate.toByteArray());
     KeyStore store = emptyStore();
@@ -88,14 +107,14 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     KeyManagerFactory managers =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     managers.init(store, PASSWORD);
-    return managers.getKeyManagers();
+    return managers;
   }
 
-  private TrustManager[] trustManagers(TlsFiles names)
+  private @Nullable TrustManagerFactory trustManagers(TlsFiles names)
       throws GeneralSecurityException, IOException {
     Path file = names.authority();
     if (file == null) {
-      return new TrustManager[0];
+      return null;
     }
     KeyStore store = emptyStore();
     for (X509Certificate each : Pem.certificates(file, authority.toByteArray())) {
@@ -104,7 +123,7 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     TrustManagerFactory managers =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     managers.init(store);
-    return managers.getTrustManagers();
+    return managers;
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

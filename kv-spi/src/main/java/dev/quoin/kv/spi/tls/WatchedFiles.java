@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The PEM files of a {@link Tls}, which are reloaded when they change. Thread-safe. */
@@ -23,7 +22,7 @@ final class WatchedFiles {
 
   private final TlsFiles files;
   private final Platform platform;
-  private volatile SSLContext context;
+  private volatile TlsMaterial material;
 
   // Accessed only by the reload task, which never runs concurrently with itself.
   private TlsContent content;
@@ -35,7 +34,7 @@ final class WatchedFiles {
     this.files = files;
     this.platform = platform;
     this.content = TlsContent.read(files, platform.files());
-    this.context = content.context(files);
+    this.material = content.parse(files);
     this.expiresAt = content.expiresAt(files);
     warnIfExpiring();
   }
@@ -50,8 +49,8 @@ final class WatchedFiles {
     return files;
   }
 
-  SSLContext context() {
-    return context;
+  TlsMaterial material() {
+    return material;
   }
 
   /** Schedules reloads until the instance is garbage collected, so that it needs no closing. */
@@ -71,7 +70,7 @@ final class WatchedFiles {
     try {
       TlsContent found = TlsContent.read(files, platform.files());
       if (!found.equals(content)) {
-        context = found.context(files);
+        material = found.parse(files);
         content = found;
         expiresAt = found.expiresAt(files);
         LOG.log(

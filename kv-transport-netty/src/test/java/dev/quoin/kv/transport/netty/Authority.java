@@ -13,9 +13,15 @@ import java.time.Instant;
 final class Authority {
   private final Path directory;
   private final String name;
+  private final CertificateBuilder.Algorithm algorithm;
   private final X509Bundle own;
 
   Authority(Path directory, String name) throws Exception {
+    this(directory, name, CertificateBuilder.Algorithm.ecp256);
+  }
+
+  Authority(Path directory, String name, CertificateBuilder.Algorithm algorithm) throws Exception {
+    this.algorithm = algorithm;
     this.directory = directory;
     this.name = name;
     this.own =
@@ -26,10 +32,10 @@ final class Authority {
     Files.writeString(file(), own.getCertificatePEM());
   }
 
-  private static CertificateBuilder valid(Duration fromNow) {
+  private CertificateBuilder valid(Duration fromNow) {
     Instant now = Instant.now();
     return new CertificateBuilder()
-        .ecp256()
+        .algorithm(algorithm)
         .notBefore(now.minus(Duration.ofDays(2)))
         .notAfter(now.plus(fromNow));
   }

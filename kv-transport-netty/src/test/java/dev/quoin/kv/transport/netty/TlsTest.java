@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -12,6 +13,7 @@ import dev.quoin.kv.netty.server.ListenerContext;
 import dev.quoin.kv.netty.server.Match;
 import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.netty.server.TlsHandlers;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -29,6 +31,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.pkitesting.CertificateBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -50,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who reaches a port with TLS, and what the others are told. */
@@ -352,5 +359,23 @@ final class TlsTest {
     } finally {
       logger.removeHandler(handler);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rsa2048, true", "ecp256, true", "ecp384, true", "ed25519, false", "ed448, false"})
+  void openSslIsUsedForTheKeysThatItSupports(
+      CertificateBuilder.Algorithm algorithm, boolean isNative) throws Exception {
+    assumeTrue(OpenSsl.isAvailable(), "no native TLS library for this platform");
+    Authority issuer = new Authority(directory, "issuer", algorithm);
+    Tls tls = Tls.open(issuer.files("node"));
+    for (SslHandler handler :
+        List.of(
+            TlsHandlers.accepting(tls, ByteBufAllocator.DEFAULT),
+            TlsHandlers.connecting(tls, ByteBufAllocator.DEFAULT, "localhost", 1))) {
+      assertThat(handler.engine() instanceof OpenSslEngine).isEqualTo(isNative);
+    }
+    Listener listener = listen(issuer.files("node"));
+    ping(client(Tls.open(issuer.files("alice"))).connect(listener.endpoint(), LONG).get());
+    ping(client(Tls.client(tls::context)).connect(listener.endpoint(), LONG).get());
   }
 }

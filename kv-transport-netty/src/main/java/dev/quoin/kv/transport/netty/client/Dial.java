@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.TlsHandlers;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -132,7 +133,7 @@ public final class Dial {
                   @Override
                   protected void initChannel(Channel newChannel) {
                     if (tls != null) {
-                      newChannel.pipeline().addLast(tlsHandler(tls));
+                      newChannel.pipeline().addLast(tlsHandler(tls, newChannel));
                     }
                     newChannel.pipeline().addLast(handshake());
                   }
@@ -162,8 +163,9 @@ public final class Dial {
     return message.contains("refused") ? "connection refused" : message;
   }
 
-  private SslHandler tlsHandler(Tls certificates) {
-    SslHandler handler = new SslHandler(certificates.connecting(endpoint.host(), endpoint.port()));
+  private SslHandler tlsHandler(Tls certificates, Channel socket) {
+    SslHandler handler =
+        TlsHandlers.connecting(certificates, socket.alloc(), endpoint.host(), endpoint.port());
     // The timeout of the whole attempt already covers the TLS handshake.
     handler.setHandshakeTimeoutMillis(0);
     return handler;

@@ -1,0 +1,107 @@
+package dev.quoin.kv.netty.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a client that closes its side of a TLS connection still receive its replies. Netty's OpenSSL
+ * engine stops writing when it reads the client's close_notify alert, although TLS 1.3 allows a
+ * half-close.
+ *
+ * <p>This handler sits before the engine. If replies may be outstanding, it briefly holds back a
+ * final record that has the size of an alert, and drops it if the end of the stream follows. Any
+ * other record of that size is only delayed.
+ */
+final class TlsHalfClose extends ChannelInboundHandlerAdapter {
+
+  private static final long HOLD_MILLIS = 5;
+
+  private static final int HEADER_BYTES = 5;
+
+  /** The type and version in the header of every encrypted record. */
+  private static final int ENCRYPTED = 0x17_03_03;
+
+  /** The lengths of an encrypted alert: without padding, and with the JDK's. */
+  private static final int[] ALERT_BYTES = {19, 35};
+
+  private final ConnectionContext context;
+  private @Nullable ByteBuf held;
+  private @Nullable ScheduledFuture<?> timer;
+
+  TlsHalfClose(ConnectionContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    pass(ctx);
+    ByteBuf in = (ByteBuf) message;
+    int alert = alertBytes(in);
+    if (alert > 0
+        && context.allowsHalfClose()
+        && (in.readableBytes() > alert || context.hasRequests())) {
+      int start = in.writerIndex() - alert;
+      held = ctx.alloc().buffer(alert).writeBytes(in, start, alert);
+      in.writerIndex(start);
+      timer =
+          ctx.executor()
+              .schedule(
+                  () -> {
+                    pass(ctx);
+                    ctx.fireChannelReadComplete();
+                  },
+                  HOLD_MILLIS,
+                  TimeUnit.MILLISECONDS);
+    }
+    ctx.fireChannelRead(in);
+  }
+
+  /** Returns the size of the last record if it may be an alert, and otherwise 0. */
+  private static int alertBytes(ByteBuf in) {
+    for (int length : ALERT_BYTES) {
+      int start = in.writerIndex() - HEADER_BYTES - length;
+      if (start >= in.readerIndex()
+          && in.getMedium(start) == ENCRYPTED
+          && in.getShort(start + 3) == length) {
+        return HEADER_BYTES + length;
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      ReferenceCountUtil.release(take());
+    }
+    ctx.fireUserEventTriggered(event);
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    ReferenceCountUtil.release(take());
+  }
+
+  private void pass(ChannelHandlerContext ctx) {
+    ByteBuf record = take();
+    if (record != null) {
+      ctx.fireChannelRead(record);
+    }
+  }
+
+  private @Nullable ByteBuf take() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+    ByteBuf record = held;
+    held = null;
+    return record;
+  }
+}
