@@ -236,9 +236,13 @@ public final class KvClientBuilder {
                     retry.attempts() > 1 ? isAnyAvailable : () -> false));
     Router router = new Router(nodes, effective.name(), tokens, platform);
     Bulkhead admission = new Bulkhead(chain(router), bulkhead, platform);
+    Interceptor timed =
+        listener == ClientListener.NONE
+            ? admission
+            : new CallTimer(admission, platform.clock(), listener);
     Calls calls =
         new Calls(
-            new SharedWatches(new CallTimer(admission, platform.clock(), listener), platform),
+            new SharedWatches(timed, platform),
             platform.clock(),
             new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer));
     KvClient client = new KvClient(this, effective, calls, admission, nodes);

@@ -1,6 +1,5 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -19,9 +18,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -106,54 +103,6 @@ final class KeyspaceWrites {
     } finally {
       feedWrite.end(written);
     }
-  }
-
-  /** Returns whether {@link #put} would reject this key or value. */
-  boolean isInvalid(Bytes key, Bytes value) {
-    try {
-      KeyspaceLimits.checkEntry(findOrCreate().route(), key, value);
-      return false;
-    } catch (KvException e) {
-      return true;
-    }
-  }
-
-  /**
-   * Applies plain puts in order, in one engine write. The caller must have checked each with {@link
-   * #isInvalid}. An exception applies to all of them.
-   */
-  List<Version> putAll(List<Batch.Write> puts, Deadline deadline) {
-    KeyspaceTable keyspace = findOrCreate();
-    BitSet stripes = StripedLocks.stripes(keyspace.route().number(), puts);
-    List<Version> versions = new ArrayList<>(puts.size());
-    WriteBatch batch = store.batches.acquire();
-    try {
-      store.locks.lock(stripes, deadline);
-      WriteFeed.Write feedWrite = store.feed.begin();
-      boolean written = false;
-      try {
-        for (Batch.Write write : puts) {
-          Batch.Put put = (Batch.Put) write;
-          ValueHeader header = store.revisions.stamp();
-          if (feedWrite != null) {
-            feedWrite.put(keyspace, put.key(), put.value(), header);
-          }
-          batch.put(
-              keyspace.table(), put.key(), header.encode(put.key(), put.value()), put.value());
-          versions.add(header.version());
-        }
-        write(batch);
-        written = true;
-      } finally {
-        if (feedWrite != null) {
-          feedWrite.end(written);
-        }
-        store.locks.unlock(stripes);
-      }
-    } finally {
-      store.batches.release(batch);
-    }
-    return versions;
   }
 
   /**
@@ -298,12 +247,12 @@ final class KeyspaceWrites {
     return result;
   }
 
-  private static boolean isWritten(Result result) {
+  static boolean isWritten(Result result) {
     return result instanceof Result.Written
         || (result instanceof Result.Updated updated && updated.version() != null);
   }
 
-  private void write(WriteBatch batch) {
+  void write(WriteBatch batch) {
     if (batch.count() > 0) {
       store.engine.write(batch, durability);
     }

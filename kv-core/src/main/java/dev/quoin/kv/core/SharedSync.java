@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One engine sync for all writes of a {@code Request.Many}. The writes execute unsynced, and their
- * responses are valid only after the sync. If it fails, all are IN_DOUBT. Not thread-safe.
+ * One engine sync for all writes of a {@code Request.Many} or a pipeline. The writes execute
+ * unsynced, and their responses are valid only after the sync. If it fails, all are IN_DOUBT. Not
+ * thread-safe.
  */
 final class SharedSync {
   private final StorageEngine engine;

@@ -1,11 +1,9 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.session.Attempt;
@@ -20,7 +18,6 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoreService implements AutoCloseable {
   /** The maximum size of the keys and values in a page. Larger page sizes are reduced to this. */
   public static final int MAX_PAGE_BYTES = KeyspaceReader.MAX_PAGE_BYTES;
-
-  /** The total size of values at which no further put joins a combined write. */
-  private static final int MAX_COMBINED_BYTES = 1 << 20;
 
   private final EmbeddedStore store;
   private final SessionTable sessions;
@@ -219,89 +213,94 @@ public final class StoreService implements AutoCloseable {
   }
 
   private Response many(RequestContext context, Request.Many many) {
-    List<Response> responses = new ArrayList<>(many.requests().size());
+    List<RequestContext> contexts = new ArrayList<>(many.requests().size());
+    long sequence = context.sequence();
+    for (Request part : many.requests()) {
+      boolean isNumbered = part.isWrite() && context.session() != RequestContext.NO_SESSION;
+      contexts.add(
+          isNumbered
+              ? context.withSession(context.session(), sequence++, context.acknowledged())
+              : context);
+    }
+    return new Response.Many(executeAll(contexts, many.requests()));
+  }
+
+  /**
+   * Executes single-key requests in order, each with the context at the same index. Consecutive
+   * writes reach the engine as one batch, and all writes share one sync. Blocks.
+   *
+   * @return one response per request, which is {@link Response.Failed} for a request that failed
+   */
+  public List<Response> executeAll(List<RequestContext> contexts, List<Request> requests) {
+    store.checkOpen();
+    List<Response> responses = new ArrayList<>(requests.size());
     SharedSync sync = store.durability == Durability.SYNC ? new SharedSync(store.engine) : null;
+    ResponseBudget budget = new ResponseBudget();
     try {
-      executeParts(context, many.requests(), sync, responses);
+      while (responses.size() < requests.size()) {
+        int next = responses.size();
+        WriteGroup group = group(contexts, requests, next);
+        if (group == null) {
+          responses.add(budget.take(part(contexts.get(next), requests.get(next), next, sync)));
+        } else {
+          write(group, requests, sync, responses);
+        }
+      }
     } finally {
       if (sync != null) {
         sync.end(responses);
       }
     }
-    return new Response.Many(responses);
+    return responses;
   }
 
-  private void executeParts(
-      RequestContext context,
-      List<Request> parts,
-      @Nullable SharedSync sync,
-      List<Response> responses) {
-    long sequence = context.sequence();
-    ResponseBudget budget = new ResponseBudget();
-    while (responses.size() < parts.size()) {
-      if (tryBatchPuts(context, parts, sync, responses)) {
-        continue;
-      }
-      Request part = parts.get(responses.size());
-      RequestContext partContext = context;
-      if (part.isWrite() && context.session() != RequestContext.NO_SESSION) {
-        partContext = context.withSession(context.session(), sequence++, context.acknowledged());
-      }
-      responses.add(budget.take(part(partContext, part, responses.size(), sync)));
+  /** Returns the writes from {@code first} on that can share a batch, or null to run one alone. */
+  private @Nullable WriteGroup group(
+      List<RequestContext> contexts, List<Request> requests, int first) {
+    if (first + 1 == requests.size()
+        || !requests.get(first).isWrite()
+        || !requests.get(first + 1).isWrite()) {
+      return null;
     }
+    // The first write to a new keyspace runs alone, because it may create the keyspace.
+    KeyspaceTable keyspace = store.directory.find(String.valueOf(requests.get(first).keyspace()));
+    if (keyspace == null) {
+      return null;
+    }
+    KeyspaceAccess access = access(keyspace.route().name());
+    WriteGroup group =
+        new WriteGroup(
+            store,
+            sessions,
+            keyspace,
+            store.durability == Durability.SYNC ? access.unsynced() : access.writes());
+    long now = store.clock.nanos();
+    int next = first;
+    while (next < requests.size() && group.add(contexts.get(next), requests.get(next), now)) {
+      next++;
+    }
+    return next == first ? null : group;
   }
 
-  /** Executes the next two or more plain puts as one engine write, or returns false. */
-  private boolean tryBatchPuts(
-      RequestContext context,
-      List<Request> parts,
+  private static void write(
+      WriteGroup group,
+      List<Request> requests,
       @Nullable SharedSync sync,
       List<Response> responses) {
-    // The first put to a keyspace that is not cached yet runs alone, because it may create it.
-    Request first = parts.get(responses.size());
-    KeyspaceAccess access =
-        context.session() == RequestContext.NO_SESSION && RequestType.isPlainPut(first)
-            ? accessByName.get(first.keyspace())
-            : null;
-    if (access == null) {
-      return false;
-    }
-    List<Batch.Write> puts = plainPuts(parts, responses.size(), access.writes());
-    if (puts.size() < 2) {
-      return false;
-    }
-    try {
-      deadline(context).check(Outcome.NOT_APPLIED);
-      KeyspaceWrites writes = sync == null ? access.writes() : access.unsynced();
-      for (Version version : writes.putAll(puts, deadline(context))) {
-        if (sync != null) {
-          sync.add(responses.size(), Attempt.of(new Result.Written(version)));
+    group.write();
+    for (int member = 0; member < group.size(); member++) {
+      try {
+        Attempt attempt = group.finish(member);
+        if (sync == null) {
+          attempt.confirm();
+        } else {
+          sync.add(responses.size(), attempt);
         }
-        responses.add(new Response.Written(version));
+        responses.add(attempt.result().toResponse(requests.get(responses.size())));
+      } catch (KvException e) {
+        responses.add(Response.Failed.of(e));
       }
-    } catch (KvException e) {
-      responses.addAll(Collections.nCopies(puts.size(), Response.Failed.of(e)));
     }
-    return true;
-  }
-
-  /** Returns the consecutive valid, unconditional puts to one keyspace from {@code first} on. */
-  private static List<Batch.Write> plainPuts(
-      List<Request> parts, int first, KeyspaceWrites keyspace) {
-    List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
-    int bytes = 0;
-    for (int i = first; i < parts.size() && bytes < MAX_COMBINED_BYTES; i++) {
-      if (!RequestType.isPlainPut(parts.get(i))) {
-        break;
-      }
-      Request.Put put = (Request.Put) parts.get(i);
-      if (!put.keyspace().equals(keyspace.name()) || keyspace.isInvalid(put.key(), put.value())) {
-        break;
-      }
-      writes.add(new Batch.Put(put.key(), put.value()));
-      bytes += put.value().length();
-    }
-    return writes;
   }
 
   private Response part(

@@ -57,6 +57,11 @@ final class StripedLocks {
     return stripes;
   }
 
+  /** Returns an empty set of stripes. */
+  static BitSet none() {
+    return new BitSet(STRIPES);
+  }
+
   BitSet all() {
     return all;
   }

@@ -13,6 +13,8 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,24 @@ final class StandaloneRequests implements RequestService {
               context.trace() != null && request.isWrite()
                   ? executeTraced(context, request)
                   : store.execute(context, request));
+    }
+  }
+
+  @Override
+  public void executeWrites(List<? extends Write> writes) {
+    List<RequestContext> contexts = new ArrayList<>(writes.size());
+    List<Request> requests = new ArrayList<>(writes.size());
+    for (Write write : writes) {
+      contexts.add(write.context());
+      requests.add(write.request());
+    }
+    List<Response> responses = store.executeAll(contexts, requests);
+    for (int i = 0; i < writes.size(); i++) {
+      if (responses.get(i) instanceof Response.Failed failed) {
+        writes.get(i).fail(failed.toException());
+      } else {
+        writes.get(i).answer(responses.get(i));
+      }
     }
   }
 

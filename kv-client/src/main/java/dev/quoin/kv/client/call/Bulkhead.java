@@ -250,7 +250,9 @@ public final class Bulkhead implements Interceptor {
       calls.remove(this);
       if (!RequestType.of(request).isLongPoll()) {
         release();
-        admit.run();
+        if (waiting.size() > 0) {
+          admit.run();
+        }
       }
       return true;
     }

@@ -115,12 +115,17 @@ final class NodeBreaker {
    */
   Consumer<KvException> failureRecorder() {
     CircuitBreaker breaker = current;
-    return failure -> failed(breaker, 0, failure);
+    return failure -> failed(breaker, failure);
   }
 
-  private void failed(CircuitBreaker breaker, long nanos, KvException failure) {
+  /** Reports no duration, because the breaker never treats a call as slow. */
+  private static void succeeded(CircuitBreaker breaker) {
+    breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+  }
+
+  private void failed(CircuitBreaker breaker, KvException failure) {
     lastFailure = failure;
-    breaker.onError(nanos, TimeUnit.NANOSECONDS, failure);
+    breaker.onError(0, TimeUnit.NANOSECONDS, failure);
     checkState();
   }
 
@@ -180,7 +185,7 @@ final class NodeBreaker {
   private final class RecordingReply implements Reply {
     private final Reply reply;
     private final CircuitBreaker breaker;
-    private volatile long sentNanos;
+
     private volatile boolean sent;
 
     RecordingReply(Reply reply, CircuitBreaker breaker) {
@@ -190,13 +195,13 @@ final class NodeBreaker {
 
     @Override
     public void sent() {
-      sentNanos = clock.nanos();
+
       sent = true;
     }
 
     @Override
     public void answered(Response response) {
-      breaker.onSuccess(clock.nanos() - sentNanos, TimeUnit.NANOSECONDS);
+      succeeded(breaker);
       checkState();
       reply.answered(response);
     }
@@ -216,7 +221,7 @@ final class NodeBreaker {
       switch (failure.code()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED -> {
           avoid(AVOID_AFTER_FAILURE_NANOS);
-          NodeBreaker.this.failed(breaker, clock.nanos() - sentNanos, failure);
+          NodeBreaker.this.failed(breaker, failure);
         }
         case OVERLOADED -> {
           avoid(AVOID_AFTER_OVERLOAD_NANOS);
@@ -224,7 +229,7 @@ final class NodeBreaker {
           breaker.releasePermission();
         }
         case CLOSED, CANCELLED -> breaker.releasePermission();
-        default -> breaker.onSuccess(clock.nanos() - sentNanos, TimeUnit.NANOSECONDS);
+        default -> succeeded(breaker);
       }
     }
   }

@@ -161,6 +161,13 @@ final class Pool implements Interceptor {
     }
   }
 
+  /** A call that starts to wait after this check looks for a slot itself. */
+  private void slotFreed() {
+    if (waiting.size() > 0) {
+      assign.run();
+    }
+  }
+
   private void assignWaiting() {
     while (waiting.size() > 0) {
       PooledConnection connection = reserve();
@@ -271,7 +278,7 @@ final class Pool implements Interceptor {
   private void connected(Connection connection) {
     PooledConnection pooled =
         new PooledConnection(
-            connection, platform.clock(), options.callsPerConnection(), assign::run);
+            connection, platform.clock(), options.callsPerConnection(), this::slotFreed);
     boolean again;
     synchronized (this) {
       connecting--;

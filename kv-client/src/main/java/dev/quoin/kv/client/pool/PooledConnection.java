@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * calls and closes when its last call completes.
  */
 final class PooledConnection {
+  private static final long RESPONSE_RESOLUTION_NANOS = 1_000_000;
+
   private final Connection connection;
   private final Clock clock;
   private final int limit;
@@ -146,8 +148,12 @@ final class PooledConnection {
   }
 
   private void recordResponse() {
-    lastResponseNanos = clock.nanos();
-    responded = true;
+    // Calling threads read this object too, so writing it for every response would slow them down.
+    long now = clock.nanos();
+    if (!responded || now - lastResponseNanos > RESPONSE_RESOLUTION_NANOS) {
+      lastResponseNanos = now;
+      responded = true;
+    }
   }
 
   /**
@@ -213,7 +219,9 @@ final class PooledConnection {
     @Override
     public void answered(Response response, boolean last) {
       recordResponse();
-      served = true;
+      if (!served) {
+        served = true;
+      }
       if (ended.compareAndSet(false, true)) {
         if (!last) {
           cancel();

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.session;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.Map;
@@ -12,18 +13,20 @@ public final class Receipt {
   private final SessionTable table;
   private final Session session;
   private final long sequence;
+  private final Slot slot;
   private Map<Long, Result> earlier = Map.of();
   private boolean added;
 
-  Receipt(SessionTable table, Session session, long sequence) {
+  Receipt(SessionTable table, Session session, long sequence, Slot slot) {
     this.table = table;
+    this.slot = slot;
     this.session = session;
     this.sequence = sequence;
   }
 
   /**
    * Adds the record of this write to a batch, along with earlier records that a full disk kept from
-   * being written. Must be called exactly once.
+   * being written. Must be called again if that batch is discarded.
    */
   public void addTo(WriteBatch batch, Result result) {
     added = true;
@@ -53,5 +56,14 @@ public final class Receipt {
     if (!earlier.isEmpty()) {
       session.written(earlier.keySet());
     }
+  }
+
+  void end(Result result, long nowNanos) {
+    session.end(sequence, slot, result, nowNanos);
+  }
+
+  /** Ends the write with a failure, which its retries receive too. */
+  public void fail(KvException failure, long nowNanos) {
+    session.fail(sequence, slot, failure, nowNanos);
   }
 }

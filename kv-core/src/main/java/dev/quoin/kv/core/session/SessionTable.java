@@ -227,30 +227,46 @@ public final class SessionTable implements AutoCloseable {
    * fail the attempt after the sync.
    */
   public Attempt attempt(RequestContext context, Function<Receipt, Result> write) {
-    long sequence = context.sequence();
+    Session session = sessionOf(context);
+    Session.Begun begun = session.begin(context.sequence(), context.acknowledged(), clock.nanos());
+    return begun.first()
+        ? finish(new Receipt(this, session, context.sequence(), begun.slot()), write)
+        : Attempt.of(begun.slot().await(context.remainingNanos(clock.nanos())));
+  }
+
+  /**
+   * Begins the first attempt of a write, which the caller must {@link #finish}. Returns null for a
+   * retry or a rejected write, whose outcome {@link #attempt} reports.
+   */
+  public @Nullable Receipt tryBegin(RequestContext context, long nowNanos) {
+    try {
+      Session session = sessionOf(context);
+      Session.Begun begun = session.begin(context.sequence(), context.acknowledged(), nowNanos);
+      return begun.first() ? new Receipt(this, session, context.sequence(), begun.slot()) : null;
+    } catch (KvException rejected) {
+      return null;
+    }
+  }
+
+  private Session sessionOf(RequestContext context) {
     SessionWindow.checkSequence(context);
     Session session = sessions.get(context.session());
     if (session == null) {
       throw Result.Refused.expired(context.session()).toException();
     }
-    Session.Begun begun = session.begin(sequence, context.acknowledged(), clock.nanos());
-    return begun.first()
-        ? execute(session, sequence, begun.slot(), write)
-        : Attempt.of(begun.slot().await(context.remainingNanos(clock.nanos())));
+    return session;
   }
 
-  private Attempt execute(
-      Session session, long sequence, Slot slot, Function<Receipt, Result> write) {
+  /** Completes a write that has begun, with the result or the failure of {@code write}. */
+  public Attempt finish(Receipt receipt, Function<Receipt, Result> write) {
     KvException failure = null;
     try {
-      Receipt receipt = new Receipt(this, session, sequence);
       Result result = write.apply(receipt);
       if (!receipt.isAdded()) {
         throw new IllegalStateException("the write did not add its receipt to a batch");
       }
       receipt.written();
-      return new Attempt(
-          result, syncFailure -> settle(session, sequence, slot, result, syncFailure));
+      return new Attempt(result, syncFailure -> settle(receipt, result, syncFailure));
     } catch (KvException e) {
       failure = e;
       throw e;
@@ -259,17 +275,16 @@ public final class SessionTable implements AutoCloseable {
       throw e;
     } finally {
       if (failure != null) {
-        session.fail(sequence, slot, failure, clock.nanos());
+        receipt.fail(failure, clock.nanos());
       }
     }
   }
 
-  private void settle(
-      Session session, long sequence, Slot slot, Result result, @Nullable KvException syncFailure) {
+  private void settle(Receipt receipt, Result result, @Nullable KvException syncFailure) {
     if (syncFailure == null) {
-      session.end(sequence, slot, result, clock.nanos());
+      receipt.end(result, clock.nanos());
     } else {
-      session.fail(sequence, slot, syncFailure, clock.nanos());
+      receipt.fail(syncFailure, clock.nanos());
     }
   }
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandBatch implements Step.Call {
   private final List<Step.Call> parts = new ArrayList<>();
-  private final Set<Bytes> keys = new HashSet<>();
+  private final List<Request> requests = new ArrayList<>();
+  private final Set<Bytes> keys = new HashSet<>(32);
   private final int limit;
   private List<Response> responses = List.of();
   private @Nullable Request request;
@@ -46,7 +47,7 @@ final class CommandBatch implements Step.Call {
       return false;
     }
     Bytes key = keyOf(callStep.request());
-    return key != null && keys.add(key) && parts.add(callStep);
+    return key != null && keys.add(key) && parts.add(callStep) && requests.add(callStep.request());
   }
 
   boolean isFull() {
@@ -64,10 +65,7 @@ final class CommandBatch implements Step.Call {
   @Override
   public Request request() {
     if (request == null) {
-      request =
-          parts.size() == 1
-              ? parts.get(0).request()
-              : new Request.Many(parts.stream().map(Step.Call::request).toList());
+      request = parts.size() == 1 ? parts.get(0).request() : new Request.Many(requests);
     }
     return request;
   }

@@ -13,15 +13,18 @@ final class ReplyBuffer {
   /** The buffer is flushed once it reaches this size. */
   private static final int FLUSH_BYTES = 64 << 10;
 
-  private static final int INITIAL_BYTES = 1 << 10;
+  private static final int MIN_BYTES = 256;
 
   private @Nullable ByteBuf unsent;
+
+  /** The size of the next buffer, which follows the recent ones because growing copies it. */
+  private int expectedBytes = MIN_BYTES;
 
   /** Returns the buffer to write the next reply to. */
   ByteBuf buffer(ChannelHandlerContext ctx) {
     ByteBuf buffer = unsent;
     if (buffer == null) {
-      buffer = ctx.alloc().ioBuffer(INITIAL_BYTES);
+      buffer = ctx.alloc().ioBuffer(expectedBytes);
       unsent = buffer;
     }
     return buffer;
@@ -37,6 +40,8 @@ final class ReplyBuffer {
 
   void send(ChannelHandlerContext ctx) {
     if (unsent != null) {
+      expectedBytes =
+          Math.min(FLUSH_BYTES, Math.max(unsent.readableBytes() + MIN_BYTES, expectedBytes / 2));
       ctx.writeAndFlush(take(), ctx.voidPromise());
     }
   }

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import java.util.List;
 
 /** Executes {@link Request.Export}, which may block, and delegates all other requests. */
 public record ExportRequests(RequestService others, Export export) implements RequestService {
@@ -20,6 +21,11 @@ public record ExportRequests(RequestService others, Export export) implements Re
     } else {
       others.execute(context, request, caller);
     }
+  }
+
+  @Override
+  public void executeWrites(List<? extends Write> writes) {
+    others.executeWrites(writes);
   }
 
   @Override

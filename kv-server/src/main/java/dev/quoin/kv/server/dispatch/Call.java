@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An admitted request. It ends exactly once, which releases its admission. Used by one thread at a
  * time, except that any thread may end it.
  */
-final class Call implements RequestService.Caller {
+final class Call implements RequestService.Write {
   private final Dispatcher dispatcher;
   private final RequestContext context;
   private final Request request;
@@ -45,11 +45,13 @@ final class Call implements RequestService.Caller {
     this.arrivedNanos = arrivedNanos;
   }
 
-  RequestContext context() {
+  @Override
+  public RequestContext context() {
     return context;
   }
 
-  Request request() {
+  @Override
+  public Request request() {
     return request;
   }
 
@@ -59,6 +61,11 @@ final class Call implements RequestService.Caller {
 
   RequestKind kind() {
     return kind;
+  }
+
+  /** Returns whether this is a write that may share a batch. A traced write needs its own span. */
+  boolean isCombinable() {
+    return RequestType.isKeyWrite(request) && context.trace() == null;
   }
 
   boolean hasEnded() {
@@ -140,7 +147,10 @@ final class Call implements RequestService.Caller {
       dispatcher.slow().ended(request, responder, failure, nanos, now);
       if (kind == RequestKind.MANY) {
         List<Request> parts = RequestType.parts(request);
-        int writes = (int) parts.stream().filter(Request::isWrite).count();
+        int writes = 0;
+        for (Request part : parts) {
+          writes += part.isWrite() ? 1 : 0;
+        }
         dispatcher.listener().endedTogether(parts.size() - writes, writes);
       }
     } else {

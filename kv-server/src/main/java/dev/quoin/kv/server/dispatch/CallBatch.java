@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * Calls from one connection that run in order on one thread, and whose responses are flushed
- * together. Not thread-safe: one thread fills the batch, then another runs it.
+ * together. Consecutive writes are executed together. Not thread-safe: one thread fills the batch,
+ * then another runs it.
  */
 final class CallBatch implements Runnable {
   /** Small enough that a whole batch takes less time than one request that blocks on I/O. */
@@ -14,7 +15,9 @@ final class CallBatch implements Runnable {
 
   private final Dispatcher dispatcher;
   private final Call first;
-  private final List<Call> others = new ArrayList<>(0);
+
+  /** All calls, if there are several. */
+  private final List<Call> all = new ArrayList<>(0);
 
   CallBatch(Dispatcher dispatcher, Call first) {
     this.dispatcher = dispatcher;
@@ -22,7 +25,10 @@ final class CallBatch implements Runnable {
   }
 
   void add(Call call) {
-    others.add(call);
+    if (all.isEmpty()) {
+      all.add(first);
+    }
+    all.add(call);
   }
 
   boolean isWrite() {
@@ -30,18 +36,18 @@ final class CallBatch implements Runnable {
   }
 
   boolean isFull() {
-    return others.size() + 1 == MAX;
+    return all.size() == MAX;
   }
 
   /** Fails all calls without executing them. */
   void refuse(KvException refusal) {
     first.fail(refusal);
-    others.forEach(call -> call.fail(refusal));
+    all.forEach(call -> call.fail(refusal));
   }
 
   @Override
   public void run() {
-    if (others.isEmpty()) {
+    if (all.isEmpty()) {
       dispatcher.run(first);
     } else {
       first.responder().together(this::runAll);
@@ -49,7 +55,18 @@ final class CallBatch implements Runnable {
   }
 
   private void runAll() {
-    dispatcher.run(first);
-    others.forEach(dispatcher::run);
+    int from = 0;
+    while (from < all.size()) {
+      int to = from;
+      while (to < all.size() && all.get(to).isCombinable()) {
+        to++;
+      }
+      if (to - from > 1) {
+        dispatcher.runWrites(all.subList(from, to));
+        from = to;
+      } else {
+        dispatcher.run(all.get(from++));
+      }
+    }
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
  * @param longThreads the number of threads for long requests, such as scans, counts and range
  *     deletes; 0 runs them on the submitting thread, as in a simulation
  * @param longQueue the maximum number of long requests waiting for a thread
- * @param writesWait whether writes block on a disk sync, and so must not be batched on one thread
+ * @param writesWait whether writes block on a disk sync, and so must not share a thread with reads
  * @param requestLimit the maximum number of in-flight requests
  * @param byteLimit the maximum total size of in-flight requests
  */

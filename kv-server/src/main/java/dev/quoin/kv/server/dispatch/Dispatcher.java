@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +120,8 @@ public final class Dispatcher implements RequestHandler {
   @Override
   public void handleAll(List<Arrival> arrivals) {
     CallBatch run = null;
+    // Writes that wait for a sync have a batch of their own, so that they do not delay reads.
+    CallBatch waiting = null;
     for (Arrival arrival : arrivals) {
       Call call = admit(arrival.context(), arrival.request(), arrival.responder());
       if (call == null) {
@@ -126,21 +129,35 @@ public final class Dispatcher implements RequestHandler {
       }
       if (service.takesLong(call.kind())) {
         submit(threadsFor(call.kind()), new CallBatch(this, call));
-      } else if (!threads.allowsBatches() || (writesWait && call.request().isWrite())) {
+      } else if (!threads.allowsBatches()) {
         submit(threads, new CallBatch(this, call));
-      } else if (run == null) {
-        run = new CallBatch(this, call);
+      } else if (!writesWait || !call.request().isWrite()) {
+        run = add(run, call);
+      } else if (call.isCombinable()) {
+        waiting = add(waiting, call);
       } else {
-        run.add(call);
+        submit(threads, new CallBatch(this, call));
       }
-      if (run != null && run.isFull()) {
-        submit(threads, run);
-        run = null;
-      }
+    }
+    if (waiting != null) {
+      submit(threads, waiting);
     }
     if (run != null) {
       submit(threads, run);
     }
+  }
+
+  /** Adds a call to a batch or starts one. Submits a full batch, and then returns null. */
+  private @Nullable CallBatch add(@Nullable CallBatch batch, Call call) {
+    if (batch == null) {
+      return new CallBatch(this, call);
+    }
+    batch.add(call);
+    if (!batch.isFull()) {
+      return batch;
+    }
+    submit(threads, batch);
+    return null;
   }
 
   private ExecutionModel threadsFor(RequestKind kind) {
@@ -211,13 +228,9 @@ public final class Dispatcher implements RequestHandler {
 
   void run(Call call) {
     try {
-      long now = clock.nanos();
-      KvException refusal = refusal(call, now);
-      if (refusal != null) {
-        call.fail(refusal);
+      if (!begin(call, clock.nanos())) {
         return;
       }
-      call.begin(now);
       if (call.kind() == RequestKind.WATCH) {
         watches.add(call);
         if (watchesEnded) {
@@ -228,6 +241,33 @@ public final class Dispatcher implements RequestHandler {
     } catch (RuntimeException | Error e) {
       call.fail(e);
     }
+  }
+
+  /** Runs {@linkplain Call#isCombinable combinable} writes together. */
+  void runWrites(List<Call> writes) {
+    try {
+      long now = clock.nanos();
+      List<Call> begun = new ArrayList<>(writes.size());
+      for (Call call : writes) {
+        if (begin(call, now)) {
+          begun.add(call);
+        }
+      }
+      service.executeWrites(begun);
+    } catch (RuntimeException | Error e) {
+      writes.stream().filter(call -> !call.hasEnded()).forEach(call -> call.fail(e));
+    }
+  }
+
+  /** Marks a call as begun, or rejects it and returns false. */
+  private boolean begin(Call call, long now) {
+    KvException refusal = refusal(call, now);
+    if (refusal != null) {
+      call.fail(refusal);
+      return false;
+    }
+    call.begin(now);
+    return true;
   }
 
   private @Nullable KvException refusal(Call call, long now) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import java.util.List;
 
 /**
  * Executes requests. An implementation may block and respond before it returns, or return
@@ -14,6 +15,21 @@ public interface RequestService {
    * dispatcher reports the exception as the outcome.
    */
   void execute(RequestContext context, Request request, Caller caller);
+
+  /**
+   * Executes single-key writes that arrived together on one connection, each as if by {@link
+   * #execute}. A service may pass them to its store as one batch. If this method throws, the
+   * dispatcher reports the exception as the outcome of every write that has none yet.
+   */
+  default void executeWrites(List<? extends Write> writes) {
+    for (Write write : writes) {
+      try {
+        execute(write.context(), write.request(), write);
+      } catch (RuntimeException | Error e) {
+        write.fail(e);
+      }
+    }
+  }
 
   /** Returns whether this service may block a thread for long on requests of the given kind. */
   default boolean takesLong(RequestKind kind) {
@@ -42,6 +58,13 @@ public interface RequestService {
      * @param failure a {@link dev.quoin.kv.KvException}; any other exception is treated as a bug
      */
     void fail(Throwable failure);
+  }
+
+  /** A write with its context and its caller. */
+  interface Write extends Caller {
+    RequestContext context();
+
+    Request request();
   }
 
   /** The pages of a scan. Holds no resources between pages. For one thread at a time. */

@@ -86,6 +86,11 @@ public final class Overviews implements RequestService, AutoCloseable {
   }
 
   @Override
+  public void executeWrites(List<? extends Write> writes) {
+    requests.executeWrites(writes);
+  }
+
+  @Override
   public boolean takesLong(RequestKind kind) {
     return requests.takesLong(kind);
   }

@@ -103,14 +103,14 @@ class CallBatchTest {
   }
 
   @Test
-  void writesThatWaitForADeviceDoSoTogether() throws Exception {
+  void writesThatWaitForASyncShareAThreadWithoutTheReads() throws Exception {
     Dispatcher dispatching = start("pool", 100, true);
     service.shut();
     handleAll(dispatching, List.of(PUT, GET, PUT, GET));
-    Awaits.until(() -> service.begun.get() == 3);
+    Awaits.until(() -> service.begun.get() == 2);
     service.open();
     responders.forEach(FakeResponder::answer);
-    assertThat(responders.stream().mapToInt(FakeResponder::together).sum()).isEqualTo(1);
+    assertThat(service.writeGroups).containsExactly(2);
   }
 
   @Test
@@ -151,5 +151,13 @@ class CallBatchTest {
     assertThat(responders.get(2).code()).isEqualTo(ErrorCode.INTERNAL);
     assertThat(responders.get(3).answer()).isEqualTo(Response.Found.NOTHING);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+  }
+
+  @Test
+  void consecutiveWritesReachTheServiceTogether() {
+    handleAll(start("event-loop", 100, false), List.of(PUT, PUT, PUT, GET, PUT, GET, PUT, PUT));
+    responders.forEach(FakeResponder::answer);
+    assertThat(service.writeGroups).containsExactly(3, 2);
+    assertThat(service.executed).hasValue(8);
   }
 }

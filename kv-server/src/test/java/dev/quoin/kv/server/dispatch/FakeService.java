@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeService implements RequestService {
   final AtomicInteger begun = new AtomicInteger();
   final AtomicInteger executed = new AtomicInteger();
+  final List<Integer> writeGroups = new CopyOnWriteArrayList<>();
   final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   volatile CountDownLatch gate = new CountDownLatch(0);
   volatile Supplier<Response> answer = () -> Response.Found.NOTHING;
@@ -103,5 +105,11 @@ final class FakeService implements RequestService {
         }
       }
     };
+  }
+
+  @Override
+  public void executeWrites(List<? extends Write> writes) {
+    writeGroups.add(writes.size());
+    RequestService.super.executeWrites(writes);
   }
 }

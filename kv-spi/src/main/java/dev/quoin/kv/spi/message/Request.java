@@ -520,12 +520,21 @@ public sealed interface Request {
 
     @Override
     public boolean isWrite() {
-      return requests.stream().anyMatch(Request::isWrite);
+      for (Request request : requests) {
+        if (request.isWrite()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     @Override
     public long bytes() {
-      return requests.stream().mapToLong(Request::bytes).sum();
+      long bytes = 0;
+      for (Request request : requests) {
+        bytes += request.bytes();
+      }
+      return bytes;
     }
   }
 }

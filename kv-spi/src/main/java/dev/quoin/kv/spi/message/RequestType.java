@@ -111,6 +111,13 @@ public enum RequestType {
   }
 
   public static RequestType of(Request request) {
+    // Each request is classified several times, so the two most frequent kinds skip the map.
+    if (request instanceof Request.Get) {
+      return GET;
+    }
+    if (request instanceof Request.Put) {
+      return PUT;
+    }
     return Objects.requireNonNull(BY_CLASS.get(request.getClass()));
   }
 
@@ -189,5 +196,11 @@ public enum RequestType {
   /** Returns whether a request is a put without a condition, an expiry or an acknowledgement. */
   public static boolean isPlainPut(Request request) {
     return of(request) == PUT && PutOptions.ALWAYS.equals(((Request.Put) request).options());
+  }
+
+  /** Returns whether a request is a put, an update or a delete of one key. */
+  public static boolean isKeyWrite(Request request) {
+    RequestType type = of(request);
+    return type.scope == Scope.KEY && type.access == Access.WRITE;
   }
 }

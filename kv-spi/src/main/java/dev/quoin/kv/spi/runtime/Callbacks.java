@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.runtime;
 
+import dev.quoin.kv.spi.internal.Burst;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -35,6 +36,7 @@ public final class Callbacks implements Executor {
   private final ConcurrentLinkedQueue<QueuedTask> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger workers = new AtomicInteger();
   private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+  private final Runnable wake = this::wake;
   private @Nullable QueuedTask lastHead;
   private int stalledChecks;
 
@@ -47,6 +49,12 @@ public final class Callbacks implements Executor {
   @Override
   public void execute(Runnable task) {
     queue.add(new QueuedTask(task));
+    if (!Burst.defer(wake)) {
+      wake();
+    }
+  }
+
+  private void wake() {
     if (workers.compareAndSet(0, 1)) {
       scheduler.execute(this::work);
     } else {

@@ -165,6 +165,8 @@ final class NativeServerHandler extends FrameHandler {
     arrivals.add(new Arrival(requestContext, request, responder));
     if (arrivals.size() == MAX_BATCH) {
       dispatch();
+      // The client can process these responses while the node works on the next requests.
+      outbox().flushIfLarge();
     }
   }
 

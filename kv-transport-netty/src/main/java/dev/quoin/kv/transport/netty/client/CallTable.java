@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class CallTable {
   private static final long MIN_DELAY_NANOS = 1_000_000;
 
+  /**
+   * Odd, so that all IDs are used. Consecutive IDs would form one cluster in the hash table of
+   * either side, which every removal has to scan.
+   */
+  private static final int ID_STEP = 0x9E37_79B9;
+
   private final EventLoop loop;
   private final Clock clock;
   private final Consumer<PendingCall> expired;
@@ -42,7 +48,7 @@ final class CallTable {
   /** Returns an ID that no in-flight call uses. */
   int nextId() {
     do {
-      lastId++;
+      lastId += ID_STEP;
     } while (sent.containsKey(lastId));
     return lastId;
   }

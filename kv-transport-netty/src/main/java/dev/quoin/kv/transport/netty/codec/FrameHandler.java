@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Burst;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -104,7 +105,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     } else if (before != null) {
       held = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), before, in);
     } else {
-      consume(ctx, in);
+      Burst.run(() -> consume(ctx, in));
     }
   }
 

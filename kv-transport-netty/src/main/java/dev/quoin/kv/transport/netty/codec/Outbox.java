@@ -13,6 +13,8 @@ public final class Outbox {
   /** The size at which the buffer is passed to the channel, where it counts toward backpressure. */
   private static final int FULL_BYTES = 64 << 10;
 
+  private static final int LARGE_BYTES = 16 << 10;
+
   private static final int MIN_BYTES = 256;
 
   private final ChannelHandlerContext ctx;
@@ -50,6 +52,13 @@ public final class Outbox {
   public void empty(int kind, int id) {
     begin(kind, 0, id);
     end();
+  }
+
+  /** Sends the buffered frames if they are large enough to be worth a system call of their own. */
+  public void flushIfLarge() {
+    if (written || (out != null && out.readableBytes() >= LARGE_BYTES)) {
+      flush();
+    }
   }
 
   /** Sends all buffered frames. */
