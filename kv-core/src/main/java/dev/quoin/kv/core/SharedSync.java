@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedSync {
   private final StorageEngine engine;
+  private final List<Response> responses;
   private final List<Member> members = new ArrayList<>();
 
   /** A write that awaits the sync, and its index in the request. */
   private record Member(int part, Attempt attempt) {}
 
-  SharedSync(StorageEngine engine) {
+  SharedSync(StorageEngine engine, List<Response> responses) {
+    this.responses = responses;
     this.engine = engine;
   }
 
@@ -29,8 +31,11 @@ final class SharedSync {
     members.add(new Member(part, attempt));
   }
 
-  /** Syncs the writes. If that fails, replaces the response of each write with the failure. */
-  void end(List<Response> responses) {
+  /**
+   * Syncs the writes added since the last call. If that fails, replaces the response of each write
+   * with the failure.
+   */
+  void end() {
     if (members.isEmpty()) {
       return;
     }
@@ -43,6 +48,7 @@ final class SharedSync {
         responses.set(member.part(), Response.Failed.of(failure));
       }
     }
+    members.clear();
   }
 
   /** Returns null on success. Any failure is IN_DOUBT, because the writes are already applied. */

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,10 +196,23 @@ public final class StoreService implements AutoCloseable {
     Attempt attempt =
         context.session() == RequestContext.NO_SESSION
             ? Attempt.of(applyWrite(context, request, null, Durability.BUFFERED))
-            : sessions.attempt(
-                context, receipt -> applyWrite(context, request, receipt, Durability.BUFFERED));
+            : attempt(
+                context,
+                receipt -> applyWrite(context, request, receipt, Durability.BUFFERED),
+                sync);
     sync.add(part, attempt);
     return attempt.result().toResponse(request);
+  }
+
+  private Attempt attempt(
+      RequestContext context, Function<Receipt, Result> write, SharedSync sync) {
+    Receipt first = sessions.tryBegin(context, store.clock.nanos());
+    if (first != null) {
+      return sessions.finish(first, write);
+    }
+    // A retry waits for its first attempt, which may in turn be waiting for this sync.
+    sync.end();
+    return sessions.attempt(context, write);
   }
 
   private Result applyWrite(
@@ -234,7 +248,8 @@ public final class StoreService implements AutoCloseable {
   public List<Response> executeAll(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
     List<Response> responses = new ArrayList<>(requests.size());
-    SharedSync sync = store.durability == Durability.SYNC ? new SharedSync(store.engine) : null;
+    SharedSync sync =
+        store.durability == Durability.SYNC ? new SharedSync(store.engine, responses) : null;
     ResponseBudget budget = new ResponseBudget();
     try {
       while (responses.size() < requests.size()) {
@@ -248,7 +263,7 @@ public final class StoreService implements AutoCloseable {
       }
     } finally {
       if (sync != null) {
-        sync.end(responses);
+        sync.end();
       }
     }
     return responses;

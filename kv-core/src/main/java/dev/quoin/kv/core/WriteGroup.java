@@ -2,6 +2,7 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.session.Attempt;
@@ -36,6 +37,7 @@ final class WriteGroup {
   private final List<Member> members = new ArrayList<>();
   private final BitSet stripes = StripedLocks.none();
   private long bytes;
+  private long earliestNanos;
 
   /** The result of each member, or null if the members must run one by one. */
   private @Nullable List<Result> results;
@@ -88,6 +90,9 @@ final class WriteGroup {
         return false;
       }
     }
+    if (members.isEmpty() || context.deadlineNanos() - earliestNanos < 0) {
+      earliestNanos = context.deadlineNanos();
+    }
     stripes.set(stripe);
     bytes += request.bytes();
     return members.add(
@@ -103,7 +108,7 @@ final class WriteGroup {
     try {
       WriteBatch batch = store.batches.acquire();
       try {
-        store.locks.lock(stripes, members.get(0).deadline);
+        store.locks.lock(stripes, new Deadline(store.clock, earliestNanos));
         writeAndUnlock(batch);
       } finally {
         store.batches.release(batch);
@@ -184,10 +189,15 @@ final class WriteGroup {
           ? results.get(index)
           : writes.execute(member.request, member.receipt, member.deadline);
     }
-    if (results == null
-        || !wroteDeletions
-        || (member.operation.addsData() && KeyspaceWrites.isWritten(results.get(index)))) {
+    if (results == null || !wroteDeletions) {
       throw failure;
+    }
+    if (member.operation.addsData() && KeyspaceWrites.isWritten(results.get(index))) {
+      if (failure.outcome() != Outcome.NOT_APPLIED) {
+        throw failure;
+      }
+      // Alone it may fit: an index at its memory limit rejects only new keys.
+      return writes.execute(member.request, member.receipt, member.deadline);
     }
     if (member.receipt != null) {
       member.receipt.keep(results.get(index));

@@ -151,17 +151,17 @@ class WriteGroupTest {
   }
 
   @Test
-  void onAFullDiskTheDeletesOfAGroupStillSucceed() {
+  void whenAGroupDoesNotFitItsDeletesSucceedAndItsPutsRunAlone() {
     try (Service served = open("e", Durability.BUFFERED)) {
       nextFailure = KvException.notApplied(ErrorCode.NO_SPACE, "full");
       List<Request> writes = List.of(Service.put("a", "1"), Service.delete("old"));
       List<Response> responses = pipeline(served, 1, writes);
-      assertThat(outcome(responses.get(0))).isEqualTo("NO_SPACE NOT_APPLIED");
+      assertThat(outcome(responses.get(0))).isEqualTo("Written");
       assertThat(responses.get(1)).isEqualTo(new Response.Counted(1));
-      assertThat(Stream.of("a", "old").map(served::value)).containsOnly("-");
+      assertThat(Stream.of("a", "old").map(served::value)).containsExactly("1", "-");
+      assertThat(engineWrites).isEqualTo(3);
 
-      assertThat(pipeline(served, 1, writes).get(1)).isEqualTo(new Response.Counted(1));
-      assertThat(served.value("a")).isEqualTo("1");
+      assertThat(pipeline(served, 1, writes)).isEqualTo(responses);
     }
   }
 
@@ -180,6 +180,18 @@ class WriteGroupTest {
       assertThat(pipeline(served, 3, writes))
           .map(WriteGroupTest::outcome)
           .containsOnly("INTERNAL IN_DOUBT");
+    }
+  }
+
+  @Test
+  void aRetryInThePipelineOfItsFirstAttemptDoesNotWaitForItself() {
+    try (Service served = open("e", Durability.SYNC)) {
+      RequestContext context = served.context().withSession(Service.SESSION, 1, 0);
+      List<Response> responses =
+          served.service.executeAll(
+              List.of(context, context), List.of(increment("n"), increment("n")));
+      assertThat(responses).map(WriteGroupTest::outcome).containsOnly("Updated");
+      assertThat(served.value("n")).isEqualTo("1");
     }
   }
 }

@@ -185,7 +185,6 @@ final class NodeBreaker {
   private final class RecordingReply implements Reply {
     private final Reply reply;
     private final CircuitBreaker breaker;
-
     private volatile boolean sent;
 
     RecordingReply(Reply reply, CircuitBreaker breaker) {
@@ -195,7 +194,6 @@ final class NodeBreaker {
 
     @Override
     public void sent() {
-
       sent = true;
     }
 

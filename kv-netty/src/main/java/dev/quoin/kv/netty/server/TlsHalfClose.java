@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * half-close.
  *
  * <p>This handler sits before the engine. If replies may be outstanding, it briefly holds back a
- * final record that has the size of an alert, and drops it if the end of the stream follows. Any
- * other record of that size is only delayed.
+ * final record that has the size of an alert. If the end of the stream follows, it holds both until
+ * the replies are sent. The record may be data, so it is always passed on.
  */
 final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   private static final long HOLD_MILLIS = 5;
+
+  /** Bounds the wait for replies, because a stream of them ends only with the input. */
+  private static final long MAX_HOLDS = 10_000 / HOLD_MILLIS;
 
   private static final int HEADER_BYTES = 5;
 
@@ -32,6 +35,7 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   private final ConnectionContext context;
   private @Nullable ByteBuf held;
+  private boolean inputEnded;
   private @Nullable ScheduledFuture<?> timer;
 
   TlsHalfClose(ConnectionContext context) {
@@ -49,15 +53,7 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
       int start = in.writerIndex() - alert;
       held = ctx.alloc().buffer(alert).writeBytes(in, start, alert);
       in.writerIndex(start);
-      timer =
-          ctx.executor()
-              .schedule(
-                  () -> {
-                    pass(ctx);
-                    ctx.fireChannelReadComplete();
-                  },
-                  HOLD_MILLIS,
-                  TimeUnit.MILLISECONDS);
+      hold(ctx, 1);
     }
     ctx.fireChannelRead(in);
   }
@@ -77,15 +73,32 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      ReferenceCountUtil.release(take());
+    if (event == ChannelInputShutdownEvent.INSTANCE && held != null) {
+      inputEnded = true;
+    } else {
+      ctx.fireUserEventTriggered(event);
     }
-    ctx.fireUserEventTriggered(event);
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
     ReferenceCountUtil.release(take());
+  }
+
+  private void hold(ChannelHandlerContext ctx, int count) {
+    timer = ctx.executor().schedule(() -> check(ctx, count), HOLD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void check(ChannelHandlerContext ctx, int count) {
+    if (inputEnded && count < MAX_HOLDS && (context.hasRequests() || !ctx.channel().isWritable())) {
+      hold(ctx, count + 1);
+      return;
+    }
+    pass(ctx);
+    ctx.fireChannelReadComplete();
+    if (inputEnded) {
+      ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    }
   }
 
   private void pass(ChannelHandlerContext ctx) {

@@ -3,8 +3,9 @@ package dev.quoin.kv.netty.server;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsMaterial;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ClientAuth;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -12,6 +13,8 @@ import io.netty.handler.ssl.SslProvider;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Collections;
@@ -20,7 +23,9 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the TLS handlers of connections. They use Netty's native OpenSSL if it is on the class
@@ -72,18 +77,45 @@ public final class TlsHandlers {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     engine.setSSLParameters(parameters);
+    return checked(handler);
+  }
+
+  /**
+   * Returns whether OpenSSL failed a handshake. The server may have a key that only the JDK
+   * supports, so the client should try again with that.
+   */
+  public static boolean failedInOpenSsl(@Nullable SslHandler handler) {
+    return handler != null
+        && handler.engine() instanceof ReferenceCountedOpenSslEngine
+        && handler.handshakeFuture().cause() instanceof SSLHandshakeException;
+  }
+
+  /** Rejects an expired certificate in a resumed session too, which skips the trust manager. */
+  private static SslHandler checked(SslHandler handler) {
+    handler
+        .handshakeFuture()
+        .addListener(
+            done -> {
+              X509Certificate peer =
+                  done.isSuccess() ? Tls.certificate(handler.engine().getSession()) : null;
+              try {
+                if (peer != null) {
+                  peer.checkValidity();
+                }
+              } catch (CertificateException expired) {
+                ((Channel) done.getNow()).close();
+              }
+            });
     return handler;
   }
 
   private static Optional<SslContext> server(TlsMaterial material) {
-    if (material.keyManagers() == null || !isNative(material)) {
+    // A client's certificate may have a key that BoringSSL does not support, and a server cannot
+    // retry.
+    if (material.keyManagers() == null || material.trustManagers() != null || !isNative(material)) {
       return Optional.empty();
     }
-    SslContextBuilder builder = SslContextBuilder.forServer(material.keyManagers());
-    if (material.trustManagers() != null) {
-      builder.trustManager(material.trustManagers()).clientAuth(ClientAuth.REQUIRE);
-    }
-    Optional<SslContext> context = build(builder);
+    Optional<SslContext> context = build(SslContextBuilder.forServer(material.keyManagers()));
     if (context.isPresent()) {
       LOG.log(Level.INFO, "TLS uses {0}", OpenSsl.versionString());
     }

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 
 /**
  * Receives events from a storage engine or a log, such as syncs, compactions and failures. Methods
- * are called on the thread that did the work, so they must be fast and must not block or throw.
- * Every method does nothing by default.
+ * are called on the thread that did the work, possibly under a lock, so they must be fast and must
+ * not block, throw or call the engine. Every method does nothing by default.
  */
 public interface StorageListener {
   /** A listener that ignores all events. */

@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.runtime;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -66,7 +67,12 @@ final class SystemMap implements WritableMap {
     }
     try {
       map.put(position, source, from, last + 1 - from);
-      if (map.get(position + last - from) == source.get(last)) {
+      int shift = position - from;
+      int word = last + 1 - Long.BYTES;
+      // A faulting read yields arbitrary bytes, so compare as many as one read allows.
+      if (word >= from
+          ? map.getLong(word + shift) == bigEndian(source, word)
+          : map.get(last + shift) == source.get(last)) {
         return true;
       }
       MapFaults.surface();
@@ -86,5 +92,10 @@ final class SystemMap implements WritableMap {
       end--;
     }
     return end - 1;
+  }
+
+  private static long bigEndian(ByteBuffer source, int at) {
+    long word = source.getLong(at);
+    return source.order() == ByteOrder.BIG_ENDIAN ? word : Long.reverseBytes(word);
   }
 }

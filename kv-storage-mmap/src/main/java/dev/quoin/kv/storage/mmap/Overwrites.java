@@ -3,7 +3,6 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.MapFaults;
-import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.storage.mmap.index.HashIndex;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.segment.Address;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -54,7 +54,8 @@ final class Overwrites {
   private final SegmentLog log;
   private final CloseGate gate;
   private final long seed;
-  private final SerialTask background;
+  private final Executor executor;
+  private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /** Oldest first. */
   private final List<Displaced> list = new ArrayList<>();
@@ -80,15 +81,29 @@ final class Overwrites {
     this.log = log;
     this.gate = gate;
     this.seed = seed;
-    this.background = new SerialTask(executor, this::trySettle);
+    this.executor = executor;
   }
 
   /** Adds a record whose index entry is about to be taken over. Requires the write lock. */
   void add(MmapTable table, long hash, long address, long successor) {
     list.add(new Displaced(table, hash, address, successor));
     added.setRelease(added.getPlain() + 1);
-    if (list.size() == BATCH) {
-      background.run();
+  }
+
+  /** Starts the background task if it has enough work. Call it after releasing the write lock. */
+  void wake() {
+    if (added.get() - settled >= BATCH
+        && !scheduled.get()
+        && scheduled.compareAndSet(false, true)) {
+      executor.execute(this::work);
+    }
+  }
+
+  private void work() {
+    try {
+      trySettle();
+    } finally {
+      scheduled.set(false);
     }
   }
 

@@ -89,6 +89,7 @@ final class Writer {
       syncer.syncTo(position);
     }
     merger.wake();
+    overwrites.wake();
   }
 
   private long lockAndApply(RecordBuffer records, boolean exact) {

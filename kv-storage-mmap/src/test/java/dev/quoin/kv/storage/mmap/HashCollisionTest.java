@@ -97,7 +97,7 @@ class HashCollisionTest {
             case 0 -> assertThat(engine.statistics().entries()).isEqualTo(model.size());
             case 1 -> assertThat(TestWorld.contents(engine, table)).isEqualTo(model);
             case 2 -> engine.compact();
-            default -> time.advance(Duration.ofNanos(random.nextInt(2) * 300_000));
+            default -> time.advance(Duration.ofNanos(random.nextInt(2) * 300_000L));
           }
         }
         engine.compact();

@@ -13,7 +13,7 @@ import java.time.Instant;
 final class Authority {
   private final Path directory;
   private final String name;
-  private final CertificateBuilder.Algorithm algorithm;
+  private CertificateBuilder.Algorithm algorithm;
   private final X509Bundle own;
 
   Authority(Path directory, String name) throws Exception {
@@ -38,6 +38,11 @@ final class Authority {
         .algorithm(algorithm)
         .notBefore(now.minus(Duration.ofDays(2)))
         .notAfter(now.plus(fromNow));
+  }
+
+  /** Issues further certificates for keys of another kind than the authority's own. */
+  void issueFor(CertificateBuilder.Algorithm other) {
+    algorithm = other;
   }
 
   Path file() {

@@ -370,12 +370,26 @@ final class TlsTest {
     Tls tls = Tls.open(issuer.files("node"));
     for (SslHandler handler :
         List.of(
-            TlsHandlers.accepting(tls, ByteBufAllocator.DEFAULT),
+            TlsHandlers.accepting(
+                Tls.open(Authority.forAnybody(issuer.files("open"))), ByteBufAllocator.DEFAULT),
             TlsHandlers.connecting(tls, ByteBufAllocator.DEFAULT, "localhost", 1))) {
       assertThat(handler.engine() instanceof OpenSslEngine).isEqualTo(isNative);
     }
     Listener listener = listen(issuer.files("node"));
     ping(client(Tls.open(issuer.files("alice"))).connect(listener.endpoint(), LONG).get());
     ping(client(Tls.client(tls::context)).connect(listener.endpoint(), LONG).get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ed25519, true", "ed25519, false", "ed448, true", "ed448, false"})
+  void aPeerMayHaveAnotherKindOfKeyThanTheAuthority(
+      CertificateBuilder.Algorithm algorithm, boolean isServer) throws Exception {
+    TlsFiles usual = authority.files("usual");
+    authority.issueFor(algorithm);
+    TlsFiles other = authority.files("other");
+    ping(
+        client(Tls.open(isServer ? usual : other))
+            .connect(listen(isServer ? other : usual).endpoint(), LONG)
+            .get());
   }
 }

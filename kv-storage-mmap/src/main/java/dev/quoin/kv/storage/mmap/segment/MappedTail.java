@@ -77,7 +77,7 @@ public final class MappedTail {
   boolean tryAppend(Segment active, ByteBuffer records, int at) throws IOException {
     WritableMap map = active.mapping().writable();
     int length = records.remaining();
-    if (map == null || bytesSinceStop < START_STEPS * stepBytes) {
+    if (map == null || bytesSinceStop < (long) START_STEPS * stepBytes) {
       bytesSinceStop += length;
       return false;
     }
@@ -85,16 +85,18 @@ public final class MappedTail {
       moveTo(active, at);
     }
     int end = at + length;
-    if (!allocateTo(active, end) || !map.store(records, at)) {
-      stop();
-      return false;
-    }
-    mappedBytes += length;
+    // Before the store, because starting a thread may throw and must not leave a record behind.
+
     int ahead = Math.min(active.capacity(), (end & -stepBytes) + STEPS_AHEAD * stepBytes);
     if (ahead > wanted) {
       wanted = ahead;
       background.run();
     }
+    if (!allocateTo(active, end) || !map.store(records, at)) {
+      stop();
+      return false;
+    }
+    mappedBytes += length;
     return true;
   }
 

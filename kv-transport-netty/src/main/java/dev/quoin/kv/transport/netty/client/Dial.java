@@ -50,6 +50,7 @@ public final class Dial {
   private @Nullable Future<?> timer;
   private @Nullable Channel channel;
   private boolean ended;
+  private boolean needsJdkTls;
 
   /**
    * Creates an attempt.
@@ -135,7 +136,7 @@ public final class Dial {
                     if (tls != null) {
                       newChannel.pipeline().addLast(tlsHandler(tls, newChannel));
                     }
-                    newChannel.pipeline().addLast(handshake());
+                    newChannel.pipeline().addLast(handshake(() -> attempt(addresses, index)));
                   }
                 })
             .connect(new InetSocketAddress(addresses[index], endpoint.port()));
@@ -165,13 +166,16 @@ public final class Dial {
 
   private SslHandler tlsHandler(Tls certificates, Channel socket) {
     SslHandler handler =
-        TlsHandlers.connecting(certificates, socket.alloc(), endpoint.host(), endpoint.port());
+        needsJdkTls
+            ? new SslHandler(certificates.connecting(endpoint.host(), endpoint.port()))
+            : TlsHandlers.connecting(
+                certificates, socket.alloc(), endpoint.host(), endpoint.port());
     // The timeout of the whole attempt already covers the TLS handshake.
     handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
 
-  private WelcomeHandler handshake() {
+  private WelcomeHandler handshake(Runnable retry) {
     return new WelcomeHandler(
         endpoint.toString(),
         hello,
@@ -181,8 +185,13 @@ public final class Dial {
           return next.apply(welcome);
         },
         (ctx, why) -> {
+          needsJdkTls = TlsHandlers.failedInOpenSsl(ctx.pipeline().get(SslHandler.class));
           ctx.close();
-          fail(why);
+          if (needsJdkTls) {
+            retry.run();
+          } else {
+            fail(why);
+          }
         });
   }
 
