@@ -80,7 +80,7 @@
     <plugins>
       <plugin>
         <!-- Merges the dependencies into one jar, because every extra jar slows down startup.
-             RocksDB, which is larger than everything else together, gets a separate jar. -->
+             RocksDB and native TLS are large and optional, so each gets a separate jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
@@ -204,6 +204,7 @@
                 <excludes>
                   <exclude>org.rocksdb:rocksdbjni</exclude>
                   <exclude>dev.quoin:kv-storage-rocks</exclude>
+                  <exclude>io.netty:netty-tcnative-*</exclude>
                   <!-- Annotations that only compilers read. -->
                   <exclude>com.google.code.findbugs:jsr305</exclude>
                   <exclude>com.google.errorprone:error_prone_annotations</exclude>
@@ -225,6 +226,21 @@
                 <includes>
                   <include>org.rocksdb:rocksdbjni</include>
                   <include>dev.quoin:kv-storage-rocks</include>
+                </includes>
+              </artifactSet>
+            </configuration>
+          </execution>
+          <execution>
+            <id>quoin-tls</id>
+            <phase>${quoin.jar.phase}</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/lib/quoin-tls.jar</outputFile>
+              <artifactSet>
+                <includes>
+                  <include>io.netty:netty-tcnative-*</include>
                 </includes>
               </artifactSet>
             </configuration>
@@ -273,6 +289,7 @@
               <descriptors>
                 <descriptor>src/main/assembly/quoin.xml</descriptor>
                 <descriptor>src/main/assembly/quoin-rocks.xml</descriptor>
+                <descriptor>src/main/assembly/quoin-tls.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>

@@ -17,6 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +83,20 @@ class DistributionTest {
     } finally {
       node.destroyForcibly();
     }
+  }
+
+  @Test
+  void nativeTlsIsAddedByAnArchiveOfItsOwn() throws Exception {
+    Distribution other = Distribution.unpack(Files.createDirectory(directory.resolve("tls")));
+    other.add("quoin-tls-" + Distribution.VERSION);
+    try (ZipFile jar = new ZipFile(other.home().resolve("lib/quoin-tls.jar").toFile())) {
+      assertThat(jar.stream().map(ZipEntry::getName))
+          .contains(
+              "io/netty/internal/tcnative/SSL.class",
+              "META-INF/native/libnetty_tcnative_linux_x86_64.so",
+              "META-INF/native/libnetty_tcnative_linux_aarch_64.so");
+    }
+    assertThat(other.run("version").code()).isZero();
   }
 
   @Test
