@@ -235,21 +235,28 @@ final class KeyspaceWrites {
       write(batch);
       return result;
     } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE || (addsData && isWritten(result))) {
+      if (e.code() != ErrorCode.NO_SPACE || needsSpace(addsData, result)) {
         throw e;
       }
     }
     if (view != null) {
-      view.keepOnlyDeletions();
-      write(batch);
+      writeDeletions(view, batch);
     }
     receipt.keep(result);
     return result;
   }
 
-  static boolean isWritten(Result result) {
-    return result instanceof Result.Written
-        || (result instanceof Result.Updated updated && updated.version() != null);
+  /** Returns whether an operation with this result must fail on a full disk. */
+  static boolean needsSpace(boolean addsData, Result result) {
+    return addsData
+        && (result instanceof Result.Written
+            || (result instanceof Result.Updated updated && updated.version() != null));
+  }
+
+  /** Repeats only the deletions of a batch that did not fit on the disk. */
+  void writeDeletions(LockedView view, WriteBatch batch) {
+    view.keepOnlyDeletions();
+    write(batch);
   }
 
   void write(WriteBatch batch) {

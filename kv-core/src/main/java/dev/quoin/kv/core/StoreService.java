@@ -254,11 +254,12 @@ public final class StoreService implements AutoCloseable {
     try {
       while (responses.size() < requests.size()) {
         int next = responses.size();
-        WriteGroup group = group(contexts, requests, next);
-        if (group == null) {
+        WriteGroup group = newGroup(requests, next);
+        if (group != null) {
+          write(group, contexts, requests, sync, responses);
+        }
+        if (responses.size() == next) {
           responses.add(budget.take(part(contexts.get(next), requests.get(next), next, sync)));
-        } else {
-          write(group, requests, sync, responses);
         }
       }
     } finally {
@@ -269,9 +270,8 @@ public final class StoreService implements AutoCloseable {
     return responses;
   }
 
-  /** Returns the writes from {@code first} on that can share a batch, or null to run one alone. */
-  private @Nullable WriteGroup group(
-      List<RequestContext> contexts, List<Request> requests, int first) {
+  /** Returns an empty group for the writes from {@code first} on, or null to run one alone. */
+  private @Nullable WriteGroup newGroup(List<Request> requests, int first) {
     if (first + 1 == requests.size()
         || !requests.get(first).isWrite()
         || !requests.get(first + 1).isWrite()) {
@@ -282,39 +282,50 @@ public final class StoreService implements AutoCloseable {
     if (keyspace == null) {
       return null;
     }
-    KeyspaceAccess access = access(keyspace.route().name());
-    WriteGroup group =
-        new WriteGroup(
-            store,
-            sessions,
-            keyspace,
-            store.durability == Durability.SYNC ? access.unsynced() : access.writes());
-    long now = store.clock.nanos();
-    int next = first;
-    while (next < requests.size() && group.add(contexts.get(next), requests.get(next), now)) {
-      next++;
-    }
-    return next == first ? null : group;
+    Durability unsynced =
+        store.durability == Durability.SYNC ? Durability.BUFFERED : store.durability;
+    return new WriteGroup(
+        store, sessions, keyspace, access(keyspace.route().name()).writes(unsynced));
   }
 
-  private static void write(
+  /** Executes as many of the unanswered requests as the group accepts, which may be none. */
+  private void write(
       WriteGroup group,
+      List<RequestContext> contexts,
       List<Request> requests,
       @Nullable SharedSync sync,
       List<Response> responses) {
-    group.write();
-    for (int member = 0; member < group.size(); member++) {
-      try {
-        Attempt attempt = group.finish(member);
-        if (sync == null) {
-          attempt.confirm();
-        } else {
-          sync.add(responses.size(), attempt);
-        }
-        responses.add(attempt.result().toResponse(requests.get(responses.size())));
-      } catch (KvException e) {
-        responses.add(Response.Failed.of(e));
+    try {
+      long now = store.clock.nanos();
+      int end = responses.size();
+      while (end < requests.size() && group.add(contexts.get(end), requests.get(end), now)) {
+        end++;
       }
+      if (end > responses.size()) {
+        group.write();
+      }
+      while (responses.size() < end) {
+        int index = responses.size();
+        responses.add(finishNext(group, requests.get(index), index, sync));
+      }
+    } catch (RuntimeException | Error e) {
+      group.abandon(e);
+      throw e;
+    }
+  }
+
+  private static Response finishNext(
+      WriteGroup group, Request request, int index, @Nullable SharedSync sync) {
+    try {
+      Attempt attempt = group.finishNext();
+      if (sync == null) {
+        attempt.confirm();
+      } else {
+        sync.add(index, attempt);
+      }
+      return attempt.result().toResponse(request);
+    } catch (KvException e) {
+      return Response.Failed.of(e);
     }
   }
 

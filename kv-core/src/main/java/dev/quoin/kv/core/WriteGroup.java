@@ -38,6 +38,7 @@ final class WriteGroup {
   private final BitSet stripes = StripedLocks.none();
   private long bytes;
   private long earliestNanos;
+  private int finished;
 
   /** The result of each member, or null if the members must run one by one. */
   private @Nullable List<Result> results;
@@ -53,10 +54,6 @@ final class WriteGroup {
     this.sessions = sessions;
     this.keyspace = keyspace;
     this.writes = writes;
-  }
-
-  int size() {
-    return members.size();
   }
 
   /**
@@ -100,10 +97,7 @@ final class WriteGroup {
             request, operation, receipt, new Deadline(store.clock, context.deadlineNanos())));
   }
 
-  /**
-   * Writes the batch. Unless this throws, {@link #finish} must then be called for every member in
-   * order.
-   */
+  /** Writes the batch. The caller must then finish or abandon every member. */
   void write() {
     try {
       WriteBatch batch = store.batches.acquire();
@@ -116,9 +110,6 @@ final class WriteGroup {
     } catch (KvException e) {
       // Before the engine write, the failure may concern only one member, such as a damaged entry.
       failure = results == null ? null : e;
-    } catch (RuntimeException | Error e) {
-      abandon(0, e);
-      throw e;
     }
   }
 
@@ -132,8 +123,7 @@ final class WriteGroup {
         written = true;
       } catch (KvException e) {
         if (e.code() == ErrorCode.NO_SPACE) {
-          view.keepOnlyDeletions();
-          writes.write(batch);
+          writes.writeDeletions(view, batch);
           wroteDeletions = true;
         }
         throw e;
@@ -156,26 +146,20 @@ final class WriteGroup {
     return staged;
   }
 
-  /** Returns the attempt of a member, or throws its failure. */
-  Attempt finish(int index) {
+  /** Returns the attempt of the next member, or throws its failure. */
+  Attempt finishNext() {
+    int index = finished++;
     Receipt receipt = members.get(index).receipt;
-    try {
-      return receipt == null
-          ? Attempt.of(result(index))
-          : sessions.finish(receipt, same -> result(index));
-    } catch (RuntimeException | Error e) {
-      if (!(e instanceof KvException)) {
-        abandon(index + 1, e);
-      }
-      throw e;
-    }
+    return receipt == null
+        ? Attempt.of(result(index))
+        : sessions.finish(receipt, same -> result(index));
   }
 
-  /** Fails the members from {@code first} on after a defect, so that no retry waits for them. */
-  private void abandon(int first, Throwable defect) {
+  /** Fails the unfinished members after a defect, so that no retry waits for them. */
+  void abandon(Throwable defect) {
     KvException unknown =
         KvException.inDoubt(ErrorCode.INTERNAL, "the write failed with " + defect, defect);
-    for (Member member : members.subList(first, members.size())) {
+    for (Member member : members.subList(finished, members.size())) {
       if (member.receipt != null) {
         member.receipt.fail(unknown, store.clock.nanos());
       }
@@ -192,7 +176,7 @@ final class WriteGroup {
     if (results == null || !wroteDeletions) {
       throw failure;
     }
-    if (member.operation.addsData() && KeyspaceWrites.isWritten(results.get(index))) {
+    if (KeyspaceWrites.needsSpace(member.operation.addsData(), results.get(index))) {
       if (failure.outcome() != Outcome.NOT_APPLIED) {
         throw failure;
       }

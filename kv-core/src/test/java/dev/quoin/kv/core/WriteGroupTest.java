@@ -194,4 +194,32 @@ class WriteGroupTest {
       assertThat(served.value("n")).isEqualTo("1");
     }
   }
+
+  @Test
+  void aDefectWhileAGroupIsAssembledFailsTheWritesThatHadJoined() {
+    try (Service served = open("e", Durability.BUFFERED)) {
+      RequestContext first = served.context().withSession(Service.SESSION, 1, 0);
+      List<Request> writes = List.of(Service.put("a", "1"), Service.put("b", "2"));
+      assertThatThrownBy(() -> served.service.executeAll(List.of(first), writes))
+          .isInstanceOf(IndexOutOfBoundsException.class);
+      assertThat(pipeline(served, 1, writes))
+          .map(WriteGroupTest::outcome)
+          .containsExactly("INTERNAL IN_DOUBT", "Written");
+    }
+  }
+
+  @Test
+  void aLateWriteDoesNotFailItsNeighbors() {
+    try (Service served = open("e", Durability.BUFFERED)) {
+      RequestContext timely = served.context();
+      RequestContext late =
+          RequestContext.until(timely.deadlineNanos() - Duration.ofMinutes(1).toNanos());
+      List<Request> writes =
+          Stream.of("a", "b", "c", "d").map(key -> Service.put(key, "1")).toList();
+      assertThat(served.service.executeAll(List.of(timely, late, timely, timely), writes))
+          .map(WriteGroupTest::outcome)
+          .containsExactly("Written", "DEADLINE_EXCEEDED NOT_APPLIED", "Written", "Written");
+      assertThat(served.value("b")).isEqualTo("-");
+    }
+  }
 }

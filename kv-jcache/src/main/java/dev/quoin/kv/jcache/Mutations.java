@@ -97,9 +97,8 @@ final class Mutations<K, V> {
     try {
       while (changes(before, value, expiry) && !entries.write(id, before, key, value, expiry)) {
         before = entries.read(id);
-        // A read that changed only the expiry is no conflict. Nor is anything after a
-        // write-through:
-        // other writers wait for the lock, so the entry has at most expired or been cleared.
+        // A change of only the expiry is no conflict. Nor is any change after a write-through,
+        // which holds the lock: the entry has at most expired or been cleared.
         if (!isWritten && !Objects.equals(before.value(), found.value())) {
           return false;
         }

@@ -47,7 +47,7 @@ final class StoredEntries<K, V> {
 
   /**
    * The value of an entry in the store. A removal writes a tombstone that expires at once, so that
-   * the listeners in other processes can tell it from {@code clear}, which they must not see.
+   * the listeners in other processes can distinguish it from {@code clear}, which raises no events.
    *
    * @param origin identifies the cache instance that wrote the entry
    * @param sequence distinguishes that instance's writes, so that only a change of expiry repeats a

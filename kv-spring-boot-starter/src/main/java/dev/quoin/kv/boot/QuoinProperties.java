@@ -1,5 +1,6 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.storage.Durability;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -121,7 +122,7 @@ public record QuoinProperties(
       @DefaultValue("shedlock") String shedlockKeyspace) {
     /** Rejects a lease time out of range. */
     public Locks {
-      if (lease.toMillis() < 100 || lease.compareTo(Duration.ofDays(30)) > 0) {
+      if (lease.compareTo(Leases.MIN_TIME) < 0 || lease.compareTo(Leases.MAX_TIME) > 0) {
         throw new IllegalArgumentException(
             "quoin.lock.lease: " + lease + " (expected: 100ms to 30d)");
       }

@@ -37,7 +37,7 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
     ClusterStatus status = ClusterStatus.of(map, client.admin().replicas());
     List<Long> unavailable =
         status.groups().values().stream()
-            .filter(group -> !isAvailable(group, map))
+            .filter(group -> !isAvailable(group))
             .map(ClusterStatus.Group::number)
             .toList();
     return new StoreHealth(
@@ -53,13 +53,8 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
             unavailable));
   }
 
-  /**
-   * A group needs a majority, and a leader unless it is eventual. Only eventual pools have a time.
-   */
-  private static boolean isAvailable(ClusterStatus.Group group, ShardMap map) {
+  private static boolean isAvailable(ClusterStatus.Group group) {
     long reporting = group.members().stream().filter(group.replicas()::containsKey).count();
-    ShardMap.Pool pool = map.pools().get(group.pool());
-    return 2 * reporting > group.members().size()
-        && (group.leader() != null || (pool != null && pool.time() != 0));
+    return 2 * reporting > group.members().size() && group.leader() != null;
   }
 }

@@ -61,13 +61,15 @@ final class FullDiskChild {
   }
 
   /**
-   * Takes the scenario, the mount point, the number of rounds, and the result of {@link
-   * EngineUnderTest#asArguments}.
+   * Takes the scenario, the mount point, the range of rounds (start and exclusive end), and the
+   * result of {@link EngineUnderTest#asArguments}.
    */
   public static void main(String[] arguments) throws IOException {
     Path disk = Path.of(arguments[1]);
-    EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 3);
-    for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
+    EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 4);
+    for (int round = Integer.parseInt(arguments[2]);
+        round < Integer.parseInt(arguments[3]);
+        round++) {
       run(Scenario.valueOf(arguments[0]), disk, subject, round);
     }
     System.out.println(DONE);

@@ -27,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class FullDiskTck {
+  /** Few enough for the time after which {@link ChildJvm} kills a process. */
+  private static final int ROUNDS_PER_CHILD = 10;
+
   private static final String MOUNT =
       "mount -t tmpfs -o size=" + FullDiskChild.DISK_BYTES + " tmpfs \"$0\" && exec \"$@\"";
 
@@ -58,12 +61,16 @@ public abstract class FullDiskTck {
     List<String> mounting =
         List.of("unshare", "--map-root-user", "--mount", "sh", "-c", MOUNT, disk.toString());
     assumeTrue(succeeds(mounting), "the current user cannot mount a private file system");
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                scenario.name(),
-                disk.toString(),
-                Integer.toString(Integer.getInteger("quoin.disk.rounds", 1))));
+    int rounds = Seeds.rounds("quoin.disk.rounds", 1);
+    for (int from = 0; from < rounds; from += ROUNDS_PER_CHILD) {
+      int to = Math.min(rounds, from + ROUNDS_PER_CHILD);
+      runChild(
+          mounting, scenario.name(), disk.toString(), Integer.toString(from), Integer.toString(to));
+    }
+  }
+
+  private void runChild(List<String> mounting, String... leading) {
+    List<String> arguments = new ArrayList<>(List.of(leading));
     arguments.addAll(new EngineUnderTest(factory(), settings(), List.of()).asArguments());
     Path errors = scratch.resolve("errors");
     try (ChildJvm child = ChildJvm.start(mounting, FullDiskChild.class, arguments, errors)) {

@@ -40,7 +40,7 @@ final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
   private static final int MAX_BATCH_ENTRIES = 256;
 
-  private static final long MAX_BATCH_BYTES = HeapShare.of(128, 4 << 20);
+  private static final long MAX_BATCH_BYTES = HeapShare.BATCH_BYTES;
 
   /**
    * The number of entries that may accumulate until the next {@link #tick} if no local caller is

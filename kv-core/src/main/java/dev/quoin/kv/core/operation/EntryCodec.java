@@ -27,7 +27,7 @@ import java.util.List;
  */
 public final class EntryCodec {
   /** The maximum size of an entry with several commands, including headers. */
-  public static final int MAX_ENTRY_BYTES = HeapShare.of(128, 4 << 20);
+  public static final int MAX_ENTRY_BYTES = HeapShare.BATCH_BYTES;
 
   /** The maximum size of a command: a 16 MiB value plus its key and other fields. */
   public static final int MAX_COMMAND_BYTES = (16 << 20) + (64 << 10);

@@ -41,8 +41,7 @@ final class CallBatch implements Runnable {
 
   /** Fails all calls without executing them. */
   void refuse(KvException refusal) {
-    first.fail(refusal);
-    all.forEach(call -> call.fail(refusal));
+    (all.isEmpty() ? List.of(first) : all).forEach(call -> call.fail(refusal));
   }
 
   @Override

@@ -16,10 +16,10 @@ public final class Leases {
   public static final String KEYSPACE = "locks";
 
   /** The minimum lease time, which must allow three renewals even on a busy machine. */
-  private static final Duration MIN_TIME = Duration.ofMillis(100);
+  public static final Duration MIN_TIME = Duration.ofMillis(100);
 
   /** The maximum lease time. A longer one would only delay recovery from a crashed holder. */
-  private static final Duration MAX_TIME = Duration.ofDays(30);
+  public static final Duration MAX_TIME = Duration.ofDays(30);
 
   private Leases() {}
 

@@ -6,12 +6,12 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -79,11 +79,7 @@ public final class SharedLease implements AutoCloseable {
 
   /** Releases a hold on another thread, so that an interrupt of this one cannot cancel that. */
   public static void release(Hold hold) {
-    try {
-      CompletableFuture.runAsync(hold::close, Platform.system().scheduler()::execute).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof KvException failure ? failure : e;
-    }
+    Futures.join(CompletableFuture.runAsync(hold::close, Platform.system().scheduler()::execute));
   }
 
   /** Closes the current lease, which releases its locks. */

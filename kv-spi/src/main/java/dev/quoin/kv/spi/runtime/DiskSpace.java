@@ -67,7 +67,7 @@ final class DiskSpace {
     while (!Files.exists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
-    // Finding the file store parses the mount table, but only it tells an error from a full disk.
+    // Finding the file store parses the mount table, but only it can detect a full disk.
     long usable = existing.toFile().getUsableSpace();
     return usable > 0 ? usable : Files.getFileStore(existing).getUsableSpace();
   }

@@ -51,17 +51,17 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
   /** Parses the files, throwing {@code INVALID_ARGUMENT} if one is invalid. */
   TlsMaterial parse(TlsFiles names) {
     try {
-      KeyManagerFactory keys = keyManagers(names);
-      TrustManagerFactory trust = trustManagers(names);
+      X509Certificate[] chain = certificates(names.certificate(), certificate);
+      KeyManagerFactory keys = keyManagers(names, chain);
+      X509Certificate[] trusted = certificates(names.authority(), authority);
+      TrustManagerFactory trust = names.authority() == null ? null : trustManagers(trusted);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(
           keys == null ? new KeyManager[0] : keys.getKeyManagers(),
           trust == null ? new TrustManager[0] : trust.getTrustManagers(),
           null);
       List<PublicKey> publicKeys =
-          Stream.concat(
-                  certificates(names.certificate(), certificate),
-                  certificates(names.authority(), authority))
+          Stream.concat(Stream.of(chain), Stream.of(trusted))
               .map(X509Certificate::getPublicKey)
               .toList();
       return new TlsMaterial(context, keys, trust, publicKeys);
@@ -70,8 +70,8 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     }
   }
 
-  private static Stream<X509Certificate> certificates(@Nullable Path file, Bytes content) {
-    return file == null ? Stream.empty() : Stream.of(Pem.certificates(file, content.toByteArray()));
+  private static X509Certificate[] certificates(@Nullable Path file, Bytes content) {
+    return file == null ? new X509Certificate[0] : Pem.certificates(file, content.toByteArray());
   }
 
   /** Returns when the local certificate expires, or null if there is no certificate. */
@@ -82,14 +82,14 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
         : Pem.certificates(file, certificate.toByteArray())[0].getNotAfter().toInstant();
   }
 
-  private @Nullable KeyManagerFactory keyManagers(TlsFiles names)
+  private @Nullable KeyManagerFactory keyManagers(TlsFiles names, X509Certificate[] chain)
       throws GeneralSecurityException, IOException {
     Path file = names.certificate();
     Path keyFile = names.key();
     if (file == null || keyFile == null) {
       return null;
     }
-    X509Certificate[] chain = Pem.certificates(file, certificate.toByteArray());
+
     KeyStore store = emptyStore();
     try {
       store.setKeyEntry(
@@ -110,14 +110,10 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     return managers;
   }
 
-  private @Nullable TrustManagerFactory trustManagers(TlsFiles names)
+  private static TrustManagerFactory trustManagers(X509Certificate[] trusted)
       throws GeneralSecurityException, IOException {
-    Path file = names.authority();
-    if (file == null) {
-      return null;
-    }
     KeyStore store = emptyStore();
-    for (X509Certificate each : Pem.certificates(file, authority.toByteArray())) {
+    for (X509Certificate each : trusted) {
       store.setCertificateEntry("authority-" + store.size(), each);
     }
     TrustManagerFactory managers =

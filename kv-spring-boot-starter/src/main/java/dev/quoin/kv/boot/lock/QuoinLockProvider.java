@@ -3,13 +3,12 @@ package dev.quoin.kv.boot.lock;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.spi.internal.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -62,19 +61,15 @@ public final class QuoinLockProvider implements ExtensibleLockProvider {
     @Override
     protected void doUnlock() {
       // Unlike a blocking call, join() is not cancelled when the task is interrupted.
-      try {
-        var unused =
-            keyspace
-                .async()
-                .compareAndSet(
-                    key(lockConfiguration),
-                    version,
-                    value(),
-                    until(lockConfiguration.getLockAtLeastUntil()))
-                .join();
-      } catch (CompletionException e) {
-        throw e.getCause() instanceof KvException failure ? failure : e;
-      }
+      var unused =
+          Futures.join(
+              keyspace
+                  .async()
+                  .compareAndSet(
+                      key(lockConfiguration),
+                      version,
+                      value(),
+                      until(lockConfiguration.getLockAtLeastUntil())));
     }
 
     @Override

@@ -54,6 +54,7 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
    */
   @Override
   public Lock obtain(Object key) {
+    // Printable ASCII without braces, which would form a hash tag.
     boolean isName =
         key instanceof String name && name.length() <= MAX_NAME_BYTES && name.matches("[ -z|~]+");
     return new NamedLock(isName ? (String) key : "#" + ObjectKeys.digest(key));

@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.MapFaults;
+import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.storage.mmap.index.HashIndex;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.segment.Address;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -54,8 +54,7 @@ final class Overwrites {
   private final SegmentLog log;
   private final CloseGate gate;
   private final long seed;
-  private final Executor executor;
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final SerialTask background;
 
   /** Oldest first. */
   private final List<Displaced> list = new ArrayList<>();
@@ -81,7 +80,7 @@ final class Overwrites {
     this.log = log;
     this.gate = gate;
     this.seed = seed;
-    this.executor = executor;
+    this.background = new SerialTask(executor, () -> settleFrom(BATCH));
   }
 
   /** Adds a record whose index entry is about to be taken over. Requires the write lock. */
@@ -92,18 +91,14 @@ final class Overwrites {
 
   /** Starts the background task if it has enough work. Call it after releasing the write lock. */
   void wake() {
-    if (added.get() - settled >= BATCH
-        && !scheduled.get()
-        && scheduled.compareAndSet(false, true)) {
-      executor.execute(this::work);
+    if (added.get() - settled >= BATCH) {
+      background.run();
     }
   }
 
-  private void work() {
-    try {
+  private void settleFrom(int records) {
+    if (added.get() - settled >= records) {
       trySettle();
-    } finally {
-      scheduled.set(false);
     }
   }
 
@@ -135,9 +130,7 @@ final class Overwrites {
 
   /** Settles the list in the calling writer's thread if it is too long. */
   void throttle() {
-    if (added.get() - settled >= MAX_BACKLOG) {
-      trySettle();
-    }
+    settleFrom(MAX_BACKLOG);
   }
 
   /**
@@ -236,7 +229,7 @@ final class Overwrites {
     }
   }
 
-  /** A record with a corrupt key is not superseded, so that reads go on reporting the damage. */
+  /** A record with a corrupt key is not superseded, so that reads keep reporting the damage. */
   private boolean isSuperseded(Displaced record, Segment segment, int offset) {
     if (!segment.hasHash(offset, record.table.id, record.hash, seed)) {
       return false;

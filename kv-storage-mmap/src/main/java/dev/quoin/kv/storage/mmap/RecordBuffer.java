@@ -95,8 +95,8 @@ final class RecordBuffer {
   }
 
   /**
-   * Looks up every key before the write lock is taken. This warms the CPU cache, and under the lock
-   * only new keys and entries that have changed since need a full lookup.
+   * Warms the CPU cache before the write lock is taken. Unless presuming, it also looks up every
+   * key, so that under the lock only new keys and changed entries need a full lookup.
    *
    * @param presume whether the only entry that matches a key's hash counts as that key's entry; see
    *     {@link Overwrites}
@@ -107,7 +107,7 @@ final class RecordBuffer {
     for (int i = 0; i < count; i++) {
       previous[i] = tables[i].index.touch(hashes[i]);
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < count && !presume; i++) {
       previous[i] = find(i);
     }
   }

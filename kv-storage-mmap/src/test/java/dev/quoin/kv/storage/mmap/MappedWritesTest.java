@@ -9,6 +9,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.ForwardingFile;
 import dev.quoin.kv.spi.runtime.ForwardingFiles;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.runtime.WritableMap;
 import dev.quoin.kv.spi.storage.Durability;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -208,5 +211,32 @@ class MappedWritesTest {
       }
       assertIntact(files);
     }
+  }
+
+  @Test
+  void aThreadThatCannotStartLeavesNoRecordOfTheFailedWrite() {
+    AtomicBoolean hasThreads = new AtomicBoolean(true);
+    Scheduler scheduler =
+        new Scheduler() {
+          @Override
+          public void execute(Runnable task) {
+            if (!hasThreads.get()) {
+              throw new OutOfMemoryError("unable to create native thread");
+            }
+            time.execute(task);
+          }
+
+          @Override
+          public Cancellable schedule(Runnable task, Duration delay) {
+            return time.schedule(task, delay);
+          }
+        };
+    Platform platform = new Platform(time, scheduler, time.platform().random(), disk);
+    MmapEngine engine = MmapEngine.open(options(disk).platform(platform).build());
+    write(engine, 200, Durability.BUFFERED);
+    hasThreads.set(false);
+    assertThatThrownBy(() -> write(engine, 100, Durability.BUFFERED))
+        .isInstanceOf(OutOfMemoryError.class);
+    assertIntact(disk.afterKill());
   }
 }

@@ -35,6 +35,10 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.pkitesting.CertificateBuilder;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -391,5 +395,87 @@ final class TlsTest {
         client(Tls.open(isServer ? usual : other))
             .connect(listen(isServer ? other : usual).endpoint(), LONG)
             .get());
+  }
+
+  @Test
+  void dataThatHasTheSizeOfAnAlertIsNotLostInAHalfClose() throws Exception {
+    Listener listener = listen(Authority.forAnybody(authority.files("node")));
+    String plain = say("PING\r\nPING\r\n", listen(ListenOptions.at(new Endpoint("localhost", 0))));
+    Endpoint at = listener.endpoint();
+    try (CorkedSocket raw = new CorkedSocket(at);
+        SSLSocket socket =
+            (SSLSocket)
+                authority
+                    .trust()
+                    .context()
+                    .getSocketFactory()
+                    .createSocket(raw, at.host(), at.port(), true)) {
+      socket.setSoTimeout((int) LONG.toMillis());
+      socket.startHandshake();
+      raw.cork();
+      socket.getOutputStream().write("PING\r\nPING".getBytes(UTF_8));
+      socket.getOutputStream().write("\r\n".getBytes(UTF_8));
+      raw.sendAndHalfClose();
+      assertThat(new String(socket.getInputStream().readNBytes(plain.length()), UTF_8))
+          .isEqualTo(plain);
+    }
+  }
+
+  /** A socket that can send several TLS records in one segment. */
+  private static final class CorkedSocket extends Socket {
+    private final OutputStream direct;
+    private OutputStream target;
+    private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+
+    CorkedSocket(Endpoint at) throws IOException {
+      super(at.host(), at.port());
+      direct = super.getOutputStream();
+      target = direct;
+    }
+
+    void cork() {
+      target = held;
+    }
+
+    void sendAndHalfClose() throws IOException {
+      held.writeTo(direct);
+      shutdownOutput();
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return new OutputStream() {
+        @Override
+        public void write(int b) throws IOException {
+          target.write(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+          target.write(bytes, from, length);
+        }
+      };
+    }
+  }
+
+  @Test
+  void aClientDoesNotReconnectAfterTheCertificateHasExpired() throws Exception {
+    Listener listener =
+        listen(Authority.forAnybody(authority.files("node", "localhost", Duration.ofSeconds(4))));
+    ClientTransport client = client(authority.trust());
+    ping(client.connect(listener.endpoint(), LONG).get());
+    Awaits.until(
+        "the client rejects the certificate",
+        () ->
+            client
+                .connect(listener.endpoint(), LONG)
+                .handle(
+                    (made, why) -> {
+                      if (made != null) {
+                        made.close();
+                      }
+                      return why != null;
+                    })
+                .get());
   }
 }

@@ -33,7 +33,7 @@ final class PeerOutbox implements Outbox {
   private static final int FRAME_BYTES = 256 << 10;
 
   /** The maximum size of the entries in one request. A single entry may be larger. */
-  static final int MAX_ENTRY_BYTES = HeapShare.of(128, 4 << 20);
+  static final int MAX_ENTRY_BYTES = HeapShare.BATCH_BYTES;
 
   /** The estimated size of a message or entry, excluding its payload. */
   private static final int OVERHEAD_BYTES = 32;

@@ -86,7 +86,6 @@ public final class MappedTail {
     }
     int end = at + length;
     // Before the store, because starting a thread may throw and must not leave a record behind.
-
     int ahead = Math.min(active.capacity(), (end & -stepBytes) + STEPS_AHEAD * stepBytes);
     if (ahead > wanted) {
       wanted = ahead;

@@ -2,7 +2,6 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Burst;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -97,7 +96,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public final void channelRead(ChannelHandlerContext ctx, Object message) {
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf in = (ByteBuf) message;
     ByteBuf before = held;
     if (ended) {
@@ -105,7 +104,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     } else if (before != null) {
       held = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), before, in);
     } else {
-      Burst.run(() -> consume(ctx, in));
+      consume(ctx, in);
     }
   }
 
