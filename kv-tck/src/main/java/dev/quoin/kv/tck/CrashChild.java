@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.spi.runtime.WritableMap;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The child process of {@link CrashTck}. It writes according to a {@link CrashPlan} and reports
@@ -301,6 +303,11 @@ final class CrashChild {
     private final class HaltingFile extends ForwardingFile {
       HaltingFile(StorageFile file) {
         super(file);
+      }
+
+      @Override
+      public @Nullable WritableMap mapWritable(int size) throws IOException {
+        return file.mapWritable(size);
       }
 
       /**
