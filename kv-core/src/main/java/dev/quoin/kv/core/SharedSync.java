@@ -7,7 +7,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One engine sync for all writes of a {@code Request.Many} or a pipeline. The writes execute
@@ -39,7 +38,12 @@ final class SharedSync {
     if (members.isEmpty()) {
       return;
     }
-    KvException failure = sync();
+    KvException failure = null;
+    try {
+      sync(engine);
+    } catch (KvException e) {
+      failure = e;
+    }
     for (Member member : members) {
       if (failure == null) {
         member.attempt().confirm();
@@ -51,16 +55,15 @@ final class SharedSync {
     members.clear();
   }
 
-  /** Returns null on success. Any failure is IN_DOUBT, because the writes are already applied. */
-  private @Nullable KvException sync() {
+  /** Syncs an engine. Any failure is IN_DOUBT, because the writes are already applied. */
+  static void sync(StorageEngine engine) {
     try {
       engine.sync();
-      return null;
     } catch (KvException e) {
-      return KvException.inDoubt(
+      throw KvException.inDoubt(
           e.code(), "the write was applied, but may not be durable: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      return KvException.inDoubt(ErrorCode.INTERNAL, "the sync failed with " + e, e);
+      throw KvException.inDoubt(ErrorCode.INTERNAL, "the sync failed with " + e, e);
     }
   }
 }

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,10 @@ public final class StoreService implements AutoCloseable {
   private final EmbeddedStore store;
   private final SessionTable sessions;
   private final EmbeddedTransactions transactions;
+
+  /** The number of calls whose writes may be visible but not synced yet. */
+  private final AtomicInteger sharedSyncs = new AtomicInteger();
+
   private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
 
   /** The operations on one keyspace. The caller must sync the writes of {@code unsynced}. */
@@ -188,6 +193,10 @@ public final class StoreService implements AutoCloseable {
             ? applyWrite(context, request, null, store.durability)
             : sessions.once(
                 context, receipt -> applyWrite(context, request, receipt, store.durability));
+    // A write that changed nothing, such as a repeated delete, may rely on an unsynced write.
+    if (sharedSyncs.get() > 0 && !(result instanceof Result.Written)) {
+      SharedSync.sync(store.engine);
+    }
     return result.toResponse(request);
   }
 
@@ -251,6 +260,9 @@ public final class StoreService implements AutoCloseable {
     SharedSync sync =
         store.durability == Durability.SYNC ? new SharedSync(store.engine, responses) : null;
     ResponseBudget budget = new ResponseBudget();
+    if (sync != null) {
+      sharedSyncs.incrementAndGet();
+    }
     try {
       while (responses.size() < requests.size()) {
         int next = responses.size();
@@ -265,6 +277,7 @@ public final class StoreService implements AutoCloseable {
     } finally {
       if (sync != null) {
         sync.end();
+        sharedSyncs.decrementAndGet();
       }
     }
     return responses;

@@ -34,6 +34,7 @@ class WriteGroupTest {
 
   private int engineWrites;
   private int syncs;
+  private Runnable beforeFirstSync = () -> {};
 
   /** Thrown by the next engine write, which then has no effect. */
   private RuntimeException nextFailure;
@@ -47,7 +48,9 @@ class WriteGroupTest {
                     getClass().getClassLoader(),
                     new Class<?>[] {StorageEngine.class},
                     (proxy, method, arguments) -> {
-                      syncs += method.getName().equals("sync") ? 1 : 0;
+                      if (method.getName().equals("sync") && ++syncs == 1) {
+                        beforeFirstSync.run();
+                      }
                       if (Set.of("write", "put", "delete").contains(method.getName())) {
                         engineWrites++;
                         RuntimeException failure = nextFailure;
@@ -220,6 +223,21 @@ class WriteGroupTest {
           .map(WriteGroupTest::outcome)
           .containsExactly("Written", "DEADLINE_EXCEEDED NOT_APPLIED", "Written", "Written");
       assertThat(served.value("b")).isEqualTo("-");
+    }
+  }
+
+  @Test
+  void aDeleteThatFindsAnUnsyncedDeleteSyncsIt() {
+    try (Service served = open("e", Durability.SYNC)) {
+      beforeFirstSync =
+          () -> {
+            assertThat(served.plainly(Service.delete("old"))).isEqualTo(new Response.Counted(0));
+            assertThat(syncs).isEqualTo(2);
+          };
+      assertThat(pipeline(served, 1, List.of(Service.delete("old"), Service.put("a", "1"))))
+          .noneMatch(Response.Failed.class::isInstance);
+      served.plainly(Service.delete("old"));
+      assertThat(syncs).isEqualTo(2);
     }
   }
 }

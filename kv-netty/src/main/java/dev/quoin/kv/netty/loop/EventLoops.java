@@ -40,8 +40,17 @@ public final class EventLoops implements AutoCloseable {
     boolean epoll = epollWanted && Epoll.isAvailable();
     ThreadFactory factory = new DefaultThreadFactory(name, true);
     return new EventLoops(
-        epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory),
-        epoll);
+        epoll ? epollGroup(threads, factory) : new NioEventLoopGroup(threads, factory), epoll);
+  }
+
+  @SuppressWarnings("deprecation") // Only for Netty 4.1.
+  private static EventLoopGroup epollGroup(int threads, ThreadFactory factory) {
+    try {
+      Class.forName("io.netty.channel.IoHandler");
+    } catch (ClassNotFoundException netty41) {
+      return new EpollEventLoopGroup(threads, factory);
+    }
+    return EpollFix.newGroup(threads, factory);
   }
 
   public EventLoopGroup group() {

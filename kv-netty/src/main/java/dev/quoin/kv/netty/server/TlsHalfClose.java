@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * engine stops writing when it reads the client's close_notify alert, although TLS 1.3 allows a
  * half-close.
  *
- * <p>This handler sits before the engine. If replies may be outstanding, it briefly holds back a
- * final record that has the size of an alert. If the end of the stream follows, it holds both until
- * the replies are sent. The record may be data, so it is always passed on.
+ * <p>This handler sits before the engine. It holds back a final record that has the size of an
+ * alert, and the end of the stream after it, until the outstanding replies are sent. The record may
+ * be data, so it is always passed on.
  */
 final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
@@ -90,8 +90,10 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
   }
 
   private void check(ChannelHandlerContext ctx, int count) {
-    if (inputEnded && count < MAX_HOLDS && (context.hasRequests() || !ctx.channel().isWritable())) {
-      hold(ctx, count + 1);
+    // The write stall timeout bounds the wait for a client that does not read.
+    boolean isWritable = ctx.channel().isWritable();
+    if (!isWritable || (context.hasRequests() && count < MAX_HOLDS)) {
+      hold(ctx, isWritable ? count + 1 : count);
       return;
     }
     pass(ctx);

@@ -39,7 +39,7 @@ public final class TlsHandlers {
   /** BoringSSL does not accept signatures on larger curves by default. */
   private static final int MAX_CURVE_BITS = 384;
 
-  // Empty if the JDK is used. A context is freed when its files and its connections are gone.
+  // Empty if the JDK is used. A context is freed once its key is unreachable and unused.
   private static final Map<TlsMaterial, Optional<SslContext>> SERVERS =
       Collections.synchronizedMap(new WeakHashMap<>());
   private static final Map<TlsMaterial, Optional<SslContext>> CLIENTS =

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <p>A store into allocated blocks can still fault, for example if the device fails or another
  * process truncates or clones the file. The JVM then skips the rest of the copy and throws only
- * later (see {@link MapFaults}), so every store is read back before it counts.
+ * later (see {@link MapFaults}), so the end of every store is read back before it counts.
  */
 final class SystemMap implements WritableMap {
 

@@ -233,6 +233,7 @@ final class CompactionRound {
         from[i] = table.index.find(hashes[i], key, 0, key.length);
       }
     }
+    context.overwrites().trySettle(); // reads most of the records without the lock
     context.writeLock().lock();
     try {
       context.overwrites().settle();
@@ -274,6 +275,7 @@ final class CompactionRound {
   }
 
   private void retire() throws IOException {
+    context.overwrites().trySettle();
     context.overwrites().settleWithLock();
     for (Segment victim : victims) {
       if (victim.live() != 0) {

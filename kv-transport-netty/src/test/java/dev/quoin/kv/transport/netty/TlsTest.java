@@ -25,6 +25,7 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.Seeds;
 import io.netty.buffer.ByteBuf;
@@ -37,6 +38,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -48,8 +50,10 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -477,5 +481,66 @@ final class TlsTest {
                       return why != null;
                     })
                 .get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSlowReaderGetsAllRepliesAfterItsHalfClose(boolean isSecure) throws Exception {
+    Listener listener =
+        isSecure
+            ? listen(Authority.forAnybody(authority.files("node")))
+            : listen(ListenOptions.at(new Endpoint("localhost", 0)));
+    Endpoint at = listener.endpoint();
+    String value = "x".repeat(100_000);
+    int gets = 300;
+    String commands =
+        "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + value + "\r\n" + "GET k\r\n".repeat(gets);
+    try (Socket socket =
+        isSecure ? socket(authority.trust(), listener) : new Socket(at.host(), at.port())) {
+      socket.setSoTimeout((int) LONG.toMillis());
+      socket.getOutputStream().write(commands.getBytes(UTF_8));
+      socket.shutdownOutput();
+      InputStream replies = socket.getInputStream();
+      assertThat(replies.readNBytes(5)).asString().isEqualTo("+OK\r\n");
+      byte[] reply = ("$100000\r\n" + value + "\r\n").getBytes(UTF_8);
+      for (int i = 0; i < gets; i++) {
+        Thread.sleep(i % 50 == 0 ? 30 : 0); // lets the socket's buffers fill
+        assertThat(Arrays.equals(replies.readNBytes(reply.length), reply))
+            .as("reply %s", i)
+            .isTrue();
+      }
+      assertThat(replies.read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void aReplyOutlastsTheClientsCloseNotify() throws Exception {
+    MapNode node = new MapNode();
+    RequestHandler slow =
+        (context, request, responder) ->
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
+                .execute(() -> node.handle(context, request, responder));
+    Listener listener =
+        NettyTransport.server()
+            .listen(
+                ListenOptions.at(new Endpoint("localhost", 0))
+                    .tls(Tls.open(Authority.forAnybody(authority.files("node")))),
+                slow);
+    opened.push(listener);
+    Endpoint at = listener.endpoint();
+    // Without autoClose, shutting down the output sends the alert and keeps the TCP stream open.
+    try (Socket raw = new Socket(at.host(), at.port());
+        SSLSocket socket =
+            (SSLSocket)
+                authority
+                    .trust()
+                    .context()
+                    .getSocketFactory()
+                    .createSocket(raw, at.host(), at.port(), false)) {
+      socket.setSoTimeout((int) LONG.toMillis());
+      socket.getOutputStream().write("GET k\r\n".getBytes(UTF_8));
+      socket.shutdownOutput();
+      assertThat(socket.getInputStream().readNBytes(5)).asString().isEqualTo("$-1\r\n");
+    }
   }
 }

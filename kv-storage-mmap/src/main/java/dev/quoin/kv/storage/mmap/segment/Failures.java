@@ -14,6 +14,7 @@ public final class Failures {
   }
 
   public static KvException notApplied(String what, IOException e) {
-    return KvException.notApplied(code(e), what + ": " + e, e);
+    return KvException.notApplied(
+        code(e), what + ": " + (e instanceof DiskFullException ? e.getMessage() : e), e);
   }
 }

@@ -37,7 +37,7 @@ public final class MappedTail {
   private static final int START_STEPS = 2;
   private static final int STEPS_AHEAD = 3;
 
-  /** With less free space than this many steps, the rest is left to the writes that need it. */
+  /** Preallocation stops below this much free space, in steps. */
   private static final int MIN_FREE_STEPS = 16;
 
   private final FileStore files;
@@ -121,7 +121,7 @@ public final class MappedTail {
     }
   }
 
-  private boolean allocateTo(Segment active, int end) throws IOException {
+  private boolean allocateTo(Segment active, int end) {
     while (ready < end) {
       allocationLock.lock();
       try {
@@ -142,24 +142,25 @@ public final class MappedTail {
       if (segment != null && ready < wanted && allocateStep(segment) && ready < wanted) {
         background.run();
       }
-    } catch (IOException e) {
-      listener.backgroundFailed(e);
     } finally {
       allocationLock.unlock();
     }
   }
 
   /** Returns false if the disk is nearly full or the pages cannot be made writable. */
-  private boolean allocateStep(Segment active) throws IOException {
+  private boolean allocateStep(Segment active) {
     WritableMap map = active.mapping().writable();
-    if (map == null || files.usableBytes(active.path) < (long) MIN_FREE_STEPS * stepBytes) {
-      return false;
-    }
     int from = ready;
     int to = Math.min(active.capacity(), (from & -stepBytes) + stepBytes);
     try {
+      if (map == null || files.usableBytes(active.path) < (long) MIN_FREE_STEPS * stepBytes) {
+        return false;
+      }
       active.write(Zeros.STEP.slice(0, to - from), from);
     } catch (DiskFullException e) {
+      return false;
+    } catch (IOException e) {
+      listener.backgroundFailed(e);
       return false;
     }
     if (!map.prepare(from, to - from)) {
