@@ -87,6 +87,9 @@ final class FullDiskChild {
     }
     try (Stream<Path> files = Files.walk(disk.resolve("data"))) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        if (Files.isRegularFile(file)) {
+          Files.write(file, new byte[0]); // a deleted file keeps its blocks while it is mapped
+        }
         Files.delete(file);
       }
     }
