@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * #losePowerAt}, a test can crash a scenario at each of its operations in turn. {@link #afterKill}
  * simulates a killed process instead: no write is lost, but unsynced data stays unsynced.
  *
- * <p>Creating or renaming a directory is durable at once. This class is thread-safe, and the same
- * seed yields the same state.
+ * <p>Creating, renaming or deleting a directory is durable at once. This class is thread-safe, and
+ * the same seed yields the same state.
  */
 public final class CrashableFiles implements FileStore {
   /** An atomic change of directory entries. A null inode removes the entry. */
@@ -256,6 +256,9 @@ public final class CrashableFiles implements FileStore {
         throw new IOException("directory " + path + " is not empty");
       }
       directories.remove(name);
+      // Otherwise its files could reappear, after a power loss, in a new directory of the same
+      // name.
+      settle(name);
     }
   }
 
@@ -321,7 +324,11 @@ public final class CrashableFiles implements FileStore {
   public synchronized void syncDirectory(Path directory) throws IOException {
     begin();
     checkPower();
-    Path parent = normalize(directory);
+    settle(normalize(directory));
+  }
+
+  /** Makes the pending changes of a directory's entries durable. */
+  private void settle(Path parent) {
     for (NameChange change : List.copyOf(pending)) {
       if (change.touches(parent)) {
         change.applyTo(durableNames);

@@ -152,4 +152,16 @@ class CrashableFilesTest {
     assertThat(faulty.count(FileOperation.SYNC)).isEqualTo(3);
     assertThat(faulty.count(FileOperation.WRITE)).isEqualTo(3);
   }
+
+  @Test
+  void filesOfADeletedDirectoryNeverReappearInItsSuccessor() throws IOException {
+    makeDurably();
+    files.delete(FILE);
+    files.delete(DIRECTORY);
+    for (int seed = 0; seed < WORLDS; seed++) {
+      CrashableFiles later = files.afterPowerLoss(seed);
+      later.createDirectories(DIRECTORY);
+      assertThat(later.list(DIRECTORY)).isEmpty();
+    }
+  }
 }

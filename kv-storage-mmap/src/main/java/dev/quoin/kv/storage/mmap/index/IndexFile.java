@@ -157,6 +157,8 @@ public final class IndexFile {
       long sequence = in.getLong();
       if (segment != null) {
         segment.restore(live, tombstones, birthSequence, sequence);
+      } else if (live > 0) {
+        throw new IOException("the index file refers to a segment that the manifest does not list");
       }
     }
   }
