@@ -81,9 +81,12 @@ final class BackupRun {
     repository.newestOf(layout.store()).filter(last -> !full).ifPresent(this::buildOn);
     List<Manifest.Slice> slices = new ArrayList<>();
     for (KeyspaceRoute keyspace : layout.routes().values()) {
-      for (long group : layout.pool(keyspace).groups()) {
-        slices.add(slice(new SliceId(group, keyspace.number())));
-      }
+      capture.acrossSplits(
+          () ->
+              slices.addAll(
+                  capture.layout().pool(keyspace).groups().stream()
+                      .map(group -> slice(new SliceId(group, keyspace.number())))
+                      .toList()));
     }
     slices.removeIf(slice -> slice.layers().isEmpty());
     Manifest manifest = capture.end().withSlices(slices);

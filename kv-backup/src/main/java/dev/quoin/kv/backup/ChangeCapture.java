@@ -69,10 +69,23 @@ final class ChangeCapture {
 
   /** Starts capturing at the current time, writing parts to {@code folder}. */
   static ChangeCapture begin(Export source, Repository repository, String folder) {
+    Layout before = repository.retries.callNodes(source::layout);
+    try {
+      return begin(source, repository, folder, before);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NOT_FOUND
+          || next(before, source, repository.retries).pools().equals(before.pools())) {
+        throw e;
+      }
+      return begin(source, repository, folder);
+    }
+  }
+
+  private static ChangeCapture begin(
+      Export source, Repository repository, String folder, Layout before) {
     Retries retries = repository.retries;
     Map<Long, Long> positions = new TreeMap<>();
     long from = 0;
-    Layout before = retries.callNodes(source::layout);
     for (long group : before.orderedGroups()) {
       Export.Mark mark = retries.callNodes(() -> source.seal(group, 0));
       positions.put(group, mark.position());
@@ -80,6 +93,7 @@ final class ChangeCapture {
     }
     // Read the layout again, so that any keyspace it lacks has writes only after those positions.
     Layout layout = next(before, source, retries);
+    inherit(positions, before, layout);
     return new ChangeCapture(
         source, repository, folder, layout.at(Math.max(from, layout.millis())), positions, false);
   }
@@ -97,6 +111,46 @@ final class ChangeCapture {
     return now;
   }
 
+  /** Gives the children of a split their parent's position, from which the nodes continue. */
+  private static void inherit(Map<Long, Long> positions, Layout before, Layout now) {
+    for (Layout.Pool pool : now.pools()) {
+      List<Long> parents =
+          before.pools().stream()
+              .filter(old -> old.name().equals(pool.name()))
+              .map(Layout.Pool::groups)
+              .findFirst()
+              .orElse(pool.groups());
+      int children = pool.groups().size() / parents.size();
+      for (int shard = 0; children > 1 && shard < pool.groups().size(); shard++) {
+        positions.put(
+            pool.groups().get(shard), positions.getOrDefault(parents.get(shard / children), 0L));
+      }
+    }
+    positions.keySet().retainAll(Set.copyOf(now.orderedGroups()));
+  }
+
+  /**
+   * Runs a task on the groups of the layout, and again if a split has replaced one of them
+   * meanwhile.
+   */
+  void acrossSplits(Runnable task) {
+    while (true) {
+      List<Layout.Pool> pools = layout.pools();
+      try {
+        task.run();
+        return;
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.NOT_FOUND) {
+          throw e;
+        }
+        refresh();
+        if (layout.pools().equals(pools)) {
+          throw e;
+        }
+      }
+    }
+  }
+
   Layout layout() {
     return layout;
   }
@@ -110,7 +164,9 @@ final class ChangeCapture {
   }
 
   void poll() {
-    layout.orderedGroups().forEach(group -> fetch(group, Long.MAX_VALUE, position(group)));
+    acrossSplits(
+        () ->
+            layout.orderedGroups().forEach(group -> fetch(group, Long.MAX_VALUE, position(group))));
   }
 
   boolean hasUnsealed() {
@@ -140,6 +196,10 @@ final class ChangeCapture {
    * group at that moment, and fetches all changes up to it.
    */
   void seal() {
+    acrossSplits(this::sealGroups);
+  }
+
+  private void sealGroups() {
     long latest = Math.max(from, capturedMillis);
     for (long group : layout.orderedGroups()) {
       latest = Math.max(latest, retries.callNodes(() -> source.seal(group, 0)).millis());
@@ -210,7 +270,9 @@ final class ChangeCapture {
 
   /** Reloads the layout. Nodes differ on keyspace lifetimes, so the first times seen are kept. */
   private void refresh() {
-    layout = next(layout, source, retries);
+    Layout before = layout;
+    layout = next(before, source, retries);
+    inherit(positions, before, layout);
     Map<Integer, Long> ends = new HashMap<>();
     for (Layout.Lifetime reported : layout.keyspaces()) {
       ends.put(reported.route().number(), reported.droppedMillis());

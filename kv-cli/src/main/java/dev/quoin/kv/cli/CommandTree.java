@@ -1,8 +1,11 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.admin.CompactCommand;
 import dev.quoin.kv.cli.admin.KeyspaceCommand;
+import dev.quoin.kv.cli.admin.MoveCommand;
 import dev.quoin.kv.cli.admin.NodeCommand;
 import dev.quoin.kv.cli.admin.PoolCommand;
+import dev.quoin.kv.cli.admin.ShardCommand;
 import dev.quoin.kv.cli.admin.StatusCommand;
 import dev.quoin.kv.cli.admin.UpgradeCommand;
 import dev.quoin.kv.cli.admin.VerifyCommand;
@@ -73,6 +76,9 @@ public final class CommandTree {
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("keyspace", KeyspaceCommand.class);
     COMMANDS.put("pool", PoolCommand.class);
+    COMMANDS.put("shard", ShardCommand.class);
+    COMMANDS.put("move", MoveCommand.class);
+    COMMANDS.put("compact", CompactCommand.class);
     COMMANDS.put("user", UserCommand.class);
     COMMANDS.put("role", RoleCommand.class);
     COMMANDS.put("node", NodeCommand.class);

@@ -6,6 +6,8 @@ import dev.quoin.kv.client.call.Bulkhead;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -67,6 +69,136 @@ public final class ClusterAdmin {
    */
   public void createPool(String name, PoolMode mode, int shards, String engine) {
     change(new Request.CreatePool(name, mode, shards, engine));
+  }
+
+  /**
+   * Creates a Raft pool whose shards have three or five replicas. Five tolerate the loss of two
+   * nodes.
+   *
+   * @param shards the number of shards, or 0 for as many as the cluster's first pool has
+   * @throws KvException {@code CONDITION_FAILED} if the pool already exists, or the cluster has too
+   *     few nodes
+   */
+  public void createPool(String name, int shards, int replicas) {
+    if (replicas != ClusterStatus.COPIES) {
+      // Over gRPC, a node of an older release would ignore the number.
+      checkFeatureLevel();
+    }
+    change(
+        new Request.CreatePool(
+            name, PoolMode.RAFT, shards, "", replicas == ClusterStatus.COPIES ? 0 : replicas));
+  }
+
+  private void checkFeatureLevel() {
+    String level =
+        Calls.await(
+                calls.call(
+                    timeoutNanos,
+                    new Request.Describe(),
+                    Response.Described.class,
+                    Response.Described::facts))
+            .getOrDefault("cluster_feature_level", "1");
+    if (Integer.parseInt(level) < Feature.ELASTIC_POOLS.level()) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "five replicas need a cluster with feature level %s; run \"kv upgrade finish\" once all nodes have this release"
+              .formatted(Feature.ELASTIC_POOLS.level()));
+    }
+  }
+
+  /**
+   * Starts doubling the shards of a Raft pool, which keeps serving. Returns once the split is
+   * recorded; {@link #map} shows the new shards when it has finished. Does nothing if this split
+   * was started before.
+   *
+   * @param shards the number of shards that the pool has before the split
+   * @throws KvException {@code NO_SPACE} if a disk lacks room for the copy; {@code UNAVAILABLE} if
+   *     a node does not respond; {@code CONDITION_FAILED} if the pool has another number of shards
+   */
+  public void splitPool(String name, int shards) {
+    administer(Request.Action.SPLIT_POOL, name, shards);
+  }
+
+  /**
+   * Cancels the split of a pool.
+   *
+   * @throws KvException {@code CONDITION_FAILED} if there is none, or the new shards already serve
+   */
+  public void cancelSplit(String pool) {
+    administer(Request.Action.CANCEL_SPLIT, pool, 0);
+  }
+
+  /**
+   * Cancels the move of a group's replica. No replica of that group moves, even for a repair, until
+   * {@link #resumeMoves}.
+   *
+   * @throws KvException {@code CONDITION_FAILED} if none is moving, or the copy is already complete
+   */
+  public void cancelMove(long group) {
+    administer(Request.Action.CANCEL_MOVE, "", group);
+  }
+
+  /** Lets the replicas move again whose moves were cancelled. */
+  public void resumeMoves() {
+    administer(Request.Action.RESUME_MOVES, "", 0);
+  }
+
+  /**
+   * Sets whether a node passes the leadership of its groups to other nodes. It keeps its replicas.
+   */
+  public void setMaintenance(String node, boolean isInMaintenance) {
+    administer(
+        isInMaintenance ? Request.Action.BEGIN_MAINTENANCE : Request.Action.END_MAINTENANCE,
+        node,
+        0);
+  }
+
+  /**
+   * Limits the total size of a keyspace's keys and values. Above it, writes that add data fail with
+   * {@code NO_SPACE}, while reads and deletes still work. The limit takes effect within seconds.
+   *
+   * @param bytes the limit, or 0 for none
+   */
+  public void setQuota(String keyspace, long bytes) {
+    administer(Request.Action.SET_QUOTA, keyspace, bytes);
+  }
+
+  /**
+   * Continues a shard that has lost its majority from the replica on one node. <b>Acknowledged
+   * writes that this replica lacks are lost</b>, even if the other nodes return.
+   *
+   * @throws KvException {@code CONDITION_FAILED} if the shard has a majority, or no replica on that
+   *     node
+   */
+  public void recoverGroup(long group, String survivor) {
+    administer(Request.Action.RECOVER_GROUP, survivor, group);
+  }
+
+  /**
+   * Starts compacting the engines of a cluster node. {@link #describe} shows whether it still does.
+   */
+  public void compact(String node) {
+    var unused =
+        Calls.await(
+            callNode(
+                find(node),
+                timeoutNanos,
+                new Request.Administer(Request.Action.COMPACT, "", 0),
+                Response.Done.class,
+                done -> done));
+  }
+
+  /** Starts compacting the engine of a standalone node. */
+  public void compact() {
+    administer(Request.Action.COMPACT, "", 0);
+  }
+
+  private void administer(Request.Action action, String target, long number) {
+    if (number < 0) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "number: " + number + " (expected: >= 0)");
+    }
+    change(new Request.Administer(action, target, number));
   }
 
   /**
@@ -177,6 +309,16 @@ public final class ClusterAdmin {
    * @throws KvException {@code NOT_FOUND} if the node is not in the shard map
    */
   public Map<String, String> describe(String node) {
+    return Calls.await(
+        callNode(
+            find(node),
+            timeoutNanos,
+            new Request.Describe(),
+            Response.Described.class,
+            Response.Described::facts));
+  }
+
+  private ShardMap.Node find(String node) {
     ShardMap map = map();
     ShardMap.Node found = map.nodes().get(node);
     if (found == null) {
@@ -184,13 +326,7 @@ public final class ClusterAdmin {
           ErrorCode.NOT_FOUND,
           "node %s is not in the cluster; its nodes are %s".formatted(node, map.nodes().keySet()));
     }
-    return Calls.await(
-        callNode(
-            found,
-            timeoutNanos,
-            new Request.Describe(),
-            Response.Described.class,
-            Response.Described::facts));
+    return found;
   }
 
   /** Sends a request to a specific node, without routing or retries. */

@@ -51,5 +51,7 @@ public enum Verb {
   /** Completes a rolling upgrade. */
   FINISH_UPGRADE,
   /** Reads data for a backup. */
-  EXPORT
+  EXPORT,
+  /** Executes an operator's command, such as a split. */
+  ADMINISTER
 }

@@ -108,7 +108,7 @@ public final class StoreService implements AutoCloseable {
       case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).execute(request, deadline(context));
       case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
       case MANY -> many(context, (Request.Many) request);
-      case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE ->
+      case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE, ADMINISTER ->
           throw KvException.notApplied(
               ErrorCode.UNSUPPORTED,
               type.label() + " needs a cluster, but this is a standalone node");

@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
@@ -26,7 +27,6 @@ import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,9 @@ final class ClusterBackend implements NodeBackend {
         clusterConfig.logBytes(),
         ReplicaOptions.defaults().sessions(config.sessions().idle(), config.sessions().limit()),
         GroupOptions.defaults(),
-        clusterConfig.maxClockSkew());
+        clusterConfig.maxClockSkew(),
+        new Upkeep(
+            clusterConfig.zone(), clusterConfig.repairDelay(), Upkeep.DEFAULTS.parentRetention()));
   }
 
   @Override
@@ -137,42 +139,11 @@ final class ClusterBackend implements NodeBackend {
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
     facts.put("node_feature_levels", featureLevels(catalog));
     cluster.eventualPools().forEach((pool, status) -> facts.put(PoolMode.FACT + pool, status));
-    String states =
-        catalog.nodes().values().stream()
-            .filter(
-                node ->
-                    node.state() == CatalogState.NodeState.JOINING
-                        || node.state() == CatalogState.NodeState.DRAINING)
-            .map(node -> node.name() + "=" + node.state().name().toLowerCase(Locale.ROOT))
-            .collect(Collectors.joining(","));
-    if (!states.isEmpty()) {
-      facts.put(ClusterStatus.NODE_STATES_FACT, states);
-    }
-    List<Long> stuck = cluster.health().withoutMajority();
-    catalog
-        .moves()
-        .forEach(
-            (group, active) ->
-                facts.put(
-                    ClusterStatus.MOVE_FACT + group, describe(active, stuck.contains(group))));
-    if (!stuck.isEmpty()) {
-      facts.put(
-          ClusterStatus.WARNING_FACT + "majority",
-          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of docs/guides/operations.md"
-              .formatted(stuck));
-    }
+    facts.putAll(LayoutFacts.of(cluster));
     cluster
         .warnings()
         .forEach((topic, warning) -> facts.put(ClusterStatus.WARNING_FACT + topic, warning));
     return facts;
-  }
-
-  private static String describe(CatalogState.ActiveMove active, boolean isStuck) {
-    String step =
-        active.stage() == CatalogState.Stage.ADDING
-            ? "copying to " + active.move().add()
-            : "removing from " + active.move().remove();
-    return isStuck ? step + ", stuck without a majority" : step;
   }
 
   /** Reads the levels from the catalog, because older releases do not report their own. */

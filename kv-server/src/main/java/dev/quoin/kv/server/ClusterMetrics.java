@@ -124,6 +124,43 @@ public final class ClusterMetrics implements ClusterListener {
                 "Groups that lack a replica or have one on an unreachable node",
                 cached -> cached.get().degraded().size())
             .add(
+                "groups.without.majority",
+                "Groups whose reachable replicas are no majority",
+                cached -> cached.get().withoutMajority().size())
+            .add(
+                "groups.crowded",
+                "Groups that would lose their majority with one zone",
+                cached -> cluster.catalog().crowdedGroups().size())
+            .add(
+                "groups.pinned",
+                "Groups that are neither moved nor repaired, because a move was cancelled",
+                cached -> cluster.catalog().pinned().size())
+            .add(
+                "moves",
+                "Replicas that are being moved",
+                cached -> cluster.catalog().moves().size())
+            .add(
+                "splits",
+                "Pools whose split has not reached its cutover",
+                cached ->
+                    cluster.catalog().lineage().splits().stream()
+                        .filter(split -> split.cutover() == 0)
+                        .count())
+            .add(
+                "nodes.lost",
+                "Nodes that stay down, and whose replicas are rebuilt elsewhere",
+                cached ->
+                    cluster.catalog().nodes().values().stream()
+                        .filter(node -> node.traits().isLost())
+                        .count())
+            .add(
+                "keyspaces.over.quota",
+                "Keyspaces that reject writes because of their quota",
+                cached ->
+                    cluster.catalog().quotas().values().stream()
+                        .filter(quota -> quota.isExceeded())
+                        .count())
+            .add(
                 "clock.skew.seconds",
                 "How far this node's clock is ahead of the majority's",
                 cached -> cluster.time().skewMillis() / 1e3)

@@ -138,10 +138,11 @@ public final class Node implements AutoCloseable {
 
   private static Node open(NodeConfig config, NodeParts supplied, Closers closers) {
     Platform platform = supplied.platform();
-    Telemetry telemetry = Telemetry.of(config);
+    OpenEngines engines = new OpenEngines();
+    Telemetry telemetry = Telemetry.of(config, engines);
     closers.add(telemetry::close);
     Tracer tracer = supplied.platform().tracer().with("quoin.node", config.name());
-    NodeParts parts = telemetry.parts(supplied.tracer(tracer));
+    NodeParts parts = telemetry.parts(engines.track(supplied.tracer(tracer)));
     NodeEvents events =
         new NodeEvents(config.name(), telemetry.requests(), parts.dispatchListeners());
     List<ListenerTransport> transports =
@@ -170,9 +171,12 @@ public final class Node implements AutoCloseable {
     CompletableFuture<Dispatcher> dispatcherFuture = new CompletableFuture<>();
     Supplier<Map<String, String>> described = () -> describe(facts, dispatcherFuture.join());
     Map<String, Endpoint> clientEndpoints = new ConcurrentHashMap<>();
+    Compactions compactions =
+        new Compactions(backend.requests(described), engines, platform.scheduler());
+    facts.add(compactions::facts);
     Overviews requests =
         Overviews.start(
-            new ExportRequests(backend.requests(described), backend.export()),
+            new ExportRequests(compactions, backend.export()),
             new Overviews.Self(
                 config.name(),
                 described,

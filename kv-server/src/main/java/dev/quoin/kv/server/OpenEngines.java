@@ -9,18 +9,37 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
-/** Tracks the engines that a node opens, one per replica, to sum their statistics. */
+/**
+ * Tracks the engines that a node opens, one per replica, to sum their statistics and to compact
+ * them.
+ */
 final class OpenEngines {
   /** Weak references, because this class is not notified when an engine is closed. */
   private final Queue<WeakReference<StorageEngine>> engines = new ConcurrentLinkedQueue<>();
 
-  /** Wraps a factory so that the engines it opens are tracked. */
-  StorageEngineFactory track(StorageEngineFactory factory) {
+  /** Returns a copy of the parts whose engines are tracked. */
+  NodeParts track(NodeParts given) {
+    return new NodeParts(
+        given.platform(),
+        given.engines().stream().map(this::track).toList(),
+        given.transports(),
+        given.logs(),
+        given.peerTransports(),
+        given.dispatchListeners(),
+        given.storageListener(),
+        given.clusterListener());
+  }
+
+  private StorageEngineFactory track(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
       @Override
       public String name() {
@@ -42,24 +61,31 @@ final class OpenEngines {
 
   /** Returns the statistics summed over all open engines. */
   EngineStatistics statistics() {
-    long entries = 0;
-    long live = 0;
-    long disk = 0;
-    long index = 0;
-    long pending = 0;
+    List<EngineStatistics> all = new ArrayList<>();
+    forEach(engine -> all.add(engine.statistics()));
+    return new EngineStatistics(
+        sum(all, EngineStatistics::entries),
+        sum(all, EngineStatistics::liveBytes),
+        sum(all, EngineStatistics::diskBytes),
+        sum(all, EngineStatistics::indexBytes),
+        sum(all, EngineStatistics::pendingBytes),
+        Map.of());
+  }
+
+  private static long sum(List<EngineStatistics> all, ToLongFunction<EngineStatistics> field) {
+    return all.stream().mapToLong(field).sum();
+  }
+
+  /** Runs a task on one open engine after another, and forgets those that are closed. */
+  void forEach(Consumer<StorageEngine> task) {
     for (Iterator<WeakReference<StorageEngine>> all = engines.iterator(); all.hasNext(); ) {
       StorageEngine engine = all.next().get();
       try {
         if (engine == null) {
           all.remove();
-          continue;
+        } else {
+          task.accept(engine);
         }
-        EngineStatistics engineStatistics = engine.statistics();
-        entries += engineStatistics.entries();
-        live += engineStatistics.liveBytes();
-        disk += engineStatistics.diskBytes();
-        index += engineStatistics.indexBytes();
-        pending += engineStatistics.pendingBytes();
       } catch (KvException e) {
         if (e.code() != ErrorCode.CLOSED) {
           throw e;
@@ -67,6 +93,5 @@ final class OpenEngines {
         all.remove();
       }
     }
-    return new EngineStatistics(entries, live, disk, index, pending, Map.of());
   }
 }

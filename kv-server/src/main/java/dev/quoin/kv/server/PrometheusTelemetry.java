@@ -51,13 +51,14 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   private final RequestHistograms histograms = new RequestHistograms();
   private final NodeMetrics requests;
   private final StorageMetrics storage;
-  private final OpenEngines engines = new OpenEngines();
+  private final OpenEngines engines;
   private final @Nullable ClusterMetrics replication;
   private final Closers closers = new Closers();
   private volatile boolean isEnabled;
   private volatile Runnable beforeScrape = () -> {};
 
-  PrometheusTelemetry(NodeConfig config) {
+  PrometheusTelemetry(NodeConfig config, OpenEngines engines) {
+    this.engines = engines;
     this.config = config;
     this.registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     closers.add(registry::close);
@@ -73,7 +74,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     ClusterListener listener = given.clusterListener();
     return new NodeParts(
         given.platform(),
-        given.engines().stream().map(engines::track).toList(),
+        given.engines(),
         given.transports(),
         given.logs(),
         given.peerTransports(),

@@ -44,9 +44,9 @@ interface Telemetry extends RequestCounts, AutoCloseable {
       };
 
   /** Returns Prometheus telemetry, or {@link #NONE} if its libraries are missing. */
-  static Telemetry of(NodeConfig config) {
+  static Telemetry of(NodeConfig config, OpenEngines engines) {
     try {
-      return new PrometheusTelemetry(config);
+      return new PrometheusTelemetry(config, engines);
     } catch (NoClassDefFoundError e) {
       return NONE;
     }

@@ -58,7 +58,22 @@ final class SimulationMutants {
     all.put("sessions are ignored", sound.door(SimulationMutants::withoutSessions));
     all.put("every write is a new one", sound.door(SimulationMutants::withoutSequence));
     all.put("a watch leaves out one change in a hundred", sound.door(withoutOneChangeIn(100)));
+    all.put("a split forgets the writes made during its copy", batches(sound, notInto("changed")));
+    all.put(
+        "a split forgets the latest results of sessions", engine(sound, withoutSessionsInSplits()));
     return all;
+  }
+
+  /**
+   * Only a split looks up single session records, to copy those that changed before its cutover.
+   */
+  private static Map<String, Instead> withoutSessionsInSplits() {
+    Instead get =
+        (original, arguments) ->
+            ((Table) Objects.requireNonNull(arguments[0])).name().equals(SESSIONS)
+                ? null
+                : original.call(arguments);
+    return Map.of("get", get);
   }
 
   /** Returns those that clients notice who make transactions. */

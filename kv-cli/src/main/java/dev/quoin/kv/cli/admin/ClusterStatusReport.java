@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Prints the status of a cluster. The simple format has one row per node and per group, the table
@@ -53,6 +54,12 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
                             : "")));
     reports.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
     reports.notes().forEach((subject, note) -> lines.add(subject + ": " + note));
+    Map<String, List<String>> byZone = new TreeMap<>();
+    reports
+        .zones()
+        .forEach((node, zone) -> byZone.computeIfAbsent(zone, name -> new ArrayList<>()).add(node));
+    byZone.forEach((zone, nodes) -> lines.add("zone " + zone + ": " + String.join(", ", nodes)));
+    lines.addAll(reports.advice());
     if (!lines.isEmpty() || !reports.warnings().isEmpty()) {
       terminal.out().println();
     }
@@ -212,6 +219,9 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       json.writeStringField("node", node.name());
       json.writeBooleanField("answers", !status.silent().contains(node.name()));
       json.writeStringField("state", reports.state(node.name()));
+      if (reports.zones().containsKey(node.name())) {
+        json.writeStringField("zone", reports.zones().get(node.name()));
+      }
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
         json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
@@ -226,6 +236,11 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       json.writeStringField(move.getKey(), move.getValue());
     }
     json.writeEndObject();
+    json.writeArrayFieldStart("advice");
+    for (String sentence : reports.advice()) {
+      json.writeString(sentence);
+    }
+    json.writeEndArray();
     json.writeArrayFieldStart("warnings");
     for (String warning : reports.warnings()) {
       json.writeString(warning);

@@ -8,11 +8,16 @@ import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "keyspace",
     mixinStandardHelpOptions = true,
     description = {
-      "Create, list and drop keyspaces.",
+      "Create, list and drop keyspaces, and limit their size.",
       "Writing to a keyspace that does not exist also creates it. In a cluster, such a keyspace is"
           + " confined to one shard."
     },
@@ -30,7 +35,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
-      KeyspaceCommand.Drop.class
+      KeyspaceCommand.Drop.class,
+      KeyspaceCommand.Quota.class
     })
 public final class KeyspaceCommand {
   @Command(
@@ -129,6 +135,72 @@ public final class KeyspaceCommand {
         ((KvClient) opened.kv()).admin().dropKeyspace(name);
       }
       printer().result("OK", Map.of("dropped", name));
+    }
+  }
+
+  @Command(
+      name = "quota",
+      description = {
+        "Show or set the limit on the size of a keyspace in a cluster.",
+        "Above it, writes that add data fail, while reads and deletes still work."
+      })
+  static final class Quota extends NodeAdminCommand {
+    private static final Pattern SIZE =
+        Pattern.compile("(\\d{1,15}(?:\\.\\d{1,3})?) ?(?:([kmgt])(i?)(b?)|b?)");
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
+    String name = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "SIZE",
+        description =
+            "Total size of the keys and values, such as 500MiB or 20GB, or 'none'. Without it, shows the quota and the last measured size.")
+    @Nullable String size;
+
+    Quota(Terminal terminal) {
+      super(terminal);
+    }
+
+    @Override
+    protected void run(KvClient client) throws IOException {
+      if (size != null) {
+        long bytes = size.equals("none") ? 0 : bytes(size);
+        client.admin().setQuota(name, bytes);
+        printer().result("OK", Map.of("keyspace", name, "quota", bytes));
+        return;
+      }
+      client.admin().map().keyspace(name);
+      Map<String, String> facts = CatalogFacts.of(client).facts();
+      RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "quota", "size");
+      rows.add(
+          name,
+          number(facts.get(ClusterStatus.QUOTA_FACT + name), "none"),
+          number(facts.get(ClusterStatus.SIZE_FACT + name), "unknown"));
+      rows.end();
+    }
+
+    private static Object number(@Nullable String fact, String absent) {
+      return fact == null ? absent : Long.valueOf(fact);
+    }
+
+    /**
+     * Parses a size as the configuration does: kB and MB are decimal, while K, Ki and KiB are
+     * binary.
+     */
+    private static long bytes(String text) {
+      Matcher parts = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+      double bytes = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
+      if (bytes > 0 && parts.group(2) != null) {
+        boolean isDecimal = parts.group(3).isEmpty() && !parts.group(4).isEmpty();
+        bytes *= Math.pow(isDecimal ? 1000 : 1024, "kmgt".indexOf(parts.group(2)) + 1);
+      }
+      if (bytes < 1 || bytes >= Long.MAX_VALUE / 2) {
+        throw new UsageException(
+            "size: " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
+      }
+      return (long) bytes;
     }
   }
 }

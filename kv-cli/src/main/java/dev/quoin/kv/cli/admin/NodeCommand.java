@@ -15,12 +15,17 @@ import picocli.CommandLine.Parameters;
     name = "node",
     mixinStandardHelpOptions = true,
     description = {
-      "Add, drain and remove cluster nodes.",
+      "Add, drain and remove cluster nodes, and prepare them for maintenance.",
       "Replicas are moved one at a time while the cluster stays online. Use 'kv status' to follow"
           + " the progress."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {NodeCommand.Add.class, NodeCommand.Drain.class, NodeCommand.Remove.class})
+    subcommands = {
+      NodeCommand.Add.class,
+      NodeCommand.Drain.class,
+      NodeCommand.Remove.class,
+      NodeCommand.Maintenance.class
+    })
 public final class NodeCommand {
   /** Base class of the commands that apply a membership change to one node. */
   abstract static class Change extends NodeAdminCommand {
@@ -79,6 +84,45 @@ public final class NodeCommand {
   static final class Remove extends Change {
     Remove(Terminal terminal) {
       super(terminal, NodeChange.REMOVE);
+    }
+  }
+
+  @Command(
+      name = "maintenance",
+      description = {
+        "Move the leadership of all groups off a node, and keep it off.",
+        "Waits until the node leads no group. It keeps its replicas, and can then be stopped without an election."
+      })
+  static final class Maintenance extends NodeAdminCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node.")
+    String name = "";
+
+    @Option(names = "--end", description = "Let the node lead groups again.")
+    boolean end;
+
+    Maintenance(Terminal terminal) {
+      super(terminal);
+    }
+
+    @Override
+    protected void run(KvClient client) throws IOException {
+      client.admin().setMaintenance(name, !end);
+      if (!end) {
+        Polling.await(
+            terminal(),
+            () -> {
+              long led =
+                  client.admin().map().pools().values().stream()
+                      .flatMap(pool -> pool.shards().stream())
+                      .filter(shard -> name.equals(shard.leader()))
+                      .count();
+              return led == 0
+                  ? null
+                  : "%s still leads %s groups; each needs another replica that is up to date"
+                      .formatted(name, led);
+            });
+      }
+      printer().result("OK", Map.of("node", name, "maintenance", !end));
     }
   }
 }

@@ -16,20 +16,29 @@ import java.util.TreeMap;
  *
  * @param states the state of each node that is joining or draining
  * @param moves the replica moves in progress, by group
- * @param notes each node's view of the eventual pools, and the status of backups
+ * @param notes each node's view of the eventual pools, and the status of backups and splits
+ * @param advice sentences that inform or advise the operator
+ * @param zones the zone of each node that has one
  */
 record NodeReports(
     Map<String, String> states,
     Map<String, String> moves,
     Set<String> warnings,
-    Map<String, String> notes) {
+    Map<String, String> notes,
+    Set<String> advice,
+    Map<String, String> zones) {
   static final String JOINING = "joining";
 
   /** Collects the reports of all nodes that were reachable according to {@code status}. */
   static NodeReports collect(ClusterAdmin admin, ClusterStatus status) {
     NodeReports reports =
         new NodeReports(
-            new TreeMap<>(), new TreeMap<>(), new LinkedHashSet<>(), new LinkedHashMap<>());
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new LinkedHashSet<>(),
+            new LinkedHashMap<>(),
+            new LinkedHashSet<>(),
+            new TreeMap<>());
     for (String node : status.map().nodes().keySet()) {
       if (!status.silent().contains(node)) {
         try {
@@ -45,9 +54,15 @@ record NodeReports(
 
   private void add(String node, String name, String value) {
     if (name.equals(ClusterStatus.NODE_STATES_FACT)) {
-      for (String pair : value.split(",", -1)) {
-        states.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
-      }
+      addPairs(value, states);
+    } else if (name.equals(ClusterStatus.ZONES_FACT)) {
+      addPairs(value, zones);
+    } else if (name.startsWith(ClusterStatus.NOTE_FACT)) {
+      advice.add(value);
+    } else if (name.startsWith(ClusterStatus.SPLIT_FACT)) {
+      notes.put("pool " + name.substring(ClusterStatus.SPLIT_FACT.length()), value);
+    } else if (name.equals(ClusterStatus.COMPACTION_FACT)) {
+      notes.put("compaction of " + node, value);
     } else if (name.startsWith(ClusterStatus.MOVE_FACT)) {
       moves.put(name.substring(ClusterStatus.MOVE_FACT.length()), value);
     } else if (name.startsWith(ClusterStatus.WARNING_FACT)) {
@@ -57,6 +72,12 @@ record NodeReports(
           "pool %s, as seen by %s".formatted(name.substring(PoolMode.FACT.length()), node), value);
     } else if (name.startsWith(NodeBackups.FACT)) {
       notes.put("%s (%s)".formatted(name.replace('_', ' '), node), value);
+    }
+  }
+
+  private static void addPairs(String list, Map<String, String> target) {
+    for (String pair : list.split(",", -1)) {
+      target.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
     }
   }
 

@@ -1,14 +1,19 @@
 package dev.quoin.kv.cli.admin;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,12 +23,12 @@ import picocli.CommandLine.Parameters;
     name = "pool",
     mixinStandardHelpOptions = true,
     description = {
-      "Create and list pools.",
+      "Create, list and split pools.",
       "A pool is a set of shards that are spread over all nodes and share a replication mode. Use"
           + " 'kv keyspace create --pool' to create a keyspace in a pool."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {PoolCommand.Create.class, PoolCommand.ListAll.class})
+    subcommands = {PoolCommand.Create.class, PoolCommand.ListAll.class, PoolCommand.Split.class})
 public final class PoolCommand {
   @Command(name = "create", description = "Create a pool.")
   static final class Create extends NodeAdminCommand {
@@ -55,6 +60,14 @@ public final class PoolCommand {
                 + " default.")
     String engine = "";
 
+    @Option(
+        names = "--replicas",
+        paramLabel = "N",
+        defaultValue = "3",
+        description =
+            "Replicas of each shard: 3, or in raft mode 5, which tolerates the loss of two nodes (default: ${DEFAULT-VALUE}).")
+    int replicas = ClusterStatus.COPIES;
+
     Create(Terminal terminal) {
       super(terminal);
     }
@@ -64,7 +77,16 @@ public final class PoolCommand {
       if (shards != null && shards < 1) {
         throw new UsageException("--shards: " + shards + " (expected: at least 1)");
       }
-      client.admin().createPool(name, PoolMode.of(mode), shards == null ? 0 : shards, engine);
+      if (replicas == ClusterStatus.COPIES) {
+        client.admin().createPool(name, PoolMode.of(mode), shards == null ? 0 : shards, engine);
+      } else if (replicas == Placement.MAX_COPIES && PoolMode.of(mode) == PoolMode.RAFT) {
+        if (!engine.isEmpty() && !engine.equals(client.describe().get("engine"))) {
+          throw new UsageException("--engine: " + engine + " (expected: the engine of the nodes)");
+        }
+        client.admin().createPool(name, shards == null ? 0 : shards, replicas);
+      } else {
+        throw new UsageException("--replicas: " + replicas + " (expected: 3, or 5 in raft mode)");
+      }
       printer().result("OK", Map.of("created", name));
     }
   }
@@ -90,6 +112,72 @@ public final class PoolCommand {
         rows.add(pool.name(), mode, pool.shards().size(), keyspaces);
       }
       rows.end();
+    }
+  }
+
+  @Command(
+      name = "split",
+      description = {
+        "Double the number of shards of a pool in raft mode, while it keeps serving.",
+        "Copies all of the pool's data, and shows the progress. The split continues if this command is interrupted."
+      })
+  static final class Split extends NodeAdminCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the pool.")
+    String name = "";
+
+    @Option(
+        names = "--cancel",
+        description = "Cancel the pool's split. This is possible until its new shards serve.")
+    boolean cancel;
+
+    @Option(names = "--no-wait", description = "Return as soon as the split has started.")
+    boolean noWait;
+
+    Split(Terminal terminal) {
+      super(terminal);
+    }
+
+    @Override
+    protected void run(KvClient client) throws IOException {
+      if (cancel) {
+        client.admin().cancelSplit(name);
+        printer().result("OK", Map.of("cancelled", name));
+        return;
+      }
+      int before = shards(client);
+      client.admin().splitPool(name, before);
+      if (!noWait) {
+        Polling.await(terminal(), () -> progress(client, before));
+      }
+      printer()
+          .result(
+              "pool %s %s %s shards"
+                  .formatted(name, noWait ? "is splitting into" : "now has", 2 * before),
+              Map.of("pool", name, "shards", 2 * before));
+    }
+
+    private int shards(KvClient client) {
+      ShardMap.Pool pool = client.admin().map().pools().get(name);
+      if (pool == null) {
+        throw KvException.notApplied(
+            ErrorCode.NOT_FOUND, "pool " + name + " does not exist; see kv pool list");
+      }
+      return pool.shards().size();
+    }
+
+    private @Nullable String progress(KvClient client, int before) {
+      CatalogFacts catalog = CatalogFacts.of(client);
+      ShardMap map = client.admin().map();
+      if (Objects.requireNonNull(map.pools().get(name)).shards().size() > before) {
+        return null;
+      }
+      // Only facts and a map of the same epoch prove that the split has ended without a cutover.
+      if (!catalog.isSplitting(name)
+          && Long.toString(map.epoch()).equals(catalog.facts().get("epoch"))) {
+        throw KvException.notApplied(
+            ErrorCode.CANCELLED, "the split of pool " + name + " was cancelled");
+      }
+      return catalog.withPrefix(ClusterStatus.SPLIT_FACT).getOrDefault(name, "splitting");
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.OutputFormat;
@@ -15,18 +16,13 @@ import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -88,7 +84,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
                 new MmapLogFactory(),
                 engine -> Engines.storage(engine, Map.of()).engine())) {
       report(recovery);
-      if (!yes && !isConfirmed()) {
+      if (!yes && !Confirmation.ask(terminal(), "Create the new cluster in " + data + "?")) {
         terminal().err().println("kv: recovery canceled; answer yes or use --yes to proceed");
         return Failures.NOT_FOUND;
       }
@@ -136,14 +132,5 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
     return finding.mode() == PoolMode.RAFT
         ? "writes after " + latest
         : "writes not yet replicated (newest received: " + latest + ")";
-  }
-
-  private boolean isConfirmed() throws IOException {
-    terminal().out().println("Create the new cluster in " + data + "? (yes/no)");
-    terminal().out().flush();
-    String answer =
-        new BufferedReader(new InputStreamReader(terminal().in(), StandardCharsets.UTF_8))
-            .readLine();
-    return answer != null && Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
   }
 }

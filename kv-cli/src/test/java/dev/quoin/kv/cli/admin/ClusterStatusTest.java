@@ -28,7 +28,13 @@ class ClusterStatusTest {
   private final Map<String, Optional<List<ReplicaStatus>>> answers = new TreeMap<>();
 
   private final NodeReports views =
-      new NodeReports(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+      new NodeReports(
+          new TreeMap<>(),
+          new TreeMap<>(),
+          new TreeSet<>(),
+          new TreeMap<>(),
+          new TreeSet<>(),
+          new TreeMap<>());
 
   private static ShardMap map() {
     Map<String, ShardMap.Node> nodes = new TreeMap<>();

@@ -35,6 +35,7 @@ public final class Verbs {
       case CHANGE_NODE -> Verb.CHANGE_NODE;
       case FINISH_UPGRADE -> Verb.FINISH_UPGRADE;
       case EXPORT -> Verb.EXPORT;
+      case ADMINISTER -> Verb.ADMINISTER;
     };
   }
 }

@@ -260,7 +260,10 @@ public final class ShardMaps {
   }
 
   private void release(ReplicaGroup group) {
-    if (group.waiting.size() > 0 && (group.leader() != null || group.isLeaderOverdue())) {
+    RoutingTable known = table;
+    boolean isReplaced = known != null && !known.groups().containsKey(group.number);
+    if (group.waiting.size() > 0
+        && (isReplaced || group.leader() != null || group.isLeaderOverdue())) {
       group.waiting.startAll(router);
     }
   }

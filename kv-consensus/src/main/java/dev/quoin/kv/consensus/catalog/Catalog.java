@@ -4,15 +4,29 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelMove;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.Elastic;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.ResumeMoves;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetZone;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.StartSplit;
 
 /**
  * The catalog's state machine, which applies a log of {@link CatalogCommand}s to a {@link
@@ -130,6 +144,39 @@ public final class Catalog {
     } else if (command instanceof RaiseFeatureLevel raise) {
       return ClusterCommands.raise(raise, draft);
     }
-    throw new IllegalStateException("command: " + command);
+    Checks.elastic(draft);
+    if (command instanceof RenewSplit renew) {
+      return SplitCommands.renew(renew, draft);
+    }
+    dispatchElastic((Elastic) command, draft);
+    return 0;
+  }
+
+  private static void dispatchElastic(Elastic command, Draft draft) {
+    if (command instanceof SetZone set) {
+      NodeCommands.setZone(set, draft);
+    } else if (command instanceof SetLost set) {
+      NodeCommands.setLost(set.node(), set.isLost(), draft);
+    } else if (command instanceof SetMaintenance set) {
+      NodeCommands.setMaintenance(set, draft);
+    } else if (command instanceof CancelMove cancel) {
+      MoveCommands.cancel(cancel.group(), draft);
+    } else if (command instanceof ResumeMoves) {
+      draft.pinned.clear();
+    } else if (command instanceof SetQuota set) {
+      ClusterCommands.setQuota(set, draft);
+    } else if (command instanceof JudgeQuota judge) {
+      ClusterCommands.judgeQuota(judge, draft);
+    } else if (command instanceof StartSplit start) {
+      SplitCommands.start(start, draft);
+    } else if (command instanceof FinishSplit finish) {
+      SplitCommands.finish(finish, draft);
+    } else if (command instanceof CancelSplit cancel) {
+      SplitCommands.cancel(cancel.pool(), draft);
+    } else if (command instanceof EndSplit end) {
+      SplitCommands.end(end, draft);
+    } else {
+      MoveCommands.recover((RecoverGroup) command, draft);
+    }
   }
 }

@@ -3,6 +3,8 @@ package dev.quoin.kv.consensus.catalog;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -81,11 +83,19 @@ public sealed interface CatalogCommand {
    * Creates a pool with consecutively numbered groups. The result is the first group's number.
    *
    * @param shards for each shard, the ids of the nodes that hold its replicas
+   * @param copies how many replicas a shard should have; any value but {@link Placement#COPIES}
+   *     needs feature level 10
    */
-  record CreatePool(String name, String engine, List<List<String>> shards, PoolMode mode)
+  record CreatePool(
+      String name, String engine, List<List<String>> shards, PoolMode mode, int copies)
       implements CatalogCommand {
     public CreatePool {
       shards = shards.stream().map(List::copyOf).toList();
+    }
+
+    /** Creates the command for a pool with the usual number of replicas. */
+    public CreatePool(String name, String engine, List<List<String>> shards, PoolMode mode) {
+      this(name, engine, shards, mode, Placement.COPIES);
     }
 
     /** Creates the command for a Raft pool, which every release supports. */
@@ -138,6 +148,77 @@ public sealed interface CatalogCommand {
 
   /** Irreversibly raises the cluster's feature level. The result is the new level. */
   record RaiseFeatureLevel(int level) implements CatalogCommand {}
+
+  /**
+   * A command that needs {@link Feature#ELASTIC_POOLS}. Its result is 0 unless it says otherwise.
+   */
+  sealed interface Elastic extends CatalogCommand {}
+
+  /** Records a node's zone. */
+  record SetZone(String node, String zone) implements Elastic {}
+
+  /** Sets whether a node has been down for so long that its replicas are rebuilt elsewhere. */
+  record SetLost(String node, boolean isLost) implements Elastic {}
+
+  /** Sets whether a node passes the leadership of its groups to other nodes. */
+  record SetMaintenance(String node, boolean isInMaintenance) implements Elastic {}
+
+  /** Cancels a group's move, and starts no other move of that group until {@link ResumeMoves}. */
+  record CancelMove(long group) implements Elastic {}
+
+  /** Lets the replicas of all groups move again. */
+  record ResumeMoves() implements Elastic {}
+
+  /** Sets a keyspace's quota, or removes it if {@code bytes} is 0. */
+  record SetQuota(String keyspace, long bytes) implements Elastic {}
+
+  /**
+   * Records whether a keyspace exceeds its quota, provided that the quota is still {@code bytes}.
+   */
+  record JudgeQuota(int keyspace, long bytes, boolean isExceeded) implements Elastic {}
+
+  /**
+   * Creates the children of a {@link Split}.
+   *
+   * @param children for each child, the ids of the nodes that hold its replicas
+   */
+  record StartSplit(String pool, List<List<String>> children, long baseIndex, long bytes)
+      implements Elastic {
+    public StartSplit {
+      children = children.stream().map(List::copyOf).toList();
+    }
+  }
+
+  /**
+   * Begins a new attempt of a split, after which no earlier one can finish. The result is the
+   * attempt.
+   */
+  record RenewSplit(long firstChild) implements Elastic {}
+
+  /** The cutover of a split: replaces the pool's groups with their children. */
+  record FinishSplit(long firstChild, long attempt, Map<Long, Long> boundaries) implements Elastic {
+    public FinishSplit {
+      boundaries = Collections.unmodifiableSortedMap(new TreeMap<>(boundaries));
+    }
+  }
+
+  /** Cancels a pool's split before its cutover, and removes the children. */
+  record CancelSplit(String pool) implements Elastic {}
+
+  /** Removes the parents of a finished split, or forgets a cancelled one. */
+  record EndSplit(long firstChild) implements Elastic {}
+
+  /**
+   * Replaces a group that has lost its majority with the replica on one node.
+   *
+   * @param survivor the name of that node
+   * @param lost the names of the nodes that are down
+   */
+  record RecoverGroup(long group, String survivor, List<String> lost) implements Elastic {
+    public RecoverGroup {
+      lost = List.copyOf(lost);
+    }
+  }
 
   default Bytes encode() {
     return CatalogCommandCodec.encode(this);

@@ -60,6 +60,23 @@ final class CatalogFields {
     return map;
   }
 
+  static void numbers(Map<Long, Long> numbers, BinaryWriter out) {
+    out.list(numbers.entrySet(), each -> out.number(each.getKey()).number(each.getValue()));
+  }
+
+  /** Reads a map whose keys must ascend. */
+  static Map<Long, Long> numbers(BinaryReader in, String name) {
+    TreeMap<Long, Long> numbers = new TreeMap<>();
+    for (int left = count(in, name); left > 0; left--) {
+      long key = in.number();
+      if (!numbers.isEmpty() && key <= numbers.lastKey()) {
+        throw in.malformed(name + " are out of order at " + key);
+      }
+      numbers.put(key, in.number());
+    }
+    return numbers;
+  }
+
   static void move(Move move, BinaryWriter out) {
     out.number(move.group()).text(move.add() == null ? "" : move.add());
     out.text(move.remove() == null ? "" : move.remove());

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -12,8 +13,10 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastGroup the highest group number ever assigned
  * @param lastKeyspace the highest keyspace number ever assigned
  * @param moves the moves in progress by group; at most one before feature level 6
+ * @param pinned the groups whose replicas must not move, because an operator cancelled a move
+ * @param quotas the quotas by keyspace number
  */
 public record CatalogState(
     String clusterId,
@@ -45,7 +50,10 @@ public record CatalogState(
     Map<String, KeyspaceRoute> keyspaces,
     long lastGroup,
     int lastKeyspace,
-    Map<Long, ActiveMove> moves) {
+    Map<Long, ActiveMove> moves,
+    Set<Long> pinned,
+    Map<Integer, Quota> quotas,
+    Lineage lineage) {
   /** The number of the Raft group that replicates the catalog. */
   public static final long CATALOG_GROUP = 0;
 
@@ -54,7 +62,20 @@ public record CatalogState(
 
   /** The state before the cluster is bootstrapped. */
   public static final CatalogState EMPTY =
-      new CatalogState("", 0, 0, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
+      new CatalogState(
+          "",
+          0,
+          0,
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          0,
+          0,
+          Map.of(),
+          Set.of(),
+          Map.of(),
+          Lineage.NONE);
 
   /** The lifecycle state of a node. The numbers are persisted and must not change. */
   public enum NodeState {
@@ -93,7 +114,8 @@ public record CatalogState(
       long disk,
       NodeState state,
       int featureLevel,
-      Map<String, Endpoint> endpoints) {
+      Map<String, Endpoint> endpoints,
+      Traits traits) {
     public Node {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
@@ -114,14 +136,45 @@ public record CatalogState(
     }
 
     Node withState(NodeState other) {
-      return new Node(name, incarnation, disk, other, featureLevel, endpoints);
+      return new Node(name, incarnation, disk, other, featureLevel, endpoints, traits);
+    }
+
+    Node withTraits(Traits other) {
+      return new Node(name, incarnation, disk, state, featureLevel, endpoints, other);
     }
   }
 
-  /** A set of shards with a common engine and replication mode. Its groups are in shard order. */
-  public record Pool(String name, String engine, List<Long> groups, PoolMode mode) {
+  /**
+   * What placement must know about a node.
+   *
+   * @param zone its failure domain, or empty
+   * @param isLost whether it has been down for so long that its replicas are rebuilt elsewhere
+   * @param isInMaintenance whether it passes the leadership of its groups to other nodes
+   */
+  public record Traits(String zone, boolean isLost, boolean isInMaintenance) {
+    static final Traits NONE = new Traits("", false, false);
+
+    Traits lost(boolean now) {
+      return new Traits(zone, now, isInMaintenance);
+    }
+  }
+
+  /**
+   * The limit on the total size of a keyspace's keys and values, and whether it was found exceeded.
+   */
+  public record Quota(long bytes, boolean isExceeded) {}
+
+  /**
+   * A set of shards with a common engine and replication mode. Its groups are in shard order, and
+   * each should have {@code copies} replicas.
+   */
+  public record Pool(String name, String engine, List<Long> groups, PoolMode mode, int copies) {
     public Pool {
       groups = List.copyOf(groups);
+    }
+
+    Pool withGroups(List<Long> others) {
+      return new Pool(name, engine, others, mode, copies);
     }
   }
 
@@ -198,6 +251,8 @@ public record CatalogState(
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     keyspaces = Collections.unmodifiableSortedMap(new TreeMap<>(keyspaces));
     moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
+    pinned = Collections.unmodifiableSortedSet(new TreeSet<>(pinned));
+    quotas = Collections.unmodifiableSortedMap(new TreeMap<>(quotas));
   }
 
   public Bytes encode() {
@@ -212,7 +267,19 @@ public record CatalogState(
   /** Returns a copy in the next epoch, with other keyspaces and highest keyspace number. */
   public CatalogState withKeyspaces(Map<String, KeyspaceRoute> others, int last) {
     return new CatalogState(
-        clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, moves);
+        clusterId,
+        epoch + 1,
+        featureLevel,
+        nodes,
+        pools,
+        groups,
+        others,
+        lastGroup,
+        last,
+        moves,
+        pinned,
+        quotas,
+        lineage);
   }
 
   public boolean isBootstrapped() {
@@ -247,20 +314,98 @@ public record CatalogState(
         : null;
   }
 
-  /** Returns the ids of the nodes that are UP, and so can be assigned replicas. */
+  /** Returns the ids of the nodes that are UP and not lost, and so can be assigned replicas. */
   public Set<String> usable() {
-    Set<String> ids = new TreeSet<>();
-    for (Node node : nodes.values()) {
-      if (node.state() == NodeState.UP) {
-        ids.add(node.id());
-      }
-    }
-    return ids;
+    return topology().nodes();
   }
 
-  /** Returns the groups and their replicas as input for {@link Placement}. */
+  /** Returns the usable nodes as input for {@link Placement}. */
+  public Topology topology() {
+    Map<String, String> zones = new TreeMap<>();
+    for (Node node : nodes.values()) {
+      if (node.state() == NodeState.UP && !node.traits().isLost()) {
+        zones.put(node.id(), node.traits().zone());
+      }
+    }
+    return new Topology(zones, this::copies);
+  }
+
+  /** Returns how many replicas a pool's groups should have. The catalog has as many as any pool. */
+  public int copies(String pool) {
+    if (pool.equals(CATALOG_POOL)) {
+      return pools.values().stream().mapToInt(Pool::copies).max().orElse(Placement.COPIES);
+    }
+    Pool known = pools.get(pool);
+    return known == null ? Placement.COPIES : known.copies();
+  }
+
+  /** Returns the pools that hold data, oldest first. */
+  public List<Pool> dataPools() {
+    return pools.values().stream()
+        .filter(pool -> !pool.name().equals(CATALOG_POOL))
+        .sorted(Comparator.comparing(pool -> pool.groups().get(0), lineage.order()))
+        .toList();
+  }
+
+  /**
+   * Returns the groups that are in the shard map, which omits those that a split fills or retires.
+   */
+  public List<Group> serving() {
+    return groups.values().stream().filter(group -> isServing(group.number())).toList();
+  }
+
+  /**
+   * Returns the groups that would lose their majority with one zone, although the nodes are in
+   * several.
+   */
+  public List<Long> crowdedGroups() {
+    Map<String, String> zones = new TreeMap<>();
+    nodes.values().stream()
+        .filter(Node::isMember)
+        .forEach(node -> zones.put(node.id(), node.traits().zone()));
+    Topology all = new Topology(zones, this::copies);
+    return serving().stream()
+        .filter(group -> !moves.containsKey(group.number()) && all.isCrowded(group.replicas()))
+        .map(Group::number)
+        .toList();
+  }
+
+  public boolean isInMaintenance(String name) {
+    Node node = nodes.get(name);
+    return node != null && node.traits().isInMaintenance();
+  }
+
+  public boolean isServing(long group) {
+    return groups.containsKey(group)
+        && !(lineage.isChanging() && (lineage.isFilling(group) || lineage.isRetired(group)));
+  }
+
+  /**
+   * Returns the replicas for {@code shards} new groups, placed with regard to the other pools. If
+   * the pool exists, they are to replace its groups.
+   */
+  public List<List<String>> place(String pool, int shards, int copies) {
+    List<PlacedGroup> all =
+        new ArrayList<>(
+            placed().stream()
+                .filter(group -> !group.pool().equals(pool))
+                .map(this::afterMove)
+                .toList());
+    for (long group = lastGroup + 1; group <= lastGroup + shards; group++) {
+      all.add(new PlacedGroup(group, pool, List.of()));
+    }
+    return Placement.place(
+            all,
+            new Topology(topology().zones(), name -> name.equals(pool) ? copies : copies(name)))
+        .stream()
+        .filter(group -> group.group() > lastGroup)
+        .map(PlacedGroup::replicas)
+        .toList();
+  }
+
+  /** Returns the serving groups and their replicas as input for {@link Placement}. */
   public List<PlacedGroup> placed() {
-    return groups.values().stream()
+    return serving().stream()
         .map(group -> new PlacedGroup(group.number(), group.pool(), group.replicas()))
         .toList();
   }
@@ -272,9 +417,26 @@ public record CatalogState(
       return Optional.empty();
     }
     List<PlacedGroup> planned = placed().stream().map(this::afterMove).toList();
-    return Placement.moves(planned, usable(), Placement.COPIES).stream()
-        .filter(next -> !moves.containsKey(next.group()) && isPossible.test(next))
+    return Placement.moves(planned, topology()).stream()
+        .filter(
+            next -> !moves.containsKey(next.group()) && isWorthwhile(next) && isPossible.test(next))
         .findFirst();
+  }
+
+  private boolean isWorthwhile(Move move) {
+    Node from = move.remove() == null ? null : nodes.get(new NodeId(move.remove()).name());
+    boolean isOfCurrentDisk =
+        from != null && from.state() == NodeState.UP && from.id().equals(move.remove());
+    if (from != null && isOfCurrentDisk) {
+      // A lost node may return, so it keeps a replica that nothing can replace. A group that is
+      // being split is about to be replaced, so it is not moved just for balance.
+      if (from.traits().isLost()
+          ? move.add() == null
+          : lineage.pending(Objects.requireNonNull(groups.get(move.group())).pool()) != null) {
+        return false;
+      }
+    }
+    return !pinned.contains(move.group());
   }
 
   private PlacedGroup afterMove(PlacedGroup group) {

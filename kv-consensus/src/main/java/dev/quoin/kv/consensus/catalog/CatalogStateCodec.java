@@ -6,22 +6,28 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
+import dev.quoin.kv.consensus.catalog.CatalogState.Quota;
+import dev.quoin.kv.consensus.catalog.CatalogState.Traits;
+import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * Encodes a catalog snapshot as a format byte, the applied index, and the fields of {@link
  * CatalogState} in order, with maps sorted by key. An optional tail holds the names of the eventual
- * pools and then all moves but the first. Each state has exactly one encoding, so equal replicas
- * have equal snapshots.
+ * pools and then all moves but the first. A state that uses a feature of level 10 has format 2,
+ * with those fields before the tail. Each state has exactly one encoding, so equal replicas have
+ * equal snapshots.
  */
 final class CatalogStateCodec {
   private static final int FORMAT = 1;
+  private static final int ELASTIC_FORMAT = 2;
 
   /** A catalog state and the log index of the last command that it includes. */
   record Snapshot(long appliedIndex, CatalogState state) {}
@@ -30,7 +36,11 @@ final class CatalogStateCodec {
 
   static Bytes encode(Snapshot snapshot) {
     CatalogState state = snapshot.state();
-    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(snapshot.appliedIndex());
+    boolean isElastic = isElastic(state);
+    BinaryWriter out =
+        new BinaryWriter()
+            .octet(isElastic ? ELASTIC_FORMAT : FORMAT)
+            .number(snapshot.appliedIndex());
     out.text(state.clusterId()).number(state.epoch()).number(state.featureLevel());
     out.number(state.nodes().size());
     for (Node node : state.nodes().values()) {
@@ -62,6 +72,9 @@ final class CatalogStateCodec {
     } else {
       move(moves.get(0), out);
     }
+    if (isElastic) {
+      elastic(state, out);
+    }
     List<String> eventual =
         state.pools().values().stream()
             .filter(pool -> pool.mode() == PoolMode.EVENTUAL)
@@ -74,6 +87,57 @@ final class CatalogStateCodec {
     return out.finish();
   }
 
+  private static boolean isElastic(CatalogState state) {
+    return !state.pinned().isEmpty()
+        || !state.quotas().isEmpty()
+        || !state.lineage().equals(Lineage.NONE)
+        || state.nodes().values().stream().anyMatch(node -> !node.traits().equals(Traits.NONE))
+        || state.pools().values().stream().anyMatch(pool -> pool.copies() != Placement.COPIES);
+  }
+
+  private static void elastic(CatalogState state, BinaryWriter out) {
+    for (Node node : state.nodes().values()) {
+      out.text(node.traits().zone())
+          .flag(node.traits().isLost())
+          .flag(node.traits().isInMaintenance());
+    }
+    state.pools().values().forEach(pool -> out.number(pool.copies()));
+    out.list(state.pinned(), out::number);
+    out.list(
+        state.quotas().entrySet(),
+        each ->
+            out.number(each.getKey())
+                .number(each.getValue().bytes())
+                .flag(each.getValue().isExceeded()));
+    out.list(state.lineage().splits(), split -> split.write(out));
+    CatalogFields.numbers(state.lineage().recoveries(), out);
+  }
+
+  private static CatalogState withElastic(BinaryReader in, CatalogState state) {
+    Draft draft = new Draft(state);
+    draft.nodes.replaceAll(
+        (name, node) ->
+            node.withTraits(
+                new Traits(
+                    CatalogFields.text(in, "zone"), in.flag("lost"), in.flag("maintenance"))));
+    draft.pools.replaceAll(
+        (name, pool) ->
+            new Pool(
+                name,
+                pool.engine(),
+                pool.groups(),
+                pool.mode(),
+                in.number("replicas", Placement.COPIES, Placement.MAX_COPIES)));
+    draft.pinned.addAll(in.list("pinned groups", BinaryReader::number));
+    for (int left = CatalogFields.count(in, "quotas"); left > 0; left--) {
+      draft.quotas.put(
+          in.number("keyspace", 1, Integer.MAX_VALUE), new Quota(in.number(), in.flag("exceeded")));
+    }
+    in.list("splits", Split::read).forEach(draft::put);
+    draft.recoveries.putAll(CatalogFields.numbers(in, "recoveries"));
+    return draft.in(state.epoch());
+  }
+
   private static void move(ActiveMove move, BinaryWriter out) {
     CatalogFields.move(move.move(), out.number(move.stage().number()));
     out.number(move.number());
@@ -81,7 +145,7 @@ final class CatalogStateCodec {
 
   static Snapshot decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "catalog snapshot");
-    in.format(FORMAT);
+    in.format(ELASTIC_FORMAT);
     long appliedIndex = in.number();
     CatalogState state =
         new CatalogState(
@@ -94,7 +158,13 @@ final class CatalogStateCodec {
             CatalogFields.sortedMap(in, "keyspaces", "keyspace", name -> keyspace(in, name)),
             in.number(),
             in.number("last keyspace", 0, Integer.MAX_VALUE),
-            firstMove(in));
+            firstMove(in),
+            Set.of(),
+            Map.of(),
+            Lineage.NONE);
+    if (input.byteAt(0) == ELASTIC_FORMAT) {
+      state = withElastic(in, state);
+    }
     if (in.remaining() > 0) {
       state = withTail(in, state);
     }
@@ -118,7 +188,9 @@ final class CatalogStateCodec {
     }
     for (String name : names) {
       pools.computeIfPresent(
-          name, (same, pool) -> new Pool(name, pool.engine(), pool.groups(), PoolMode.EVENTUAL));
+          name,
+          (same, pool) ->
+              new Pool(name, pool.engine(), pool.groups(), PoolMode.EVENTUAL, pool.copies()));
     }
     TreeMap<Long, ActiveMove> moves = new TreeMap<>(state.moves());
     while (in.remaining() > 0) {
@@ -138,7 +210,10 @@ final class CatalogStateCodec {
         state.keyspaces(),
         state.lastGroup(),
         state.lastKeyspace(),
-        moves);
+        moves,
+        state.pinned(),
+        state.quotas(),
+        state.lineage());
   }
 
   private static Node node(BinaryReader in, String name) {
@@ -148,7 +223,8 @@ final class CatalogStateCodec {
         in.number(),
         nodeState(in),
         in.number("feature level", 0, Integer.MAX_VALUE),
-        CatalogFields.endpoints(in));
+        CatalogFields.endpoints(in),
+        Traits.NONE);
   }
 
   private static NodeState nodeState(BinaryReader in) {
@@ -163,7 +239,8 @@ final class CatalogStateCodec {
 
   private static Pool pool(BinaryReader in, String name) {
     String engine = CatalogFields.text(in, "engine");
-    return new Pool(name, engine, in.list("groups", BinaryReader::number), PoolMode.RAFT);
+    return new Pool(
+        name, engine, in.list("groups", BinaryReader::number), PoolMode.RAFT, Placement.COPIES);
   }
 
   private static Map<Long, Group> groups(BinaryReader in) {

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Collection;
 import java.util.List;
@@ -52,13 +52,22 @@ final class Checks {
   }
 
   /** Checks that a group has a valid number of replicas, on distinct usable nodes. */
-  static void replicas(String what, List<String> replicas, Collection<String> usable) {
-    range(what + ", replicas", replicas.size(), 1, Placement.COPIES);
+  static void replicas(String what, List<String> replicas, int copies, Collection<String> usable) {
+    range(what + ", replicas", replicas.size(), 1, copies);
     if (Set.copyOf(replicas).size() < replicas.size() || !usable.containsAll(replicas)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "the replicas of %s must be on distinct nodes among %s, but are on %s"
               .formatted(what, usable, replicas));
+    }
+  }
+
+  static void elastic(Draft draft) {
+    if (draft.featureLevel < Feature.ELASTIC_POOLS.level()) {
+      throw new RefusedException(
+          Refusal.FEATURE_LEVEL,
+          "this change needs feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes run this release"
+              .formatted(Feature.ELASTIC_POOLS.level(), draft.featureLevel));
     }
   }
 }

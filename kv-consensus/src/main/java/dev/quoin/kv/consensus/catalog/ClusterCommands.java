@@ -5,12 +5,17 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
+import dev.quoin.kv.consensus.catalog.CatalogState.Quota;
+import dev.quoin.kv.consensus.catalog.CatalogState.Traits;
+import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -45,7 +50,14 @@ final class ClusterCommands {
       Checks.endpoints(name, given.endpoints());
       level = Math.min(level, given.featureLevel());
       Node node =
-          new Node(name, 1, given.disk(), NodeState.UP, given.featureLevel(), given.endpoints());
+          new Node(
+              name,
+              1,
+              given.disk(),
+              NodeState.UP,
+              given.featureLevel(),
+              given.endpoints(),
+              Traits.NONE);
       if (draft.nodes.put(name, node) != null) {
         throw new RefusedException(Refusal.INVALID, "duplicate node name " + name);
       }
@@ -53,14 +65,18 @@ final class ClusterCommands {
     }
     Checks.range("nodes", ids.size(), 1, NodeCommands.MAX_NODES);
     draft.featureLevel = level;
-    Checks.replicas("catalog", bootstrap.catalog(), ids);
+    Checks.replicas("catalog", bootstrap.catalog(), Placement.COPIES, ids);
     draft.groups.put(
         CatalogState.CATALOG_GROUP,
         Group.of(CatalogState.CATALOG_GROUP, CatalogState.CATALOG_POOL, bootstrap.catalog()));
     draft.pools.put(
         CatalogState.CATALOG_POOL,
         new Pool(
-            CatalogState.CATALOG_POOL, "", List.of(CatalogState.CATALOG_GROUP), PoolMode.RAFT));
+            CatalogState.CATALOG_POOL,
+            "",
+            List.of(CatalogState.CATALOG_GROUP),
+            PoolMode.RAFT,
+            Placement.COPIES));
     pool(bootstrap.pool(), ids, draft);
     createKeyspace(bootstrap.keyspace(), draft);
     return 0;
@@ -82,7 +98,12 @@ final class ClusterCommands {
     }
     Checks.name("pool " + name + ", engine", create.engine());
     Checks.range("pool " + name + ", shards", create.shards().size(), 1, MAX_SHARDS);
-    create.shards().forEach(replicas -> Checks.replicas("pool " + name, replicas, usable));
+    create
+        .shards()
+        .forEach(replicas -> Checks.replicas("pool " + name, replicas, create.copies(), usable));
+    if (create.copies() != Placement.COPIES) {
+      Checks.elastic(draft);
+    }
     if (create.mode() == PoolMode.EVENTUAL && draft.featureLevel < Feature.EVENTUAL_POOLS.level()) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
@@ -141,7 +162,35 @@ final class ClusterCommands {
               .formatted(drop.name()));
     }
     draft.keyspaces.remove(drop.name());
+    draft.quotas.remove(dropped.number());
     return dropped.number();
+  }
+
+  static void setQuota(SetQuota set, Draft draft) {
+    KeyspaceRoute keyspace = draft.keyspaces.get(set.keyspace());
+    if (keyspace == null) {
+      throw new RefusedException(
+          Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(set.keyspace()));
+    }
+    if (set.bytes() < 0) {
+      throw new RefusedException(
+          Refusal.INVALID, "quota: " + set.bytes() + " bytes (expected: >= 0)");
+    }
+    // A higher quota takes effect at once, and the next measurement decides whether it suffices.
+    draft.quotas.compute(
+        keyspace.number(),
+        (number, old) ->
+            set.bytes() == 0
+                ? null
+                : new Quota(
+                    set.bytes(), old != null && old.isExceeded() && set.bytes() <= old.bytes()));
+  }
+
+  static void judgeQuota(JudgeQuota judge, Draft draft) {
+    draft.quotas.computeIfPresent(
+        judge.keyspace(),
+        (number, quota) ->
+            quota.bytes() == judge.bytes() ? new Quota(quota.bytes(), judge.isExceeded()) : quota);
   }
 
   static long raise(RaiseFeatureLevel raise, Draft draft) {

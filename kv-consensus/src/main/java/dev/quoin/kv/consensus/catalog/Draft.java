@@ -4,11 +4,14 @@ import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
+import dev.quoin.kv.consensus.catalog.CatalogState.Quota;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A mutable copy of the catalog state, which one command edits. */
 final class Draft {
@@ -22,6 +25,13 @@ final class Draft {
   long lastGroup;
   int lastKeyspace;
   final Map<Long, ActiveMove> moves;
+  final Set<Long> pinned;
+  final Map<Integer, Quota> quotas;
+
+  /** The splits, by the number of their first child. */
+  final Map<Long, Split> splits = new TreeMap<>();
+
+  final Map<Long, Long> recoveries;
 
   Draft(CatalogState before) {
     this.before = before;
@@ -34,6 +44,32 @@ final class Draft {
     this.lastGroup = before.lastGroup();
     this.lastKeyspace = before.lastKeyspace();
     this.moves = new TreeMap<>(before.moves());
+    this.pinned = new TreeSet<>(before.pinned());
+    this.quotas = new TreeMap<>(before.quotas());
+    this.recoveries = new TreeMap<>(before.lineage().recoveries());
+    before.lineage().splits().forEach(split -> splits.put(split.firstChild(), split));
+  }
+
+  void put(Split split) {
+    splits.put(split.firstChild(), split);
+  }
+
+  /** Adds a group that is in no pool's list yet, and returns its number. */
+  long addGroup(String pool, List<String> replicas) {
+    lastGroup++;
+    groups.put(lastGroup, Group.of(lastGroup, pool, replicas));
+    return lastGroup;
+  }
+
+  void removeGroup(long group) {
+    groups.remove(group);
+    moves.remove(group);
+    pinned.remove(group);
+  }
+
+  /** Returns the epoch that this command creates, which is unique. */
+  long nextEpoch() {
+    return before.epoch() + 1;
   }
 
   /** Adds a pool with a new group for each shard, and returns the first group's number. */
@@ -41,11 +77,11 @@ final class Draft {
     long first = lastGroup + 1;
     List<Long> numbers = new ArrayList<>();
     for (List<String> replicas : create.shards()) {
-      lastGroup++;
-      numbers.add(lastGroup);
-      groups.put(lastGroup, Group.of(lastGroup, create.name(), replicas));
+      numbers.add(addGroup(create.name(), replicas));
     }
-    pools.put(create.name(), new Pool(create.name(), create.engine(), numbers, create.mode()));
+    pools.put(
+        create.name(),
+        new Pool(create.name(), create.engine(), numbers, create.mode(), create.copies()));
     return first;
   }
 
@@ -58,11 +94,11 @@ final class Draft {
 
   /** Returns the edited state in the next epoch, or the original state if nothing changed. */
   CatalogState finish() {
-    CatalogState same = after(before.epoch());
-    return same.equals(before) ? before : after(before.epoch() + 1);
+    CatalogState same = in(before.epoch());
+    return same.equals(before) ? before : in(nextEpoch());
   }
 
-  private CatalogState after(long epoch) {
+  CatalogState in(long epoch) {
     return new CatalogState(
         clusterId,
         epoch,
@@ -73,6 +109,9 @@ final class Draft {
         keyspaces,
         lastGroup,
         lastKeyspace,
-        moves);
+        moves,
+        pinned,
+        quotas,
+        new Lineage(List.copyOf(splits.values()), recoveries));
   }
 }

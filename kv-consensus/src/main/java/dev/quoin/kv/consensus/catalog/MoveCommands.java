@@ -2,23 +2,30 @@ package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
+import dev.quoin.kv.consensus.catalog.CatalogState.Node;
+import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
-import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the commands that move replicas. A group has at most one move in progress. */
+/**
+ * Applies the commands that move and recover replicas. A group has at most one move in progress.
+ */
 final class MoveCommands {
   private MoveCommands() {}
 
   static long start(Move move, Draft draft) {
-    Group group = draft.groups.get(move.group());
-    if (group == null) {
-      throw new RefusedException(Refusal.NOT_FOUND, "group " + move.group() + " does not exist");
+    Group group = find(move.group(), draft);
+    if (!draft.before.isServing(move.group()) || draft.pinned.contains(move.group())) {
+      throw new RefusedException(
+          Refusal.WRONG_STATE, "the replicas of group " + move.group() + " must not move now");
     }
     ActiveMove active = draft.moves.get(move.group());
     if (active != null && active.move().equals(move)) {
@@ -45,15 +52,15 @@ final class MoveCommands {
               .formatted(move.group(), move.remove(), replicas));
     }
     int copies = replicas.size() + (add == null ? 0 : 1) - (move.remove() == null ? 0 : 1);
-    if (copies < 1 || copies > Math.max(replicas.size(), Placement.COPIES)) {
+    int wanted = draft.before.copies(group.pool());
+    if (copies < 1 || copies > Math.max(replicas.size(), wanted)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "the move would leave group %s with %s replicas (expected: 1 to %s)"
-              .formatted(move.group(), copies, Placement.COPIES));
+              .formatted(move.group(), copies, wanted));
     }
     Stage first = add == null ? Stage.REMOVING : Stage.ADDING;
-    // The move's number is the epoch that this command creates, which is unique.
-    draft.moves.put(move.group(), new ActiveMove(move, first, draft.before.epoch() + 1));
+    draft.moves.put(move.group(), new ActiveMove(move, first, draft.nextEpoch()));
     return move.group();
   }
 
@@ -81,6 +88,67 @@ final class MoveCommands {
     inFlight(abandon.group(), Stage.ADDING, draft);
     draft.moves.remove(abandon.group());
     return abandon.group();
+  }
+
+  /** Pins a group. Its leader then removes the new replica and abandons the move. */
+  static void cancel(long group, Draft draft) {
+    ActiveMove active = draft.moves.get(find(group, draft).number());
+    if (!draft.pinned.contains(group) && (active == null || active.stage() != Stage.ADDING)) {
+      throw new RefusedException(
+          Refusal.WRONG_STATE,
+          active == null
+              ? "no replica of group " + group + " is moving"
+              : "the new replica of group "
+                  + group
+                  + " is already a member, so the move will finish");
+    }
+    draft.pinned.add(group);
+  }
+
+  /**
+   * Continues a group from one replica. A Raft group gets a new number, so that its other replicas
+   * cannot take part if they return.
+   */
+  static void recover(RecoverGroup recover, Draft draft) {
+    Group group = find(recover.group(), draft);
+    Node survivor = draft.nodes.get(recover.survivor());
+    if (group.number() == CatalogState.CATALOG_GROUP
+        || survivor == null
+        || !group.replicas().contains(survivor.id())) {
+      throw new RefusedException(
+          Refusal.WRONG_STATE,
+          "group %s is not a shard with a replica on %s"
+              .formatted(group.number(), recover.survivor()));
+    }
+    recover.lost().forEach(node -> NodeCommands.setLost(node, true, draft));
+    Pool pool = Objects.requireNonNull(draft.pools.get(group.pool()));
+    Lineage lineage = draft.before.lineage();
+    if (!lineage.isRetired(group.number()) && lineage.pending(pool.name()) != null) {
+      SplitCommands.cancel(pool.name(), draft);
+    }
+    draft.removeGroup(group.number());
+    if (pool.mode() == PoolMode.EVENTUAL) {
+      Group left = group;
+      for (String id : group.replicas()) {
+        left = id.equals(survivor.id()) ? left : left.without(id);
+      }
+      draft.groups.put(group.number(), left);
+    } else if (pool.groups().contains(group.number())) {
+      long number = draft.addGroup(pool.name(), List.of(survivor.id()));
+      draft.recoveries.put(number, group.number());
+      draft.pools.put(
+          pool.name(),
+          pool.withGroups(
+              pool.groups().stream().map(each -> each == group.number() ? number : each).toList()));
+    }
+  }
+
+  private static Group find(long number, Draft draft) {
+    Group group = draft.groups.get(number);
+    if (group == null) {
+      throw new RefusedException(Refusal.NOT_FOUND, "group " + number + " does not exist");
+    }
+    return group;
   }
 
   private static ActiveMove inFlight(long group, Stage stage, Draft draft) {

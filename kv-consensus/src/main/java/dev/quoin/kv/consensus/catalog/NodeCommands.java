@@ -4,11 +4,14 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetZone;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
-import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.catalog.CatalogState.Traits;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Applies the commands that register, admit, drain and remove nodes. */
 final class NodeCommands {
@@ -28,7 +31,8 @@ final class NodeCommands {
               .formatted(name, register.featureLevel(), draft.featureLevel));
     }
     Node node = registered(register, draft);
-    draft.nodes.put(name, node);
+    Node known = draft.nodes.get(name);
+    draft.nodes.put(name, known == null ? node : node.withTraits(known.traits()));
     return node.incarnation();
   }
 
@@ -76,7 +80,8 @@ final class NodeCommands {
         register.disk(),
         state,
         register.featureLevel(),
-        register.endpoints());
+        register.endpoints(),
+        Traits.NONE);
   }
 
   static long admit(AdmitNode admit, Draft draft) {
@@ -96,8 +101,8 @@ final class NodeCommands {
     if (node.state() != NodeState.UP) {
       throw wrongState(node, "UP");
     }
-    int left = draft.before.usable().size() - 1;
-    int needed = drain.force() ? 1 : Placement.COPIES;
+    long left = draft.before.usable().stream().filter(id -> !id.equals(node.id())).count();
+    int needed = drain.force() ? 1 : draft.before.copies(CatalogState.CATALOG_POOL);
     if (left < needed) {
       throw new RefusedException(
           Refusal.TOO_FEW_NODES,
@@ -131,8 +136,34 @@ final class NodeCommands {
             node.disk(),
             NodeState.REMOVED,
             node.featureLevel(),
-            Map.of()));
+            Map.of(),
+            Traits.NONE));
     return node.incarnation();
+  }
+
+  static void setZone(SetZone set, Draft draft) {
+    String zone = set.zone().isEmpty() ? "" : Checks.name("zone", set.zone());
+    change(
+        set.node(), draft, traits -> new Traits(zone, traits.isLost(), traits.isInMaintenance()));
+  }
+
+  static void setLost(String node, boolean isLost, Draft draft) {
+    change(node, draft, traits -> traits.lost(isLost));
+  }
+
+  static void setMaintenance(SetMaintenance set, Draft draft) {
+    change(
+        set.node(),
+        draft,
+        traits -> new Traits(traits.zone(), traits.isLost(), set.isInMaintenance()));
+  }
+
+  private static void change(String name, Draft draft, UnaryOperator<Traits> change) {
+    Node node = find(name, draft);
+    if (node.state() == NodeState.REMOVED) {
+      throw removed(node);
+    }
+    draft.nodes.put(name, node.withTraits(change.apply(node.traits())));
   }
 
   private static boolean isMoving(Node node, Draft draft) {

@@ -76,6 +76,32 @@ public interface Cluster extends AutoCloseable {
    */
   Runnable coordinate(TransactionId id);
 
+  /**
+   * Starts doubling the shard count of a pool, unless that split has already been started.
+   *
+   * @param shards the pool's shard count before the split
+   * @return completes once the split is recorded; fails with NO_SPACE if a disk lacks room for it
+   */
+  default CompletableFuture<?> split(String pool, long shards, long deadlineNanos) {
+    return CompletableFuture.failedFuture(
+        KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster does not support splits"));
+  }
+
+  /** Returns the progress of each split as text, by pool. Only the catalog's leader knows it. */
+  default Map<String, String> splits() {
+    return Map.of();
+  }
+
+  /** Counts a write that this node admits to a keyspace with a quota. Does nothing by default. */
+  default void countWrite(int keyspace, long bytes) {}
+
+  /**
+   * Returns the size of each keyspace with a quota, by number. Only the catalog's leader knows it.
+   */
+  default Map<Integer, Long> keyspaceBytes() {
+    return Map.of();
+  }
+
   /** Returns {@link #eventualStatus} as one human-readable line per pool. */
   default Map<String, String> eventualPools() {
     Map<String, String> pools = new TreeMap<>();

@@ -1,7 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,12 +23,12 @@ public record ClusterHealth(
   public static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {
     List<CatalogState.Node> members =
         state.nodes().values().stream().filter(CatalogState.Node::isMember).toList();
-    int copies = Math.min(Placement.COPIES, state.usable().size());
+    long up = members.stream().filter(node -> node.state() == CatalogState.NodeState.UP).count();
     List<Long> degraded = new ArrayList<>();
     List<Long> withoutMajority = new ArrayList<>();
     for (CatalogState.Group group : state.groups().values()) {
       long reachable = group.replicas().stream().filter(present::contains).count();
-      if (reachable < copies) {
+      if (state.isServing(group.number()) && reachable < Math.min(state.copies(group.pool()), up)) {
         degraded.add(group.number());
       }
       if (reachable <= group.replicas().size() / 2) {

@@ -27,6 +27,7 @@ import java.util.TreeMap;
  * @param replica the limits of each replica
  * @param groups the Raft options, which must be the same on every node
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
+ * @param upkeep the node's zone, and the delays of self-repair and splits
  */
 public record ClusterOptions(
     String node,
@@ -40,7 +41,8 @@ public record ClusterOptions(
     long logBytes,
     ReplicaOptions replica,
     GroupOptions groups,
-    Duration maxClockSkew) {
+    Duration maxClockSkew,
+    Upkeep upkeep) {
   /** The default of {@link #maxClockSkew}. */
   public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
@@ -81,7 +83,8 @@ public record ClusterOptions(
         DEFAULT_LOG_BYTES,
         ReplicaOptions.defaults(),
         GroupOptions.defaults(),
-        DEFAULT_MAX_CLOCK_SKEW);
+        DEFAULT_MAX_CLOCK_SKEW,
+        Upkeep.DEFAULTS);
   }
 
   public ClusterOptions first(InitialLayout other) {
@@ -97,7 +100,8 @@ public record ClusterOptions(
         logBytes,
         replica,
         groups,
-        maxClockSkew);
+        maxClockSkew,
+        upkeep);
   }
 
   public ClusterOptions heartbeat(Duration other) {
@@ -113,6 +117,7 @@ public record ClusterOptions(
         logBytes,
         replica,
         groups,
-        maxClockSkew);
+        maxClockSkew,
+        upkeep);
   }
 }

@@ -64,6 +64,11 @@ public final class DiskSpace {
     isFull = usable < (isFull ? RESUME_BYTES : MIN_FREE_BYTES) - reusable;
   }
 
+  /** Returns how many bytes can be added before free space is low. */
+  public long spareBytes() {
+    return Math.max(0, usable - RESUME_BYTES);
+  }
+
   /** Returns whether free space is low enough that engines should reclaim some. */
   public boolean isLow() {
     return usable < RESUME_BYTES;

@@ -80,5 +80,10 @@ public final class Kind {
   /** Gets a group's changes before a position, for watches. */
   public static final int HISTORY = 30;
 
+  /**
+   * Gets a node's free disk space, the size of its replicas, and the writes that it has admitted.
+   */
+  public static final int USAGE = 31;
+
   private Kind() {}
 }

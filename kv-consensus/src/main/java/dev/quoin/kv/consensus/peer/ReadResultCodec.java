@@ -23,6 +23,7 @@ final class ReadResultCodec {
 
   private static final int LIFETIME = 6;
   private static final int CHANGES = 7;
+  private static final int ENCODED = 8;
 
   private ReadResultCodec() {}
 
@@ -45,6 +46,8 @@ final class ReadResultCodec {
       out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
     } else if (response instanceof Response.Changes changes) {
       put(changes, out.octet(CHANGES));
+    } else if (response instanceof Response.Exported encoded) {
+      out.octet(ENCODED).bytes(encoded.answer());
     } else {
       throw new IllegalArgumentException(
           "response: " + response + " (expected: a response to a query)");
@@ -70,7 +73,8 @@ final class ReadResultCodec {
           case COUNTED -> new Response.Counted(in.number());
           case LIFETIME -> new Response.Lifetime(in.flag("exists"), in.number());
           case CHANGES -> changes(in);
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 7)");
+          case ENCODED -> new Response.Exported(in.bytes("answer", PeerCalls.MAX_BYTES));
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 8)");
         };
     in.end();
     return new ReadResult(index, response);

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * (optimal semi-matchings: Harvey, Ladner, Lovász, Tamir, 2006). A chain is applied from its end.
  * Each step either evens the loads or shortens the remaining chain, so the process terminates even
  * though every step is computed from scratch.
+ *
+ * <p>Among the optimal assignments, those are preferred that spread the leaders over the zones, so
+ * that the loss of a zone interrupts few groups.
  */
 public final class Leaders {
   /** The transfer of a group's leadership to a node. */
@@ -43,8 +46,8 @@ public final class Leaders {
    * @param nodes the nodes that are eligible to lead: live and not shutting down
    */
   public static @Nullable Handover next(
-      Collection<PlacedGroup> groups, Map<Long, String> leaders, Collection<String> nodes) {
-    Leaders now = new Leaders(nodes);
+      Collection<PlacedGroup> groups, Map<Long, String> leaders, Topology nodes) {
+    Leaders now = new Leaders(nodes.nodes());
     List<PlacedGroup> orphans = new ArrayList<>();
     groups.stream()
         .sorted(Comparator.comparingLong(PlacedGroup::group).reversed())
@@ -56,7 +59,27 @@ public final class Leaders {
         return new Handover(orphan.group(), successor);
       }
     }
-    return now.rebalance();
+    Handover evening = now.rebalance();
+    return evening == null ? now.spreadOverZones(nodes) : evening;
+  }
+
+  /** Finds a transfer that evens the zones without making the nodes less even. */
+  private @Nullable Handover spreadOverZones(Topology nodes) {
+    Map<String, Integer> byZone = new TreeMap<>();
+    led.forEach((node, groups) -> byZone.merge(nodes.zoneOf(node), groups.size(), Integer::sum));
+    for (Map.Entry<String, List<PlacedGroup>> source : led.entrySet()) {
+      int crowded = byZone.getOrDefault(nodes.zoneOf(source.getKey()), 0);
+      for (PlacedGroup group : source.getValue()) {
+        for (String target : group.replicas()) {
+          if (led.containsKey(target)
+              && load(target) < load(source.getKey())
+              && byZone.getOrDefault(nodes.zoneOf(target), 0) <= crowded - 2) {
+            return new Handover(group.group(), target);
+          }
+        }
+      }
+    }
+    return null;
   }
 
   private @Nullable Handover rebalance() {

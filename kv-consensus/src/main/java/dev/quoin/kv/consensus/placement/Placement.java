@@ -2,11 +2,13 @@ package dev.quoin.kv.consensus.placement;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns the replicas of groups to nodes.
@@ -20,29 +22,41 @@ import java.util.TreeMap;
  * <ul>
  *   <li>each group has the requested number of replicas on distinct nodes, or one on every node if
  *       there are too few nodes;
- *   <li>the replica counts of any two nodes differ by at most one, within each pool and in total;
+ *   <li>no two replicas of a group share a zone while there are enough zones, and otherwise no zone
+ *       has more of them than necessary;
+ *   <li>the replica counts of any two nodes differ by at most one, within each pool and in total,
+ *       as far as the zones allow;
  *   <li>adding a node moves replicas only to that node, and removing a node moves little besides
  *       that node's replicas.
  * </ul>
  */
 public final class Placement {
-  /** The replication factor, provided that the cluster has enough nodes. */
+  /** The usual replication factor, provided that the cluster has enough nodes. */
   public static final int COPIES = 3;
 
+  /** The replication factor of a Raft pool that tolerates two failures. */
+  public static final int MAX_COPIES = 5;
+
   private final Set<String> usable;
-  private final int wanted;
+  private final Topology topology;
   private final List<Slot> slots = new ArrayList<>();
   private final Map<String, Loads> pools = new TreeMap<>();
   private final Loads total;
 
-  private Placement(Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
-    this.usable = Set.copyOf(nodes);
-    this.wanted = Math.min(copies, usable.size());
+  private Placement(Collection<PlacedGroup> groups, Topology topology) {
+    this.topology = topology;
+    this.usable = topology.nodes();
+    Map<String, Integer> limits = new TreeMap<>();
     this.total = new Loads(usable);
     HashRing ring = new HashRing(usable);
     for (PlacedGroup group : groups) {
       List<String> preferences = ring.preferences(HashRing.position("group/" + group.group()));
-      Slot slot = new Slot(group, preferences);
+      Slot slot =
+          new Slot(
+              group,
+              preferences,
+              topology.wanted(group.pool()),
+              limits.computeIfAbsent(group.pool(), topology::maxPerZone));
       slots.add(slot);
       Loads pool = pools.computeIfAbsent(group.pool(), name -> new Loads(usable));
       pool.groups++;
@@ -57,18 +71,16 @@ public final class Placement {
   }
 
   /**
-   * Returns the groups, sorted by number, with the {@code copies} replicas that each should have on
-   * {@code nodes}. A new group is passed with no replicas.
+   * Returns the groups, sorted by number, with the replicas that each should have. A new group is
+   * passed with no replicas.
    */
-  public static List<PlacedGroup> place(
-      Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
-    return new Placement(groups, nodes, copies).placed();
+  public static List<PlacedGroup> place(Collection<PlacedGroup> groups, Topology topology) {
+    return new Placement(groups, topology).placed();
   }
 
   /** Returns the moves to the desired placement, groups with the fewest usable replicas first. */
-  public static List<Move> moves(
-      Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
-    return new Placement(groups, nodes, copies).moves();
+  public static List<Move> moves(Collection<PlacedGroup> groups, Topology topology) {
+    return new Placement(groups, topology).moves();
   }
 
   private List<PlacedGroup> placed() {
@@ -92,6 +104,14 @@ public final class Placement {
       removed.removeAll(slot.replicas);
       // Remove the replicas on unusable nodes first.
       removed.sort(Comparator.comparing(usable::contains));
+      // Replace a replica within its zone where possible, so that no step crowds a zone.
+      for (int i = 0; i < Math.min(added.size(), removed.size()); i++) {
+        for (int j = i + 1; j < added.size(); j++) {
+          if (topology.zoneOf(added.get(j)).equals(topology.zoneOf(removed.get(i)))) {
+            Collections.swap(added, i, j);
+          }
+        }
+      }
       for (int i = 0; i < Math.max(added.size(), removed.size()); i++) {
         moves.add(
             new Move(
@@ -108,44 +128,47 @@ public final class Placement {
       return;
     }
     for (Slot slot : slots) {
-      while (slot.replicas.size() > wanted) {
+      while (slot.replicas.size() > slot.wanted
+          || topology.mostInOneZone(slot.replicas) > slot.maxPerZone) {
         drop(slot);
       }
-      while (slot.replicas.size() < wanted) {
+      while (slot.replicas.size() < slot.wanted) {
         add(slot);
       }
     }
-    for (Map.Entry<String, Loads> pool : pools.entrySet()) {
-      while (pool.getValue().spread() > 1) {
-        rebalance(pool.getValue(), Set.of(pool.getKey()));
-      }
-    }
-    while (total.spread() > 1) {
-      rebalance(total, pools.keySet());
-    }
+    pools.forEach((name, loads) -> rebalance(loads, Set.of(name)));
+    rebalance(total, pools.keySet());
   }
 
-  /** Drops the group's replica on the most loaded node. */
+  /** Drops the group's replica on the most loaded node of its most crowded zone. */
   private void drop(Slot slot) {
-    Loads pool = loads(slot);
-    String fullest = slot.replicas.get(0);
-    for (String node : slot.replicas) {
-      if (Comparator.comparingInt(pool::of).thenComparingInt(total::of).compare(node, fullest)
-          > 0) {
-        fullest = node;
-      }
-    }
+    String fullest =
+        Collections.max(
+            slot.replicas,
+            Comparator.<String>comparingInt(node -> topology.inZoneOf(node, slot.replicas))
+                .thenComparingInt(loads(slot)::of)
+                .thenComparingInt(total::of));
     slot.replicas.remove(fullest);
     count(slot, fullest, -1);
+  }
+
+  /**
+   * Returns whether a group may have a replica on {@code to}, in place of that on {@code from}, if
+   * any.
+   */
+  private boolean fits(Slot slot, @Nullable String from, String to) {
+    int freed = from != null && topology.zoneOf(from).equals(topology.zoneOf(to)) ? 1 : 0;
+    return !slot.replicas.contains(to)
+        && topology.inZoneOf(to, slot.replicas) - freed < slot.maxPerZone;
   }
 
   /** Adds a replica on the first preferred node below its share, or else the least loaded. */
   private void add(Slot slot) {
     Loads pool = loads(slot);
-    int share = (pool.groups * wanted + usable.size() - 1) / usable.size();
+    int share = (pool.groups * slot.wanted + usable.size() - 1) / usable.size();
     String chosen = null;
     for (String node : slot.preferences) {
-      if (!slot.replicas.contains(node)) {
+      if (fits(slot, null, node)) {
         if (pool.of(node) < share) {
           chosen = node;
           break;
@@ -163,43 +186,50 @@ public final class Placement {
     count(slot, chosen, 1);
   }
 
-  /**
-   * Moves one replica from a most loaded node to a least loaded one. Such a replica always exists,
-   * because the first node holds a group that the second does not. When balancing the totals, it
-   * comes from a pool of which the first node holds more, so that every pool stays balanced.
-   */
+  /** Moves replicas until none can move to a node that has at least two fewer. */
   private void rebalance(Loads loads, Set<String> within) {
-    int maxLoad = loads.maxLoad();
+    int gap = loads.spread();
+    while (gap > 1) {
+      gap = moveOne(loads, within, gap) ? loads.spread() : gap - 1;
+    }
+  }
+
+  /**
+   * Moves one replica between two nodes whose loads differ by {@code gap}, and returns whether the
+   * zones allowed that. When balancing the totals, the replica comes from a pool of which the first
+   * node holds more, so that every pool stays balanced.
+   */
+  private boolean moveOne(Loads loads, Set<String> within, int gap) {
     int minLoad = loads.minLoad();
     Slot best = null;
     String from = "";
     String to = "";
     long bestCost = Long.MAX_VALUE;
     for (Slot slot : slots) {
-      if (within.contains(slot.group.pool())) {
-        for (String full : slot.replicas) {
-          for (String empty : slot.preferences) {
-            if (loads.of(full) == maxLoad
-                && loads.of(empty) == minLoad
-                && loads(slot).of(full) > loads(slot).of(empty)
-                && !slot.replicas.contains(empty)
-                && cost(slot, full, empty) < bestCost) {
-              best = slot;
-              from = full;
-              to = empty;
-              bestCost = cost(slot, full, empty);
-            }
+      for (String full : slot.replicas) {
+        if (!within.contains(slot.group.pool()) || loads.of(full) - gap < minLoad) {
+          continue;
+        }
+        for (String empty : slot.preferences) {
+          if (loads.of(full) - loads.of(empty) == gap
+              && loads(slot).of(full) > loads(slot).of(empty)
+              && fits(slot, full, empty)
+              && cost(slot, full, empty) < bestCost) {
+            best = slot;
+            from = full;
+            to = empty;
+            bestCost = cost(slot, full, empty);
           }
         }
       }
     }
     if (best == null) {
-      throw new IllegalStateException(
-          "cannot find a replica to move in pools " + within + " on nodes " + usable);
+      return false;
     }
     best.replicas.set(best.replicas.indexOf(from), to);
     count(best, from, -1);
     count(best, to, 1);
+    return true;
   }
 
   /**
@@ -226,7 +256,12 @@ public final class Placement {
     final List<String> preferences;
     final List<String> replicas = new ArrayList<>();
 
-    Slot(PlacedGroup group, List<String> preferences) {
+    final int wanted;
+    final int maxPerZone;
+
+    Slot(PlacedGroup group, List<String> preferences, int wanted, int maxPerZone) {
+      this.wanted = wanted;
+      this.maxPerZone = maxPerZone;
       this.group = group;
       this.preferences = preferences;
     }

@@ -9,6 +9,7 @@ import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,8 @@ final class PendingCommand {
   void applied(long index, Result result) {
     if (result instanceof Result.Locked) {
       failed(Failures.lockConflict());
+    } else if (KeyspaceStateMachine.NOT_SERVING.equals(result)) {
+      failed(KeyspaceStateMachine.NOT_SERVING.toException());
     } else if (ENDED.compareAndSet(this, 0, 1)) {
       completion.applied(index, result);
     }

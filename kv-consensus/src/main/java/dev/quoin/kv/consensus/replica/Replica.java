@@ -124,6 +124,11 @@ public final class Replica implements AutoCloseable {
       return CompletableFuture.failedFuture(stalled());
     }
     KeyspaceStateMachine machine = applier.machine();
+    if (machine != null
+        && !machine.isServing()
+        && !KeyspaceStateMachine.ignoresRole(submission.command())) {
+      return CompletableFuture.failedFuture(KeyspaceStateMachine.NOT_SERVING.toException());
+    }
     KvException refusal = machine == null ? null : sessions.refusal(submission, machine);
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
@@ -305,7 +310,7 @@ public final class Replica implements AutoCloseable {
     batcher.expire(now);
     applier.tick(now);
     KeyspaceStateMachine machine = leaderState();
-    if (machine != null) {
+    if (machine != null && machine.isServing()) {
       sessions.tick(machine);
       expiries.tick(machine);
     }
@@ -317,7 +322,7 @@ public final class Replica implements AutoCloseable {
    */
   public void protectLeases() {
     KeyspaceStateMachine machine = applier.machine();
-    if (machine != null && machine.hasExpiring()) {
+    if (machine != null && machine.hasExpiring() && machine.isServing()) {
       jumps.tick(leading);
     }
   }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.transaction;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
@@ -33,10 +35,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Coordinates the two-phase commit of transactions that span several Raft groups. A transaction
  * within one group needs no coordinator; see {@link TransactionPlan#ofOneGroup}.
  *
- * <p>All participants except the last are prepared one at a time, in order of group number, which
- * prevents deadlocks. The last participant, the <i>decider</i>, evaluates its checks, executes its
- * steps and records the decision in a single log entry. The coordinator then sends the outcome to
- * the prepared participants.
+ * <p>All participants except the last are prepared one at a time, in the {@linkplain Lineage#order
+ * order} of their groups, which prevents deadlocks. The last participant, the <i>decider</i>,
+ * evaluates its checks, executes its steps and records the decision in a single log entry. The
+ * coordinator then sends the outcome to the prepared participants.
  *
  * <p>If the coordinator fails, the prepared participants resolve the transaction by asking the
  * decider.
@@ -49,12 +51,6 @@ public final class TransactionCoordinator {
 
   /** The number of decision records to delete in one batch. */
   private static final int FORGET_BATCH_SIZE = 16;
-
-  /**
-   * Added to the index of a failed check that is stored in a session by {@link Command.Decline}. It
-   * marks the index as relative to the request; the decider's other results index its own checks.
-   */
-  private static final int DECLINED_OFFSET = 1 << 24;
 
   private record Resolved(long decider, TransactionId id) {}
 
@@ -73,14 +69,19 @@ public final class TransactionCoordinator {
     this.numbers = new AtomicLong(KeyHash.of(Bytes.utf8(cluster.node())));
   }
 
-  /** Commits a transaction over several groups, of which {@code decider} has the highest number. */
+  /** Commits a transaction over several groups, of which {@code decider} is the last in order. */
   public CompletableFuture<Answer> commit(
       RoutingContext routing, Request.Transact request, long decider) {
     return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
   }
 
   private CompletableFuture<Applied> send(long group, Submission submission, long deadlineNanos) {
-    return cluster.shard(group).submit(submission, deadlineNanos);
+    try {
+      return cluster.shard(group).submit(submission, deadlineNanos);
+    } catch (KvException e) {
+      // A recovery or the end of a split has removed the group since the transaction began.
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /**
@@ -124,7 +125,14 @@ public final class TransactionCoordinator {
       this.request = request;
       this.decider = decider;
       this.failedCheck = failedCheck;
-      this.plan = TransactionPlan.of(routing, request.checks(), steps(), failedCheck, decider);
+      this.plan =
+          TransactionPlan.of(
+              routing,
+              request.checks(),
+              steps(),
+              failedCheck,
+              decider,
+              cluster.catalog().lineage().order());
       this.id =
           new TransactionId(
               HybridLogicalClock.at(cluster.time().latestMillis() + DECISION_TIMEOUT.toMillis()),
@@ -240,7 +248,7 @@ public final class TransactionCoordinator {
               applied -> {
                 advanceReadToken(decider, applied);
                 if (applied.result() instanceof Result.Transacted done) {
-                  if (done.failedCheck() < DECLINED_OFFSET) {
+                  if (done.failedCheck() < Command.Decline.OFFSET) {
                     return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
                   resolve(0);
@@ -255,7 +263,7 @@ public final class TransactionCoordinator {
       int check = stored.failedCheck();
       return answer(
           new Result.Transacted(
-              check < DECLINED_OFFSET ? check : check - DECLINED_OFFSET, List.of()));
+              check < Command.Decline.OFFSET ? check : check - Command.Decline.OFFSET, List.of()));
     }
 
     /** Finishes with a decision, or retries if the attempt was aborted. */
@@ -311,7 +319,7 @@ public final class TransactionCoordinator {
           ? CompletableFuture.completedFuture(answer(done))
           : send(
                   decider,
-                  routing.submission(new Command.Decline(DECLINED_OFFSET + check)),
+                  routing.submission(new Command.Decline(Command.Decline.OFFSET + check)),
                   routing.deadlineNanos())
               .thenApply(
                   applied -> {

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -44,14 +45,16 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
    * @param failedCheck the check that must fail for the "otherwise" branch, or -1 if all checks
    *     must hold
    * @param decider the group that records the decision; it takes part even if it has no work
+   * @param order the order in which groups are prepared
    */
   static TransactionPlan of(
       RoutingContext routing,
       List<Check> checks,
       List<Request> steps,
       int failedCheck,
-      long decider) {
-    TransactionPlan plan = new TransactionPlan(new TreeMap<>());
+      long decider,
+      Comparator<Long> order) {
+    TransactionPlan plan = new TransactionPlan(new TreeMap<>(order));
     plan.at(decider);
     for (int i = 0; i < checks.size(); i++) {
       if (failedCheck < 0 || failedCheck == i) {
@@ -105,8 +108,9 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
   }
 
   /** Returns the groups that a transaction reads or writes. */
-  public static SortedSet<Long> groups(RoutingContext routing, Request.Transact request) {
-    SortedSet<Long> groups = new TreeSet<>();
+  public static SortedSet<Long> groups(
+      RoutingContext routing, Request.Transact request, Comparator<Long> order) {
+    SortedSet<Long> groups = new TreeSet<>(order);
     request.checks().forEach(check -> groups.addAll(groups(routing, check)));
     for (Request part : request.parts()) {
       KeyspaceRoute keyspace = routing.keyspace(String.valueOf(part.keyspace()));
@@ -118,9 +122,23 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
   /** Returns the single operation that executes a transaction confined to one group. */
   public static Operation ofOneGroup(RoutingContext routing, Request.Transact request, long group) {
     Part then =
-        of(routing, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group).of(group);
+        of(
+                routing,
+                request.checks(),
+                request.then(),
+                Result.Transacted.ALL_HOLD,
+                group,
+                Comparator.naturalOrder())
+            .of(group);
     Part otherwise =
-        of(routing, List.of(), request.otherwise(), Result.Transacted.ALL_HOLD, group).of(group);
+        of(
+                routing,
+                List.of(),
+                request.otherwise(),
+                Result.Transacted.ALL_HOLD,
+                group,
+                Comparator.naturalOrder())
+            .of(group);
     return new TransactOperation(then.checks(), then.steps(), otherwise.steps());
   }
 

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.transaction;
 
+import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.replica.Applied;
@@ -44,6 +45,7 @@ public final class UnresolvedTransactions {
 
   private final Clock clock;
   private final LongFunction<Shard> shards;
+  private final Supplier<CatalogState> catalog;
   private final Set<Work> inFlight = ConcurrentHashMap.newKeySet();
 
   /** When this node first saw each lock. The lock's own timestamp may come from a wrong clock. */
@@ -51,7 +53,9 @@ public final class UnresolvedTransactions {
 
   private record Work(long group, TransactionId id) {}
 
-  public UnresolvedTransactions(Clock clock, LongFunction<Shard> shards) {
+  public UnresolvedTransactions(
+      Clock clock, LongFunction<Shard> shards, Supplier<CatalogState> catalog) {
+    this.catalog = catalog;
     this.clock = clock;
     this.shards = shards;
   }
@@ -145,7 +149,13 @@ public final class UnresolvedTransactions {
         .thenCompose(resolved -> submit(group, new Command.Forget(id)));
   }
 
-  private CompletableFuture<Applied> submit(long group, Command command) {
+  private CompletableFuture<Applied> submit(long named, Command command) {
+    CatalogState state = catalog.get();
+    long group = state.lineage().afterRecoveries(named);
+    if (state.lineage().isRetired(group) && !state.groups().containsKey(group)) {
+      // The parent of a split is removed only once it has no lock and no commit to pass on.
+      return CompletableFuture.completedFuture(new Applied(0, new Result.Aborted()));
+    }
     return shards
         .apply(group)
         .submit(Submission.of(command), clock.nanos() + COMMAND_TIMEOUT.toNanos());

@@ -19,6 +19,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
@@ -171,7 +172,8 @@ class CatalogPropertyTest {
       assertThat(steps).as("seed %d", seed).isLessThan(1_000);
     }
     CatalogState state = catalog.state();
-    List<Move> left = Placement.moves(state.placed(), state.usable(), Placement.COPIES);
+    List<Move> left =
+        Placement.moves(state.placed(), Topology.of(state.usable(), Placement.COPIES));
     assertThat(left).isEmpty();
     for (Group group : state.groups().values()) {
       assertThat(state.usable()).as("seed %d", seed).containsAll(group.replicas());

@@ -21,7 +21,7 @@ class LeadersTest {
     for (int i = 0; i < groups; i++) {
       fresh.add(new PlacedGroup(i, "p", List.of()));
     }
-    return Placement.place(fresh, nodes, Placement.COPIES);
+    return Placement.place(fresh, Topology.of(nodes, Placement.COPIES));
   }
 
   private static Set<String> nodes(int count) {
@@ -36,9 +36,9 @@ class LeadersTest {
   private static int settle(
       List<PlacedGroup> groups, Map<Long, String> leaders, Collection<String> nodes) {
     int steps = 0;
-    for (Handover next = Leaders.next(groups, leaders, nodes);
+    for (Handover next = Leaders.next(groups, leaders, Topology.of(nodes, Placement.COPIES));
         next != null;
-        next = Leaders.next(groups, leaders, nodes)) {
+        next = Leaders.next(groups, leaders, Topology.of(nodes, Placement.COPIES))) {
       assertThat(leaders.put(next.group(), next.node())).isNotEqualTo(next.node());
       assertThat(steps++).as("it goes on for ever: %s", next).isLessThan(1_000);
     }
@@ -109,14 +109,16 @@ class LeadersTest {
   void whoIsAboutToGoIsRelievedByTheOneThatLeadsLeast() {
     List<PlacedGroup> groups = place(2, nodes(3));
     Map<Long, String> leaders = Map.of(0L, "n1", 1L, "n2");
-    assertThat(Leaders.next(groups, leaders, nodes(3))).isNull();
-    assertThat(Leaders.next(groups, leaders, Set.of("n2", "n3"))).isEqualTo(new Handover(0, "n3"));
+    assertThat(Leaders.next(groups, leaders, Topology.of(nodes(3), Placement.COPIES))).isNull();
+    assertThat(Leaders.next(groups, leaders, Topology.of(Set.of("n2", "n3"), Placement.COPIES)))
+        .isEqualTo(new Handover(0, "n3"));
   }
 
   @Test
   void nothingIsHandedOverWhereNobodyIsThereOrNobodyLeads() {
     List<PlacedGroup> groups = place(12, nodes(3));
-    assertThat(Leaders.next(groups, Map.of(1L, "n1"), Set.of())).isNull();
-    assertThat(Leaders.next(groups, Map.of(), nodes(3))).isNull();
+    assertThat(Leaders.next(groups, Map.of(1L, "n1"), Topology.of(Set.of(), Placement.COPIES)))
+        .isNull();
+    assertThat(Leaders.next(groups, Map.of(), Topology.of(nodes(3), Placement.COPIES))).isNull();
   }
 }

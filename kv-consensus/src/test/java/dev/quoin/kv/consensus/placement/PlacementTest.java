@@ -79,16 +79,17 @@ class PlacementTest {
   void aNewPoolIsSpreadEvenly() {
     for (int nodes = 1; nodes <= 9; nodes++) {
       for (int shards : new int[] {1, 2, 12, 64}) {
-        List<PlacedGroup> placed = Placement.place(fresh("p", 1, shards), nodes(nodes), COPIES);
+        List<PlacedGroup> placed =
+            Placement.place(fresh("p", 1, shards), Topology.of(nodes(nodes), COPIES));
         assertSound(nodes + " nodes, " + shards + " shards", placed, nodes(nodes));
-        assertThat(Placement.moves(placed, nodes(nodes), COPIES)).isEmpty();
+        assertThat(Placement.moves(placed, Topology.of(nodes(nodes), COPIES))).isEmpty();
       }
     }
   }
 
   @Test
   void withoutNodesNothingIsPlaced() {
-    assertThat(Placement.place(fresh("p", 1, 1), Set.of(), COPIES))
+    assertThat(Placement.place(fresh("p", 1, 1), Topology.of(Set.of(), COPIES)))
         .containsExactly(new PlacedGroup(1, "p", List.of()));
   }
 
@@ -96,10 +97,10 @@ class PlacementTest {
   void theOrderInWhichThingsAreGivenIsNothing() {
     List<PlacedGroup> groups = fresh("p", 1, 40);
     List<String> nodes = new ArrayList<>(nodes(7));
-    List<PlacedGroup> placed = Placement.place(groups, nodes, COPIES);
+    List<PlacedGroup> placed = Placement.place(groups, Topology.of(nodes, COPIES));
     Collections.shuffle(groups, new Random(1));
     Collections.shuffle(nodes, new Random(2));
-    assertThat(Placement.place(groups, nodes, COPIES)).isEqualTo(placed);
+    assertThat(Placement.place(groups, Topology.of(nodes, COPIES))).isEqualTo(placed);
   }
 
   /**
@@ -109,9 +110,10 @@ class PlacementTest {
   void anAddedNodeGetsItsShareAndNothingElseMoves() {
     for (int nodes = 3; nodes <= 12; nodes++) {
       for (int shards : new int[] {12, 50}) {
-        List<PlacedGroup> placed = Placement.place(fresh("p", 1, shards), nodes(nodes), COPIES);
+        List<PlacedGroup> placed =
+            Placement.place(fresh("p", 1, shards), Topology.of(nodes(nodes), COPIES));
         String added = "n" + (nodes + 1) + "#1";
-        List<Move> moves = Placement.moves(placed, nodes(nodes + 1), COPIES);
+        List<Move> moves = Placement.moves(placed, Topology.of(nodes(nodes + 1), COPIES));
         assertThat(moves).hasSize(shards * COPIES / (nodes + 1));
         assertThat(moves).allSatisfy(move -> assertThat(move.add()).isEqualTo(added));
         assertThat(moves).allSatisfy(move -> assertThat(move.remove()).isNotNull());
@@ -125,11 +127,12 @@ class PlacementTest {
     int moved = 0;
     for (int nodes = 4; nodes <= 12; nodes++) {
       for (int shards : new int[] {12, 50}) {
-        List<PlacedGroup> placed = Placement.place(fresh("p", 1, shards), nodes(nodes), COPIES);
+        List<PlacedGroup> placed =
+            Placement.place(fresh("p", 1, shards), Topology.of(nodes(nodes), COPIES));
         for (String removed : nodes(nodes)) {
           Set<String> left = nodes(nodes);
           left.remove(removed);
-          List<Move> moves = Placement.moves(placed, left, COPIES);
+          List<Move> moves = Placement.moves(placed, Topology.of(left, COPIES));
           moved += moves.size();
           lost += (int) placed.stream().filter(g -> g.replicas().contains(removed)).count();
         }
@@ -146,19 +149,22 @@ class PlacementTest {
             new PlacedGroup(1, "p", List.of("n1#1", "n2#1", "gone#1")),
             new PlacedGroup(2, "p", List.of("n1#1", "gone#1", "gone#2")),
             new PlacedGroup(3, "p", List.of("n1#1", "n2#1", "n3#1")));
-    List<Move> moves = Placement.moves(groups, nodes(3), COPIES);
+    List<Move> moves = Placement.moves(groups, Topology.of(nodes(3), COPIES));
     assertThat(moves).extracting(Move::group).containsExactly(2L, 2L, 1L);
     assertThat(moves.get(2)).isEqualTo(new Move(1, "n3#1", "gone#1"));
   }
 
   @Test
   void withFewerNodesThanCopiesThereAreFewerReplicas() {
-    List<PlacedGroup> placed = Placement.place(fresh("p", 1, 4), nodes(3), COPIES);
-    List<Move> moves = Placement.moves(placed, nodes(2), COPIES);
+    List<PlacedGroup> placed = Placement.place(fresh("p", 1, 4), Topology.of(nodes(3), COPIES));
+    List<Move> moves = Placement.moves(placed, Topology.of(nodes(2), COPIES));
     assertThat(moves).hasSize(4);
     assertThat(moves).allSatisfy(move -> assertThat(move.add()).isNull());
     assertThat(moves).allSatisfy(move -> assertThat(move.remove()).isEqualTo("n3#1"));
-    assertThat(Placement.moves(Placement.place(placed, nodes(2), COPIES), nodes(3), COPIES))
+    assertThat(
+            Placement.moves(
+                Placement.place(placed, Topology.of(nodes(2), COPIES)),
+                Topology.of(nodes(3), COPIES)))
         .allSatisfy(move -> assertThat(move.remove()).isNull())
         .hasSize(4);
   }
@@ -169,9 +175,12 @@ class PlacementTest {
         List.of(
             new PlacedGroup(1, "p", List.of("n1#1", "n2#1", "n3#1", "n4#1")),
             new PlacedGroup(2, "p", List.of("n1#1", "n2#1", "n4#1")));
-    assertThat(Placement.moves(groups, nodes(4), COPIES)).extracting(Move::add).containsOnlyNulls();
-    assertThat(Placement.moves(groups, nodes(4), COPIES)).hasSize(1);
-    assertThat(Placement.moves(groups, nodes(4), COPIES).get(0).remove()).isNotEqualTo("n3#1");
+    assertThat(Placement.moves(groups, Topology.of(nodes(4), COPIES)))
+        .extracting(Move::add)
+        .containsOnlyNulls();
+    assertThat(Placement.moves(groups, Topology.of(nodes(4), COPIES))).hasSize(1);
+    assertThat(Placement.moves(groups, Topology.of(nodes(4), COPIES)).get(0).remove())
+        .isNotEqualTo("n3#1");
   }
 
   /**
@@ -191,13 +200,13 @@ class PlacementTest {
       groups.addAll(fresh("other", 100, random.nextInt(20)));
       Set<String> nodes = nodes(1 + random.nextInt(6));
       for (int change = 0; change < 8; change++) {
-        int planned = Placement.moves(groups, nodes, COPIES).size();
+        int planned = Placement.moves(groups, Topology.of(nodes, COPIES)).size();
         int carriedOut = 0;
-        List<Move> left = Placement.moves(groups, nodes, COPIES);
+        List<Move> left = Placement.moves(groups, Topology.of(nodes, COPIES));
         while (!left.isEmpty()) {
           groups = apply(groups, left.get(0));
           carriedOut++;
-          left = Placement.moves(groups, nodes, COPIES);
+          left = Placement.moves(groups, Topology.of(nodes, COPIES));
           assertThat(carriedOut).as(as).isLessThanOrEqualTo(planned + 10);
         }
         plannedInAll += planned;

@@ -141,6 +141,53 @@ public interface Command {
     }
   }
 
+  /**
+   * A step of a pool's split. Each names the attempt that it belongs to, and a group rejects the
+   * steps of earlier attempts, so a step may be sent twice or arrive late. Needs {@link
+   * Feature#ELASTIC_POOLS}.
+   */
+  sealed interface SplitStep extends Command {}
+
+  /**
+   * Changes the group's role. The result is {@link Result.Updated}, with the number of transactions
+   * that are prepared here or, once the group is sealed, whose decision it must still pass on.
+   */
+  record SetRole(long attempt, ShardRole role) implements SplitStep {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.SET_ROLE).number(attempt).number(role.number());
+    }
+  }
+
+  /** Starts an attempt on a child. The result is {@link Result.Filled}. */
+  record ResumeFill(long attempt) implements SplitStep {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.RESUME_FILL).number(attempt);
+    }
+  }
+
+  /**
+   * Stores the page with the number {@code step}, from 1, in a child. The result is {@link
+   * Result.Filled}.
+   */
+  record Fill(long attempt, long step, CopyPage page) implements SplitStep {
+    @Override
+    public void encode(BinaryWriter out) {
+      page.write(out.octet(CommandCodec.FILL).number(attempt).number(step));
+    }
+
+    @Override
+    public boolean addsData() {
+      return true;
+    }
+
+    @Override
+    public long notBefore() {
+      return page.time();
+    }
+  }
+
   /** One group's part in the two-phase commit of a transaction over several groups. */
   sealed interface TwoPhase extends Command {}
 
@@ -242,6 +289,12 @@ public interface Command {
    * committed, the session returns that attempt's result instead.
    */
   record Decline(int failedCheck) implements TwoPhase {
+    /**
+     * Added to the index of the failed check. It marks the index as relative to the request; the
+     * decider's other results index its own checks.
+     */
+    public static final int OFFSET = 1 << 24;
+
     @Override
     public void encode(BinaryWriter out) {
       out.octet(CommandCodec.DECLINE).number(failedCheck);

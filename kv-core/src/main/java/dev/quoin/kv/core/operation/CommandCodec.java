@@ -42,6 +42,9 @@ public final class CommandCodec {
   static final int PURGE = 21;
   static final int ADVANCE = 23;
   static final int COMBINED_WRITES = 24;
+  static final int SET_ROLE = 26;
+  static final int RESUME_FILL = 27;
+  static final int FILL = 28;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -105,6 +108,9 @@ public final class CommandCodec {
       case ABORT -> new Command.Abort(TransactionCodec.id(in));
       case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), in.number());
       case FORGET -> new Command.Forget(TransactionCodec.id(in));
+      case SET_ROLE -> new Command.SetRole(in.number(), ShardRole.read(in));
+      case RESUME_FILL -> new Command.ResumeFill(in.number());
+      case FILL -> new Command.Fill(in.number(), in.number(), CopyPage.read(in));
       default -> Operation.Type.decode(type, in);
     };
   }

@@ -164,6 +164,25 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     return count;
   }
 
+  /** Measures the unexpired entries among the first {@link #MAX_PAGE_BYTES} of a range. */
+  Query.ReadSize.Size size(KeyRange range, long now) {
+    long bytes = 0;
+    long examined = 0;
+    try (Cursor cursor = engine.scan(table, ScanRange.forward(range))) {
+      while (cursor.next()) {
+        Bytes key = cursor.key();
+        if (examined >= MAX_PAGE_BYTES) {
+          return new Query.ReadSize.Size(bytes, key);
+        }
+        Bytes stored = cursor.value();
+        examined += key.length() + stored.length();
+        Entry entry = unexpired(key, stored, now);
+        bytes += entry == null ? 0 : key.length() + entry.value().length();
+      }
+    }
+    return new Query.ReadSize.Size(bytes, null);
+  }
+
   /** Returns whether an entry of this keyspace, or the lease that owns it, has expired. */
   public boolean isExpired(ValueHeader header, long now) {
     return hasEnded(header.expiresAtMillis(), now);

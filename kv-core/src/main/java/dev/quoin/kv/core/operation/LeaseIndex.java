@@ -2,9 +2,11 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.ByteBuffer;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * key                                 value
  * FE | keyspace                       the last fencing token
- * FF | keyspace | lease               end in ms | number | where pruning continues
+ * FF | keyspace | lease               end in ms | number | span, if any | where pruning continues
  * FF | keyspace | lease | entry key   a member; long keys are cut as in ExpiryIndex
  * </pre>
  *
@@ -39,20 +41,37 @@ public final class LeaseIndex {
 
   private static final int REAPED_PER_STEP = 500;
 
-  /** The value of a lease's record. */
-  private record State(long endMillis, long number, Bytes pruneFrom) {
+  /**
+   * The value of a lease's record.
+   *
+   * @param span 0, or the shard count of the pool before the first split that this record crossed.
+   *     All descendants of that shard have the record, and a renewal must reach each of them
+   */
+  private record State(long endMillis, long number, int span, Bytes pruneFrom) {
     private static final int FIXED_BYTES = 2 * Long.BYTES;
 
     static State of(Bytes value) {
       ByteBuffer fields = value.asByteBuffer();
+      // A member's key starts with LEASE, and a shard count never does.
+      boolean hasSpan = value.length() > FIXED_BYTES && value.byteAt(FIXED_BYTES) != LEASE;
       return new State(
-          fields.getLong(), fields.getLong(), value.slice(FIXED_BYTES, value.length()));
+          fields.getLong(),
+          fields.getLong(),
+          hasSpan ? fields.getShort() : 0,
+          Bytes.copyOf(fields));
+    }
+
+    State until(long end, Bytes nextToPrune) {
+      return new State(end, number, span, nextToPrune);
     }
 
     Bytes encode() {
-      return Bytes.copyOf(
-              ByteBuffer.allocate(FIXED_BYTES).putLong(endMillis).putLong(number).flip())
-          .concat(pruneFrom);
+      ByteBuffer fields =
+          ByteBuffer.allocate(FIXED_BYTES + Short.BYTES).putLong(endMillis).putLong(number);
+      if (span != 0) {
+        fields.putShort((short) span);
+      }
+      return Bytes.copyOf(fields.flip()).concat(pruneFrom);
     }
   }
 
@@ -96,7 +115,51 @@ public final class LeaseIndex {
           case RELEASE -> release(command, view);
           case TOKEN -> token(command, view);
         };
-    return new Result.Updated(null, number);
+    Edit.Lease.Action action = command.edit().action();
+    boolean renews = action == Edit.Lease.Action.ATTACH || action == Edit.Lease.Action.RENEW;
+    State state = renews && number != 0 ? state(lockedBy(command), view) : null;
+    return new Result.Updated(
+        state == null || state.span() == 0 ? null : new Version(state.span(), 0), number);
+  }
+
+  /**
+   * Returns the span of the record that a lease edit has renewed, or 0 if it has none. A lease edit
+   * has no version to return, so its response carries the span there.
+   */
+  public static int span(Response.Updated renewed) {
+    return renewed.version() == null ? 0 : (int) renewed.version().index();
+  }
+
+  /** Returns the value of a lease's record after the split of a pool of {@code shards}. */
+  static Bytes spanning(Bytes value, int shards) {
+    State state = State.of(value);
+    return state.span() != 0
+        ? value
+        : new State(state.endMillis(), state.number(), shards, state.pruneFrom()).encode();
+  }
+
+  /** Returns whether a key of the index is that of a lease's own record. */
+  static boolean isLease(Bytes key) {
+    return key.byteAt(0) == LEASE && key.length() == LEASE_KEY_BYTES;
+  }
+
+  static int keyspaceOf(Bytes lease) {
+    return lease.asByteBuffer().getInt(1);
+  }
+
+  /**
+   * Returns the entry that a record of the index is about, or null if it is about a lease or token.
+   */
+  static ExpiryIndex.@Nullable Place entryOf(Bytes key, Bytes value) {
+    if (key.byteAt(0) == TOKEN || isLease(key)) {
+      return null;
+    }
+    if (key.byteAt(0) == LEASE) {
+      return new ExpiryIndex.Place(
+          keyspaceOf(key), value.isEmpty() ? key.slice(LEASE_KEY_BYTES, key.length()) : value);
+    }
+    ExpiryIndex.Place place = ExpiryIndex.place(key, value);
+    return place.keyspace() == INDEX ? null : place;
   }
 
   private static long attach(LeaseOperation command, @Nullable StoredEntry entry, WriteView view) {
@@ -104,7 +167,7 @@ public final class LeaseIndex {
     State state = state(lease, view);
     if (state == null) {
       // Shards share no keys, so the key's hash gives each shard's record a different number.
-      state = new State(0, KeyHash.of(command.key()) >>> 1 | 1, Bytes.EMPTY);
+      state = new State(0, KeyHash.of(command.key()) >>> 1 | 1, 0, Bytes.EMPTY);
     } else if (state.endMillis() <= now(view)) {
       view.remove(command.keyspace(), command.key());
       return 0;
@@ -120,7 +183,7 @@ public final class LeaseIndex {
     }
     long end = Math.max(state.endMillis(), now(view) + command.edit().millis());
     if (end != state.endMillis()) {
-      save(lease, new State(end, state.number(), state.pruneFrom()), view);
+      save(lease, state.until(end, state.pruneFrom()), view);
     }
     return state.number();
   }
@@ -132,7 +195,7 @@ public final class LeaseIndex {
       return 0;
     }
     Bytes pruneFrom = prune(command, lease, state.pruneFrom(), view);
-    save(lease, new State(now(view) + command.edit().millis(), state.number(), pruneFrom), view);
+    save(lease, state.until(now(view) + command.edit().millis(), pruneFrom), view);
     return state.number();
   }
 
@@ -193,7 +256,7 @@ public final class LeaseIndex {
       view.remove(INDEX, lease);
       return false;
     }
-    int keyspace = lease.asByteBuffer().getInt(1);
+    int keyspace = keyspaceOf(lease);
     for (Bytes member : members) {
       Bytes key = entryKey(member, view);
       view.put(
@@ -230,7 +293,7 @@ public final class LeaseIndex {
       }
       State state = state(lease, view);
       if (state != null && state.endMillis() > before) {
-        save(lease, new State(state.endMillis() + jump, state.number(), state.pruneFrom()), view);
+        save(lease, state.until(state.endMillis() + jump, state.pruneFrom()), view);
         extended++;
       }
       next = KeyRange.prefix(lease).to();

@@ -5,6 +5,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -155,6 +156,52 @@ public sealed interface Query {
     @Override
     public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
       return new Response.Counted(reader == null ? 0 : reader.count(range, now, checkDeadline));
+    }
+  }
+
+  /**
+   * Reads a {@link CopyPage} from the parent of a split, which is returned as {@link
+   * Response.Exported}.
+   */
+  record ReadCopy(CopyPage.Position from) implements Query {
+    @Override
+    public int keyspace() {
+      return ReadChanges.NO_KEYSPACE;
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      from.write(out.octet(QueryCodec.READ_COPY).number(keyspace()));
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      throw new IllegalArgumentException("a copy reads all tables, not one keyspace");
+    }
+  }
+
+  /** Measures the first entries of a range. The response is an encoded {@link Size}. */
+  record ReadSize(int keyspace, KeyRange range) implements Query {
+    /**
+     * The size of some keys and values, and the key after them, or null at the end of the range.
+     */
+    public record Size(long bytes, @Nullable Bytes next) {
+      public static Size of(Response response) {
+        BinaryReader in = new BinaryReader(((Response.Exported) response).answer(), "size");
+        return new Size(in.number(), in.optional("next", in.remaining()));
+      }
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      CommandCodec.range(out.octet(QueryCodec.READ_SIZE).number(keyspace), range);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      Size size = reader == null ? new Size(0, null) : reader.size(range, now);
+      return new Response.Exported(
+          new BinaryWriter().number(size.bytes()).optional(size.next()).finish());
     }
   }
 

@@ -18,6 +18,8 @@ public final class QueryCodec {
   static final int COUNT = 4;
   static final int GET_EXPIRY = 5;
   static final int READ_CHANGES = 6;
+  static final int READ_COPY = 7;
+  static final int READ_SIZE = 8;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
@@ -43,7 +45,9 @@ public final class QueryCodec {
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
-          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 6)");
+          case READ_COPY -> new Query.ReadCopy(CopyPage.Position.read(in));
+          case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 8)");
         };
     in.end();
     return query;

@@ -158,6 +158,9 @@ public sealed interface Result {
   /** A prepared transaction has locked the command's keys. It had no effect; retry it. */
   record Locked() implements Result {}
 
+  /** A child of a split has stored its parent's rows up to a position. */
+  record Filled(CopyPage.Position position) implements Result {}
+
   /** The command succeeded and has no further result. */
   record Done() implements Result {}
 }

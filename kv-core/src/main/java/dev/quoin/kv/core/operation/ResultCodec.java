@@ -25,6 +25,7 @@ public final class ResultCodec {
   private static final int DECIDED = 11;
   private static final int ABORTED = 12;
   private static final int PREPARED = 13;
+  private static final int FILLED = 14;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
 
@@ -89,6 +90,8 @@ public final class ResultCodec {
     } else if (result instanceof Result.Decided decided) {
       TransactionCodec.id(decided.id(), out.octet(DECIDED)).number(decided.time());
       transacted(decided.done(), out);
+    } else if (result instanceof Result.Filled filled) {
+      filled.position().write(out.octet(FILLED));
     } else if (result instanceof Result.Prepared prepared) {
       transacted(prepared.done(), out.octet(PREPARED).number(prepared.time()));
     } else {
@@ -127,8 +130,9 @@ public final class ResultCodec {
           case LOCKED -> new Result.Locked();
           case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
           case PREPARED -> new Result.Prepared(in.number(), transacted(in));
+          case FILLED -> new Result.Filled(CopyPage.Position.read(in));
           case ABORTED -> new Result.Aborted();
-          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 13)");
+          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 14)");
         };
     in.end();
     return result;

@@ -47,6 +47,15 @@ public final class ReplicaSessions {
   private @Nullable ReplicaSession current;
 
   public ReplicaSessions(StorageEngine engine, Table table) {
+    load(engine, table);
+  }
+
+  /** Replaces the sessions with those in the table. */
+  public void load(StorageEngine engine, Table table) {
+    sessions.clear();
+    count.set(0);
+    used.clear();
+    current = null;
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       while (cursor.next()) {
         Bytes key = cursor.key();

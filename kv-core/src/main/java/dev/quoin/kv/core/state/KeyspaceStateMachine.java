@@ -19,9 +19,11 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.session.ReplicaSessions;
+import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -55,6 +57,22 @@ public final class KeyspaceStateMachine {
 
   private static final Bytes APPLIED = Bytes.utf8("applied");
 
+  /** The result of a command that reached a group on the wrong side of a split's cutover. */
+  public static final Result.Refused NOT_SERVING =
+      new Result.Refused(
+          ErrorCode.UNAVAILABLE,
+          Outcome.NOT_APPLIED,
+          "the shard is switching over in a split; retry shortly");
+
+  private static final Result.Refused OBSOLETE_STEP =
+      new Result.Refused(
+          ErrorCode.CONDITION_FAILED,
+          Outcome.NOT_APPLIED,
+          "the step does not belong to the current attempt of the split");
+
+  /** Stands for an earlier attempt of a transaction that ran in one group, before a split. */
+  private static final TransactionId UNCOORDINATED = new TransactionId(0, 0);
+
   private final StorageEngine engine;
   private final Durability durability;
   private final Tables tables;
@@ -64,6 +82,13 @@ public final class KeyspaceStateMachine {
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
   private volatile boolean keepsPrevious;
+
+  /** The role as of the last log entry that was executed. Only for the applying thread. */
+  private SplitState split;
+
+  /** The role as of the last log entry that was written. */
+  private volatile ShardRole visibleRole;
+
   private final EntryChanges changeLog = new EntryChanges();
 
   /** The changes that were executed and not yet written, or null. */
@@ -89,6 +114,8 @@ public final class KeyspaceStateMachine {
       executedIndex = appliedIndex;
       executedTimestamp = appliedTimestamp;
     }
+    this.split = SplitState.decode(engine.get(tables.meta(), SplitState.KEY));
+    this.visibleRole = split.role();
     this.sessions = new ReplicaSessions(engine, tables.session());
     this.transactions =
         new PreparedTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
@@ -108,8 +135,22 @@ public final class KeyspaceStateMachine {
 
   /** Durably marks an engine that holds only entries as a replica at log index {@code index}. */
   public static void initialize(StorageEngine engine, long index, long timestamp) {
+    initialize(engine, index, timestamp, ShardRole.SERVING);
+  }
+
+  /** Durably marks an empty engine as the child of a split, at log index {@code index}. */
+  public static void initializeChild(StorageEngine engine, long index) {
+    initialize(engine, index, 0, ShardRole.FILLING);
+  }
+
+  private static void initialize(StorageEngine engine, long index, long timestamp, ShardRole role) {
     Table meta = engine.table(MetaRecord.TABLE);
     StoreLayout.claim(engine, meta, StoreLayout.REPLICA, StoreLayout.unlogged(engine));
+    if (role != ShardRole.SERVING || engine.get(meta, SplitState.KEY) != null) {
+      engine.put(
+          meta, SplitState.KEY, SplitState.of(role, 0).encode(), StoreLayout.unlogged(engine));
+      new Tables(engine).dropChanged();
+    }
     engine.put(meta, APPLIED, applied(index, timestamp), StoreLayout.unlogged(engine));
     engine.sync();
   }
@@ -140,6 +181,19 @@ public final class KeyspaceStateMachine {
   /** Returns whether an entry has ever had an expiry or a lease here. */
   public boolean hasExpiring() {
     return tables.hasExpiring();
+  }
+
+  /** Returns false while a split keeps the group from executing the requests of clients. */
+  public boolean isServing() {
+    return visibleRole.serves();
+  }
+
+  /** Returns whether a command is one that even a group that is not serving executes. */
+  public static boolean ignoresRole(Command command) {
+    return command instanceof Command.SplitStep
+        || command instanceof Command.Abort
+        || command instanceof Command.Resolve
+        || command instanceof Command.Forget;
   }
 
   public int sessions() {
@@ -205,7 +259,9 @@ public final class KeyspaceStateMachine {
   }
 
   private List<Result> execute(LogEntry entry) {
-    if (unwritten != null && !unwritten.hasRoomForAnEntry()) {
+    ShardRole before = split.role();
+    // A child loads its sessions from the engine when it starts to serve.
+    if (unwritten != null && (!unwritten.hasRoomForAnEntry() || before == ShardRole.FILLING)) {
       write();
     }
     if (unwritten == null) {
@@ -218,7 +274,8 @@ public final class KeyspaceStateMachine {
     executedTimestamp = now;
     changeLog.begin(entry, keepsPrevious);
     overlay.beginEntry();
-    if (HybridLogicalClock.isJump(stamped, now) && entry.extendsLeases()) {
+    overlay.trackChanges(before.tracks());
+    if (HybridLogicalClock.isJump(stamped, now) && entry.extendsLeases() && before.serves()) {
       overlay.beginCommand(new ValueHeader(entry.index(), 0, now, ValueHeader.NEVER));
       overlay.extendLeases(stamped);
     }
@@ -229,6 +286,11 @@ public final class KeyspaceStateMachine {
       results.add(executeOnce(submissions.get(ordinal), now, overlay));
     }
     sessions.save(overlay::session);
+    overlay.endEntry();
+    if (before.tracks() && !split.role().tracks()) {
+      write();
+      tables.dropChanged();
+    }
     return results;
   }
 
@@ -251,6 +313,7 @@ public final class KeyspaceStateMachine {
     unwritten = null;
     appliedTimestamp = executedTimestamp;
     appliedIndex = executedIndex;
+    visibleRole = split.role();
     transactions.written();
     changeLog.markWritten();
   }
@@ -292,6 +355,7 @@ public final class KeyspaceStateMachine {
 
   /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
+    checkServing();
     return tables.export(keyspace, from, sinceMillis);
   }
 
@@ -311,12 +375,28 @@ public final class KeyspaceStateMachine {
    * @throws KvException TOO_LARGE, DEADLINE_EXCEEDED, or a read failure of the engine
    */
   public Response read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
+    if (query instanceof Query.ReadCopy copy) {
+      if (!visibleRole.tracks()) {
+        throw OBSOLETE_STEP.toException();
+      }
+      return new Response.Exported(
+          ParentRows.read(engine, tables, copy.from(), appliedTimestamp)
+              .write(new BinaryWriter())
+              .finish());
+    }
+    checkServing();
     return query.execute(
         tables.reader(query.keyspace()),
         tables.hasExpiring()
             ? Math.max(hybridTime, appliedTimestamp)
             : KeyspaceReader.NOTHING_EXPIRES,
         Tables.deadlineCheck(isTimedOut));
+  }
+
+  private void checkServing() {
+    if (!isServing()) {
+      throw NOT_SERVING.toException();
+    }
   }
 
   /**
@@ -357,11 +437,18 @@ public final class KeyspaceStateMachine {
   }
 
   private Result executeOnce(Submission submission, long now, Overlay overlay) {
+    if (!split.role().serves() && !ignoresRole(submission.command())) {
+      return NOT_SERVING;
+    }
     if (submission.session() == Submission.NO_SESSION) {
       return execute(submission.command(), now, overlay);
     }
     Result earlierResult = sessions.earlierResult(submission, now);
-    if (earlierResult != null) {
+    if (earlierResult instanceof Result.Transacted done
+        && done.failedCheck() < Command.Decline.OFFSET
+        && submission.command() instanceof Command.TwoPhase) {
+      return new Result.Decided(UNCOORDINATED, 0, done);
+    } else if (earlierResult != null) {
       return earlierResult;
     }
     Result result = execute(submission.command(), now, overlay);
@@ -390,11 +477,39 @@ public final class KeyspaceStateMachine {
     } else if (command instanceof Command.Purge purge) {
       overlay.mute();
       return execute(purge.removal(), now, overlay);
+    } else if (command instanceof Command.SplitStep step) {
+      return execute(step, overlay);
+    } else if (command instanceof Command.Prepare && split.role() == ShardRole.DRAINING) {
+      return new Result.Aborted();
     } else if (command instanceof Command.TwoPhase part) {
       return transactions.execute(part, now, overlay);
     } else if (transactions.isLocked(command)) {
       return new Result.Locked();
     }
     return ((Operation) command).execute(overlay);
+  }
+
+  private Result execute(Command.SplitStep step, Overlay overlay) {
+    boolean seals = step instanceof Command.SetRole set && set.role() == ShardRole.SEALED;
+    if (!split.accepts(step) || (seals && transactions.prepared() > 0)) {
+      return OBSOLETE_STEP;
+    }
+    boolean wasFilling = split.role() == ShardRole.FILLING;
+    split = split.after(step);
+    overlay.raw(tables.meta(), SplitState.KEY, split.encode());
+    overlay.trackChanges(split.role().tracks());
+    if (step instanceof Command.Fill fill) {
+      fill.page()
+          .rows()
+          .forEach(row -> overlay.raw(tables.copied(row.table()), row.key(), row.stored()));
+    }
+    if (split.role() == ShardRole.FILLING) {
+      return new Result.Filled(split.position());
+    }
+    if (wasFilling) {
+      sessions.load(engine, tables.session());
+    }
+    return new Result.Updated(
+        null, seals ? transactions.decidedBefore(Long.MAX_VALUE).size() : transactions.prepared());
   }
 }

@@ -7,13 +7,17 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.WriteView;
+import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -53,6 +57,9 @@ final class Overlay implements WriteView {
   /** The maximum number of index records per sweep, so that other commands are not delayed. */
   private static final int EXPIRED_PER_STEP = 1_000;
 
+  /** The size at which a record of changed keys is full. */
+  private static final int CHANGED_BYTES = 64 << 10;
+
   private final StorageEngine engine;
   private final Tables tables;
   private final EntryChanges changeLog;
@@ -67,11 +74,22 @@ final class Overlay implements WriteView {
 
   private final Map<Bytes, Optional<Bytes>> sessions = new TreeMap<>();
   private final Map<Bytes, Optional<Bytes>> transactions = new TreeMap<>();
+  private final List<RawRow> rawRows = new ArrayList<>();
+
+  /** The keys that the current log entry has changed, or null unless the group is being split. */
+  private @Nullable BinaryWriter changedKeys;
+
+  private int changedParts;
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
   private long expiryTime;
   private boolean isMuted;
   private long entryBytes;
   private long allBytes;
+
+  /**
+   * A row that no command reads before it is written, or its deletion if {@code stored} is null.
+   */
+  private record RawRow(Table table, Bytes key, @Nullable Bytes stored) {}
 
   /** A pending write, or a deletion if the header is null. */
   private record Change(int keyspace, Bytes key, @Nullable ValueHeader header, Bytes value) {}
@@ -86,6 +104,43 @@ final class Overlay implements WriteView {
   /** Starts a log entry and resets the size budget. */
   void beginEntry() {
     entryBytes = 0;
+    changedParts = 0;
+  }
+
+  /** Ends a log entry. */
+  void endEntry() {
+    if (changedKeys != null && changedKeys.length() > 0) {
+      saveChangedKeys(changedKeys);
+    }
+  }
+
+  /** Sets whether the keys that change are recorded for {@link ParentRows}. */
+  void trackChanges(boolean isWanted) {
+    if (isWanted != (changedKeys != null)) {
+      changedKeys = isWanted ? new BinaryWriter() : null;
+    }
+  }
+
+  private void track(int table, Bytes key) {
+    BinaryWriter keys = changedKeys;
+    if (keys != null) {
+      entryBytes += key.length();
+      if (keys.number(table + 1L).bytes(key).length() >= CHANGED_BYTES) {
+        saveChangedKeys(keys);
+      }
+    }
+  }
+
+  private void saveChangedKeys(BinaryWriter keys) {
+    Bytes key = ParentRows.changedKey(stamp.index(), changedParts++);
+    raw(tables.changed(), key, MetaRecord.seal(key, keys.finish()));
+    changedKeys = new BinaryWriter();
+  }
+
+  /** Writes a row as it is, or deletes it if {@code stored} is null. */
+  void raw(Table table, Bytes key, @Nullable Bytes stored) {
+    rawRows.add(new RawRow(table, key, stored));
+    allBytes += key.length() + (stored == null ? 0 : stored.length()) + CHANGE_BYTES;
   }
 
   /** Starts a command whose writes get this header. Expiry is evaluated at the header's time. */
@@ -188,7 +243,12 @@ final class Overlay implements WriteView {
 
   @Override
   public boolean hasRoom(int count, long keysAndValues) {
-    return entryBytes + keysAndValues + (long) count * CHANGE_BYTES <= MAX_LOG_ENTRY_BYTES;
+    long tracked =
+        changedKeys == null
+            ? 0
+            : Math.min(keysAndValues, (long) count * CommandCodec.MAX_KEY_BYTES);
+    return entryBytes + keysAndValues + tracked + (long) count * CHANGE_BYTES
+        <= MAX_LOG_ENTRY_BYTES;
   }
 
   @Override
@@ -210,6 +270,7 @@ final class Overlay implements WriteView {
   /** Writes a session record, or deletes it if {@code record} is null. */
   void session(Bytes key, @Nullable Bytes record) {
     sessions.put(key, Optional.ofNullable(record));
+    track(CopyPage.SESSIONS, key);
     allBytes += key.length() + (record == null ? 0 : record.length()) + CHANGE_BYTES;
   }
 
@@ -239,6 +300,14 @@ final class Overlay implements WriteView {
   }
 
   void writeTo(WriteBatch batch) {
+    for (RawRow row : rawRows) {
+      if (row.stored() == null) {
+        batch.delete(row.table(), row.key());
+      } else {
+        batch.put(row.table(), row.key(), row.stored());
+      }
+    }
+
     // The index has dropped the changes that later ones replaced.
     index.values().forEach(latest -> write(latest.values(), batch));
     write(changes.subList(indexed, changes.size()), batch);
@@ -283,6 +352,7 @@ final class Overlay implements WriteView {
       recordChange(change.keyspace(), change.key(), change);
     }
     changes.add(change);
+    track(change.keyspace(), change.key());
     long size = (long) change.key().length() + change.value().length() + CHANGE_BYTES;
     entryBytes += size;
     allBytes += size;

@@ -135,6 +135,11 @@ final class PreparedTransactions {
 
   // Methods for the applying thread.
 
+  /** Returns the number of transactions that are prepared and not resolved. */
+  int prepared() {
+    return held.size() - resolved.size();
+  }
+
   /** Returns whether a command has to wait for a transaction. */
   boolean isLocked(Command command) {
     return !held.isEmpty() && conflicts(ReadWriteSet.of(command), null);

@@ -8,19 +8,22 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of a replica's engine: {@code meta}, {@code session}, {@code transaction}, and one for
- * each keyspace.
+ * The tables of a replica's engine: {@code meta}, {@code session}, {@code transaction}, {@code
+ * changed} during a split, and one for each keyspace.
  */
 final class Tables {
   private static final String TRANSACTIONS = "transaction";
+  private static final String CHANGED = "changed";
 
   private final StorageEngine engine;
   private final Table meta;
@@ -47,6 +50,30 @@ final class Tables {
   /** Returns the table of two-phase commit records, creating it if necessary. */
   Table transaction() {
     return engine.table(TRANSACTIONS);
+  }
+
+  /** Returns the table of the keys that changed during a split, creating it if necessary. */
+  Table changed() {
+    return engine.table(CHANGED);
+  }
+
+  void dropChanged() {
+    if (engine.tableNames().contains(CHANGED)) {
+      engine.dropTable(changed());
+    }
+  }
+
+  /** Returns the table with this number in a {@link CopyPage}. */
+  Table copied(int number) {
+    return number == CopyPage.SESSIONS ? session : of(number);
+  }
+
+  /** Returns the numbers of the keyspaces that have a table, including the expiry index. */
+  List<Integer> keyspaces() {
+    return engine.tableNames().stream()
+        .filter(StoreLayout::isKeyspace)
+        .map(name -> Integer.parseInt(name.substring(1)))
+        .toList();
   }
 
   boolean hasTransactions() {

@@ -203,6 +203,11 @@ final class AuditLog implements AutoCloseable {
     RequestType type = RequestType.of(request);
     if (type == RequestType.CREATE_POOL) {
       fields.put("pool", ((Request.CreatePool) request).name());
+    } else if (type == RequestType.ADMINISTER) {
+      Request.Administer command = (Request.Administer) request;
+      fields.put("action", command.action().name().toLowerCase(Locale.ROOT));
+      fields.put("target", command.target());
+      fields.put("number", Long.toString(command.number()));
     } else if (type == RequestType.CHANGE_NODE) {
       fields.put("node", ((Request.ChangeNode) request).node());
     } else if (type.scope() == RequestType.Scope.KEYS) {

@@ -6,9 +6,10 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.message.Feature;
@@ -18,8 +19,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.Names;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,7 +68,7 @@ final class CatalogOperations {
   CompletableFuture<Answer> createPool(RoutingContext routing, Request.CreatePool create) {
     Names.check("pool", create.name());
     CatalogState state = cluster.catalog();
-    CatalogState.Pool first = state.pools().get(firstPool(routing.map()));
+    CatalogState.Pool first = state.pools().get(firstPool());
     if (first == null || !(create.engine().isEmpty() || create.engine().equals(first.engine()))) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
@@ -82,36 +81,50 @@ final class CatalogOperations {
           ErrorCode.INVALID_ARGUMENT,
           "shards: %s (expected: 1 to %s)".formatted(shards, MAX_SHARDS));
     }
-    List<PlacedGroup> groups = new ArrayList<>(state.placed());
-    for (long group = state.lastGroup() + 1; group <= state.lastGroup() + shards; group++) {
-      groups.add(new PlacedGroup(group, create.name(), List.of()));
-    }
-    List<List<String>> replicas =
-        Placement.place(groups, state.usable(), Placement.COPIES).stream()
-            .filter(placed -> placed.group() > state.lastGroup())
-            .map(PlacedGroup::replicas)
-            .toList();
+    int copies = copies(create, state);
     return change(
         routing,
-        new CatalogCommand.CreatePool(create.name(), first.engine(), replicas, create.mode()));
+        new CatalogCommand.CreatePool(
+            create.name(),
+            first.engine(),
+            state.place(create.name(), shards, copies),
+            create.mode(),
+            copies));
+  }
+
+  private static int copies(Request.CreatePool create, CatalogState state) {
+    int copies = create.replicas() == 0 ? Placement.COPIES : create.replicas();
+    if (copies == Placement.COPIES) {
+      return copies;
+    }
+    if (copies != Placement.MAX_COPIES || create.mode() != PoolMode.RAFT) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "replicas: %s (expected: 3, or 5 in raft mode)".formatted(copies));
+    } else if (state.usable().size() < copies) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "%s replicas need as many nodes, but the cluster has %s; add nodes first"
+              .formatted(copies, state.usable().size()));
+    }
+    return copies;
   }
 
   CompletableFuture<Answer> create(RoutingContext routing, Request.CreateKeyspace create) {
-    return change(routing, creation(routing, create, CatalogCommand.CreateKeyspace.NO_LIMIT));
+    return change(routing, creation(create, CatalogCommand.CreateKeyspace.NO_LIMIT));
   }
 
   /** Creates a keyspace if fewer than {@code limit} exist (enforced from feature level 6). */
   CompletableFuture<Answer> create(
       RoutingContext routing, Request.CreateKeyspace create, int limit) {
     return cluster
-        .change(creation(routing, create, limit), routing.deadlineNanos())
+        .change(creation(create, limit), routing.deadlineNanos())
         .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
   }
 
-  private CatalogCommand creation(
-      RoutingContext routing, Request.CreateKeyspace create, int limit) {
+  private CatalogCommand creation(Request.CreateKeyspace create, int limit) {
     boolean isEnforced = cluster.catalog().featureLevel() >= Feature.KEYSPACE_LIMIT.level();
-    String pool = create.pool().isEmpty() ? firstPool(routing.map()) : create.pool();
+    String pool = create.pool().isEmpty() ? firstPool() : create.pool();
     return new CatalogCommand.CreateKeyspace(
         create.name(),
         pool,
@@ -121,12 +134,11 @@ final class CatalogOperations {
         isEnforced ? limit : CatalogCommand.CreateKeyspace.NO_LIMIT);
   }
 
-  /** Returns the oldest pool, which has the lowest group numbers. */
-  private static String firstPool(ShardMap map) {
-    return map.pools().values().stream()
-        .filter(pool -> !pool.name().equals(CatalogState.CATALOG_POOL))
-        .min(Comparator.comparingLong(pool -> pool.shards().get(0).group()))
-        .map(ShardMap.Pool::name)
+  /** Returns the name of the oldest pool. */
+  private String firstPool() {
+    return cluster.catalog().dataPools().stream()
+        .map(CatalogState.Pool::name)
+        .findFirst()
         .orElse("");
   }
 
@@ -142,6 +154,50 @@ final class CatalogOperations {
           case DRAIN -> new CatalogCommand.DrainNode(change.node(), change.force());
           case REMOVE -> new CatalogCommand.RemoveNode(change.node());
         });
+  }
+
+  CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
+    String target = command.target();
+    if (!target.isEmpty()) {
+      Names.check("target", target);
+    }
+    long deadline = routing.deadlineNanos();
+    return switch (command.action()) {
+      case SPLIT_POOL ->
+          cluster
+              .split(target, command.number(), deadline)
+              .thenCompose(started -> cluster.spread(cluster.catalog().epoch(), deadline))
+              .thenApply(known -> Answer.of(Response.Done.INSTANCE));
+      case CANCEL_SPLIT -> change(routing, new CatalogCommand.CancelSplit(target));
+      case CANCEL_MOVE -> change(routing, new CatalogCommand.CancelMove(command.number()));
+      case RESUME_MOVES -> change(routing, new CatalogCommand.ResumeMoves());
+      case BEGIN_MAINTENANCE -> change(routing, new CatalogCommand.SetMaintenance(target, true));
+      case END_MAINTENANCE -> change(routing, new CatalogCommand.SetMaintenance(target, false));
+      case SET_QUOTA -> change(routing, new CatalogCommand.SetQuota(target, command.number()));
+      case RECOVER_GROUP -> change(routing, recovery(command.number(), target));
+      case COMPACT ->
+          throw KvException.notApplied(
+              ErrorCode.UNSUPPORTED, "this node does not compact on request");
+    };
+  }
+
+  private CatalogCommand recovery(long group, String survivor) {
+    ClusterHealth health = cluster.health();
+    CatalogState.Group known = cluster.catalog().groups().get(group);
+    List<String> holders =
+        known == null
+            ? List.of()
+            : known.replicas().stream().map(id -> new NodeId(id).name()).toList();
+    if (known != null
+        && (!health.withoutMajority().contains(group) || health.unreachable().contains(survivor))) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          health.unreachable().contains(survivor)
+              ? "node " + survivor + " does not respond; recover from a node that runs"
+              : "group " + group + " has a majority and needs no recovery");
+    }
+    return new CatalogCommand.RecoverGroup(
+        group, survivor, holders.stream().filter(health.unreachable()::contains).toList());
   }
 
   CompletableFuture<Answer> finishUpgrade(RoutingContext routing) {

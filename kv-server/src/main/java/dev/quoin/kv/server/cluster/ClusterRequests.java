@@ -34,6 +34,8 @@ public final class ClusterRequests implements RequestService {
   private final Supplier<Map<String, String>> facts;
   private final Executor executor;
   private final Shards shards;
+  private final Cutovers cutovers;
+  private final SplitLeases leases;
   private final MultiShardOperations multiShard;
   private final CatalogOperations catalog;
   private final SessionRegistration sessions;
@@ -62,13 +64,15 @@ public final class ClusterRequests implements RequestService {
     this.facts = facts;
     this.executor = executor;
     this.shards = new Shards(cluster);
+    this.cutovers = shards.cutovers();
+    this.leases = new SplitLeases(cluster, cutovers);
     this.multiShard = new MultiShardOperations(shards);
     this.catalog = new CatalogOperations(cluster, keyspaces.valueLimitBytes());
     this.sessions = new SessionRegistration(shards, clock);
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
-    this.watches = new ClusterWatches(shards, unknown, clock);
+    this.watches = new ClusterWatches(shards, unknown, barrier, clock);
   }
 
   @Override
@@ -102,9 +106,31 @@ public final class ClusterRequests implements RequestService {
     boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
     if (type == RequestType.MANY) {
       many(routing, (Request.Many) request, receiver);
-    } else if (!isPutOrDelete || !DirectWrite.start(shards, routing, request, receiver)) {
-      receiver.await(answer(routing, request));
+      return;
     }
+    Answer moved = cutovers.redirect(routing, request);
+    if (moved != null) {
+      receiver.answer(moved);
+    } else if (cutovers.isBehind(routing, request)) {
+      receiver.await(
+          barrier
+              .pass(routing.deadlineNanos())
+              .thenCompose(current -> answerAcrossSplits(routing.withMap(shards.map()), request)));
+    } else if (!isPutOrDelete || !DirectWrite.start(shards, routing, request, receiver)) {
+      receiver.await(answerAcrossSplits(routing, request));
+    }
+  }
+
+  private CompletableFuture<Answer> answerAcrossSplits(RoutingContext routing, Request request) {
+    if (!cutovers.lineage().isChanging()) {
+      return answer(routing, request);
+    }
+    return cutovers.across(
+        routing,
+        now -> {
+          Answer moved = cutovers.redirect(now, request);
+          return moved == null ? answer(now, request) : CompletableFuture.completedFuture(moved);
+        });
   }
 
   /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
@@ -116,10 +142,24 @@ public final class ClusterRequests implements RequestService {
   @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
     RoutingContext routing = RoutingContext.of(context, shards.map());
+    Answer moved = cutovers.redirect(routing, scan);
+    if (moved != null) {
+      return new DeferredScan(
+          CompletableFuture.completedFuture(false), () -> pages(routing, scan), moved.response());
+    }
+    return cutovers.isBehind(routing, scan)
+        ? new DeferredScan(
+            barrier.pass(routing.deadlineNanos()).thenApply(current -> true),
+            () -> pages(routing.withMap(shards.map()), scan),
+            EmptyKeyspace.respond(scan))
+        : pages(routing, scan);
+  }
+
+  private Pages pages(RoutingContext routing, Request.Scan scan) {
     return UnknownKeyspaces.isUnknown(routing, scan)
         ? new DeferredScan(
             unknown.find(routing, scan),
-            () -> scan(context, scan),
+            () -> pages(routing.withMap(shards.map()), scan),
             routing.envelope(Answer.of(EmptyKeyspace.respond(scan))))
         : new MergedPages(shards, routing, scan, executor);
   }
@@ -148,16 +188,34 @@ public final class ClusterRequests implements RequestService {
       case COUNT -> multiShard.count(routing, (Request.Count) request);
       case DELETE_RANGE -> multiShard.deleteRange(routing, (Request.DeleteRange) request);
       case OPEN_SESSION -> sessions.open(routing, (Request.OpenSession) request);
-      case CREATE_POOL -> catalog.createPool(routing, (Request.CreatePool) request);
+      case CREATE_POOL -> {
+        shards.checkFeatures(request);
+        yield catalog.createPool(routing, (Request.CreatePool) request);
+      }
       case CREATE_KEYSPACE -> catalog.create(routing, (Request.CreateKeyspace) request);
       case DROP_KEYSPACE -> catalog.drop(routing, (Request.DropKeyspace) request);
       case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
       case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
+      case ADMINISTER -> administer(routing, (Request.Administer) request);
       case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
       case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
       case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
+  }
+
+  /**
+   * Decides on the current catalog, because the operator may have just changed it through another
+   * node.
+   */
+  private CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
+    return barrier
+        .pass(routing.deadlineNanos())
+        .thenCompose(
+            current -> {
+              shards.checkFeatures(command);
+              return catalog.administer(routing, command);
+            });
   }
 
   private CompletableFuture<Answer> readKey(RoutingContext routing, Request read) {
@@ -176,6 +234,7 @@ public final class ClusterRequests implements RequestService {
     KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
     Operation operation = Operation.of(keyspace, write, MultiShardOperations.REMOVED_PER_STEP);
     shards.checkFeatures(write);
+    shards.checkQuota(keyspace, write, operation);
     // An empty batch also returns a version, which comes from the shard of the empty key.
     Bytes key = write.key();
     return shards.writeOne(
@@ -211,15 +270,25 @@ public final class ClusterRequests implements RequestService {
     shards.checkFeatures(transact);
     TransactionPlan.keyspaces(transact)
         .forEach(name -> shards.checkOrdered(routing.keyspace(name), "transactions"));
-    SortedSet<Long> groups = TransactionPlan.groups(routing, transact);
+    if (!cluster.catalog().quotas().isEmpty()) {
+      for (Request part : transact.parts()) {
+        KeyspaceRoute keyspace = routing.keyspace(String.valueOf(part.keyspace()));
+        shards.checkQuota(keyspace, part, Operation.step(keyspace, part));
+      }
+    }
+    SortedSet<Long> groups = TransactionPlan.groups(routing, transact, cutovers.lineage().order());
     long last = groups.last();
-    return groups.size() > 1
-        ? transactions.commit(routing, transact, last)
-        : shards.writeOne(
-            routing,
-            new ShardMap.Shard(last, List.of(), null),
-            transact,
-            TransactionPlan.ofOneGroup(routing, transact, last));
+    CompletableFuture<Answer> committed =
+        groups.size() > 1
+            ? transactions.commit(routing, transact, last)
+            : shards.writeOne(
+                routing,
+                new ShardMap.Shard(last, List.of(), null),
+                transact,
+                TransactionPlan.ofOneGroup(routing, transact, last));
+    return transact.needsLeases() && cutovers.lineage().hasCutoverAfter(0, null)
+        ? committed.thenCompose(answer -> leases.renewRelatives(routing, transact, answer))
+        : committed;
   }
 
   /** Executes all parts concurrently. Each write gets its own session sequence number. */

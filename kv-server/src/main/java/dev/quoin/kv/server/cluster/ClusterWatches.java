@@ -4,7 +4,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Query;
@@ -17,7 +19,9 @@ import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.watch.WatchToken;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,15 +41,25 @@ final class ClusterWatches {
   private final Shards shards;
   private final Clock clock;
   private final UnknownKeyspaces unknown;
+  private final CatalogBarrier barrier;
   private final AtomicInteger polls = new AtomicInteger();
 
-  ClusterWatches(Shards shards, UnknownKeyspaces unknown, Clock clock) {
+  ClusterWatches(Shards shards, UnknownKeyspaces unknown, CatalogBarrier barrier, Clock clock) {
+    this.barrier = barrier;
     this.shards = shards;
     this.unknown = unknown;
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch original) {
+  CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch request) {
+    return shards.cutovers().isBehind(WatchToken.decode(request.token()).positions())
+        ? barrier
+            .pass(routing.deadlineNanos())
+            .thenCompose(current -> poll(routing.withMap(shards.map()), request))
+        : poll(routing, request);
+  }
+
+  private CompletableFuture<Answer> poll(RoutingContext routing, Request.Watch original) {
     Request.Watch request = original.within(routing.deadlineNanos() - clock.nanos());
     Arguments.checkKeyspace(request.keyspace());
     KeyspaceRoute keyspace = routing.map().keyspaces().get(request.keyspace());
@@ -67,42 +81,78 @@ final class ClusterWatches {
         keyspace == null
             ? shards(routing)
             : routing.map().shards(keyspace, isInitial ? KeyRange.all() : request.range());
+    Map<Long, Long> sources = sources(targets, token);
+    boolean isInherited =
+        sources.keySet().stream().anyMatch(shards.cutovers().lineage()::isRetired);
     // Some polls hear from every shard without waiting, so that the token advances in the idle
     // shards even while one shard always has changes.
-    boolean isNonWaiting = isInitial || ((polls.incrementAndGet() * SPREAD) >>> 30) == 3;
+    boolean isNonWaiting =
+        isInitial || isInherited || ((polls.incrementAndGet() * SPREAD) >>> 30) == 3;
     List<Query.ReadChanges> queries = new ArrayList<>(targets.size());
-    for (Shard shard : targets) {
-      long from = token.positions().index(shard.group());
-      if (!isInitial && from == 0) {
-        throw KvException.notApplied(
-            ErrorCode.HISTORY_GONE,
-            "the watch token does not belong to this cluster (unknown shard %s); start a new watch, then scan the range again"
-                .formatted(shard.group()));
-      }
+    for (Map.Entry<Long, Long> source : sources.entrySet()) {
       queries.add(
           new Query.ReadChanges(
               keyspace == null ? Query.ReadChanges.NO_KEYSPACE : number,
               request.range(),
-              shard.group(),
-              from,
+              source.getKey(),
+              source.getValue(),
               request.previous(),
               Math.max(MIN_SHARD_BYTES, RESPONSE_BYTES / targets.size()),
               isNonWaiting ? 0 : request.waitMillis()));
     }
     CompletableFuture<Answer> answer =
-        new ShardPoll(
-                query -> shards.changes(query.group(), query, routing.deadlineNanos()),
-                clock,
-                queries)
+        new ShardPoll(query -> changes(query, routing.deadlineNanos()), clock, queries)
             .start()
             .thenApply(
                 parts ->
                     Answer.of(
                         new Response.Changes(
                             number, ResponseBudget.fit(parts, polls.get() & 0xFFFF))));
-    return isNonWaiting && !isInitial && request.waitMillis() > 0
+    return isNonWaiting && !isInitial && !isInherited && request.waitMillis() > 0
         ? answer.thenCompose(immediate -> pollAgainIfEmpty(routing, request, token, immediate))
         : answer;
+  }
+
+  /**
+   * Returns the groups to poll, each with its position. A shard that the token does not know is the
+   * child of a split, and follows once its parent's changes have been delivered.
+   */
+  private Map<Long, Long> sources(List<Shard> targets, WatchToken token) {
+    Lineage lineage = shards.cutovers().lineage();
+    Map<Long, Long> sources = new LinkedHashMap<>();
+    for (Shard shard : targets) {
+      long position = lineage.position(token.positions(), shard.group());
+      if (token.equals(WatchToken.NOW)) {
+        sources.put(shard.group(), Query.ReadChanges.NOW);
+        continue;
+      }
+      Lineage.Place from = lineage.locate(shard.group(), position);
+      if (position == 0) {
+        throw historyGone(
+            "the watch token does not know shard %s, which was recovered or belongs to another cluster"
+                .formatted(shard.group()));
+      } else if (!shards.exists(from.group())) {
+        throw historyGone(
+            "shard %s was split, and its changes are no longer retained".formatted(from.group()));
+      }
+      sources.put(from.group(), from.position());
+    }
+    return sources;
+  }
+
+  private static KvException historyGone(String why) {
+    return KvException.notApplied(
+        ErrorCode.HISTORY_GONE, why + "; start a new watch, then scan the range again");
+  }
+
+  /**
+   * Polls a group. Does not wait on a parent after the cutover, when the changes go to its
+   * children.
+   */
+  private CompletableFuture<Part> changes(Query.ReadChanges query, long deadlineNanos) {
+    return query.waitMillis() > 0 && shards.cutovers().lineage().isRetired(query.group())
+        ? Failure.unavailable("shard " + query.group() + " was split; poll again")
+        : shards.changes(query.group(), query, deadlineNanos);
   }
 
   /** Follows a non-waiting poll with another poll if the first found no changes. */
@@ -113,7 +163,7 @@ final class ClusterWatches {
       return CompletableFuture.completedFuture(immediate);
     }
     Request.Watch next = from(token.after(changes), request);
-    return watch(routing, next)
+    return poll(routing, next)
         .thenApply(
             later -> {
               Response.Changes more = (Response.Changes) later.response();

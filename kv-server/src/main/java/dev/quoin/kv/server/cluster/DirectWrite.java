@@ -47,7 +47,7 @@ final class DirectWrite implements Completion {
   private final RoutingContext routing;
   private final ShardMap.Shard location;
   private final Request request;
-  private final Operation operation;
+  private final Operation.OnKey operation;
   private final Receiver receiver;
 
   private DirectWrite(
@@ -55,7 +55,7 @@ final class DirectWrite implements Completion {
       RoutingContext routing,
       ShardMap.Shard location,
       Request request,
-      Operation operation,
+      Operation.OnKey operation,
       Receiver receiver) {
     this.shards = shards;
     this.routing = routing;
@@ -77,6 +77,7 @@ final class DirectWrite implements Completion {
     }
     Operation.OnKey operation = Operation.step(keyspace, request);
     shards.checkFeatures(request);
+    shards.checkQuota(keyspace, request, operation);
     ShardMap.Shard location = routing.map().shard(keyspace, operation.key());
     DirectWrite write = new DirectWrite(shards, routing, location, request, operation, receiver);
     if (!shards.trySubmit(routing, location, operation, write)) {
@@ -86,7 +87,22 @@ final class DirectWrite implements Completion {
   }
 
   private void takeGeneralPath() {
-    receiver.await(shards.writeOne(routing, location, request, operation));
+    Cutovers cutovers = shards.cutovers();
+    receiver.await(
+        cutovers.lineage().isChanging()
+            ? cutovers.across(routing, this::write)
+            : shards.writeOne(routing, location, request, operation));
+  }
+
+  private CompletableFuture<Answer> write(RoutingContext now) {
+    Answer moved = shards.cutovers().redirect(now, request);
+    return moved != null
+        ? CompletableFuture.completedFuture(moved)
+        : shards.writeOne(
+            now,
+            now.map().shard(now.keyspace(String.valueOf(request.keyspace())), operation.key()),
+            request,
+            operation);
   }
 
   @Override

@@ -43,12 +43,12 @@ final class MergedPages implements RequestService.Pages {
 
   private final Shards shards;
   private final KeyspaceRoute keyspace;
-  private final List<Shard> targets;
+  private List<Shard> targets = List.of();
   private final Consistency consistency;
   private final Executor executor;
 
   /** The fraction of a page that each shard is expected to contribute. */
-  private final double[] shares;
+  private double[] shares = {};
 
   /** Includes the read token of the pages so far, so that later pages never read older state. */
   private RoutingContext routing;
@@ -63,11 +63,10 @@ final class MergedPages implements RequestService.Pages {
     this.shards = shards;
     this.routing = routing;
     this.keyspace = routing.keyspace(request.keyspace());
-    this.targets = routing.map().shards(keyspace, scan.range());
+
     this.consistency = shards.consistency(keyspace, scan.readOptions().consistency());
     this.executor = executor;
-    this.shares = new double[targets.size()];
-    Arrays.fill(shares, 1.0 / shares.length);
+
     this.rest = scan.pageBytes(Math.min(scan.pageBytes(), StoreService.MAX_PAGE_BYTES));
     this.pages = request.pages();
   }
@@ -84,8 +83,12 @@ final class MergedPages implements RequestService.Pages {
       throw new NoSuchElementException("the scan has ended");
     }
     pages--;
+    Cutovers cutovers = shards.cutovers();
     var unused =
-        page(scan)
+        cutovers
+            .across(
+                cutovers.isOutdated(routing) ? routing.withMap(shards.map()) : routing,
+                now -> page(now, scan))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
@@ -97,7 +100,13 @@ final class MergedPages implements RequestService.Pages {
                 });
   }
 
-  private CompletableFuture<Answer> page(Scan scan) {
+  private CompletableFuture<Answer> page(RoutingContext now, Scan scan) {
+    if (targets.isEmpty() || now.map().epoch() != routing.map().epoch()) {
+      routing = now;
+      targets = now.map().shards(keyspace, scan.range());
+      shares = new double[targets.size()];
+      Arrays.fill(shares, 1.0 / shares.length);
+    }
     IntFunction<Query> queries =
         i ->
             new Query.ReadPage(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /** Operations that may span several shards. They are not atomic across shards. */
@@ -113,8 +114,26 @@ final class MultiShardOperations {
     if (targets.size() == 1) {
       return shards.writeOne(routing, targets.get(0), delete, command);
     }
+    Cutovers cutovers = shards.cutovers();
+    // Each shard crosses a split on its own, because the others may have deleted their share
+    // already.
+    return sum(
+        targets,
+        shard ->
+            cutovers.across(
+                routing,
+                now ->
+                    now.map().epoch() == routing.map().epoch()
+                        ? shards.write(now, shard, delete, command)
+                        : sum(
+                            cutovers.successors(now.map(), keyspace, shard),
+                            child -> shards.write(now, child, delete, command))));
+  }
+
+  private static CompletableFuture<Answer> sum(
+      List<Shard> targets, Function<Shard, CompletableFuture<Answer>> delete) {
     return AnswerCollector.writes(
-        targets.stream().map(shard -> shards.write(routing, shard, delete, command)).toList(),
+        targets.stream().map(delete).toList(),
         answers -> {
           long sum = 0;
           boolean more = false;

@@ -58,11 +58,17 @@ final class Shards {
   private static final long MAX_GATHERED_BYTES = HeapShare.of(8, 1 << 30);
 
   private final Cluster cluster;
+  private final Cutovers cutovers;
   private final Map<String, GatherLimit> gatherLimits = new ConcurrentHashMap<>();
   private final AtomicLong gatheredBytes = new AtomicLong();
 
   Shards(Cluster cluster) {
     this.cluster = cluster;
+    this.cutovers = new Cutovers(cluster);
+  }
+
+  Cutovers cutovers() {
+    return cutovers;
   }
 
   /** Returns the current shard map. Throws UNAVAILABLE if the cluster has not formed yet. */
@@ -91,6 +97,28 @@ final class Shards {
                 .formatted(feature.description(), feature.level(), level));
       }
     }
+  }
+
+  /**
+   * Counts a write toward its keyspace's quota. Throws NO_SPACE if it adds data to a full keyspace.
+   */
+  void checkQuota(KeyspaceRoute keyspace, Request request, Command write) {
+    Map<Integer, CatalogState.Quota> quotas = cluster.catalog().quotas();
+    CatalogState.Quota quota = quotas.isEmpty() ? null : quotas.get(keyspace.number());
+    if (quota == null || !write.addsData()) {
+      return;
+    }
+    if (quota.isExceeded()) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "keyspace %s has reached its quota of %s bytes; delete entries, or raise the quota with \"kv keyspace quota\""
+              .formatted(keyspace.name(), quota.bytes()));
+    }
+    cluster.countWrite(keyspace.number(), request.bytes());
+  }
+
+  boolean exists(long group) {
+    return cluster.catalog().groups().containsKey(group);
   }
 
   boolean hasLevel(int level) {
@@ -239,24 +267,28 @@ final class Shards {
   /**
    * Converts UNAVAILABLE into a redirect that names the leader, if one is known.
    *
-   * @param retryOnConflict repeats the operation, waiting for a transaction that has locked the
-   *     same keys
+   * @param retry repeats the operation, waiting for a transaction that has locked the same keys or
+   *     for the cutover of a split
    */
   private CompletableFuture<Answer> orRedirect(
       RoutingContext routing,
       Shard shard,
       CompletableFuture<Answer> answer,
-      Supplier<CompletableFuture<Answer>> retryOnConflict) {
+      Supplier<CompletableFuture<Answer>> retry) {
     return answer.exceptionallyCompose(
         failure -> {
           Throwable cause = Futures.unwrap(failure);
           if (cause instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED) {
             if (why.code() == ErrorCode.CONFLICT) {
-              return retryOnConflict.get();
+              return retry.get();
             } else if (why.code() == ErrorCode.UNAVAILABLE) {
               String leader = shard.leader();
               String other = cluster.node().equals(leader) ? null : leader;
-              if (other == null && shard.isEventual()) {
+              if (other == null && cutovers.lineage().isChanging(shard.group())) {
+                // Wait here for the cutover, which takes less time than the client's search for a
+                // leader.
+                return retry.get();
+              } else if (other == null && shard.isEventual()) {
                 // An eventual shard has no election to wait for; it lacks a majority.
                 return CompletableFuture.failedFuture(why);
               }

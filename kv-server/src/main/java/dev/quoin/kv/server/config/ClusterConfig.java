@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param logBytes the approximate maximum size of the log that the node's replicas share
  * @param tls the certificates for TLS between nodes, or null for plaintext
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
+ * @param zone the node's failure domain, or empty
+ * @param repairDelay how long a node must be down before its replicas are rebuilt on other nodes;
+ *     zero disables that
  */
 public record ClusterConfig(
     Map<String, Endpoint> founders,
@@ -35,7 +39,9 @@ public record ClusterConfig(
     Duration heartbeat,
     long logBytes,
     @Nullable TlsFiles tls,
-    Duration maxClockSkew) {
+    Duration maxClockSkew,
+    String zone,
+    Duration repairDelay) {
   /** The cluster ID if none is configured. */
   static final String DEFAULT_ID = "quoin";
 
@@ -45,6 +51,33 @@ public record ClusterConfig(
   /** Copies the founders into a sorted map. */
   public ClusterConfig {
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+  }
+
+  /** Creates a configuration without a zone, and with the default delay of self-repair. */
+  public ClusterConfig(
+      Map<String, Endpoint> founders,
+      String host,
+      String peerTransport,
+      Endpoint listen,
+      Endpoint peer,
+      int shards,
+      Duration heartbeat,
+      long logBytes,
+      @Nullable TlsFiles tls,
+      Duration maxClockSkew) {
+    this(
+        founders,
+        host,
+        peerTransport,
+        listen,
+        peer,
+        shards,
+        heartbeat,
+        logBytes,
+        tls,
+        maxClockSkew,
+        "",
+        Upkeep.DEFAULTS.repairDelay());
   }
 
   /** Creates a configuration with the default bound on clock skew. */
@@ -85,7 +118,7 @@ public record ClusterConfig(
   }
 
   /** Returns null for a standalone node. */
-  static @Nullable ClusterConfig read(String node, Settings settings) {
+  static @Nullable ClusterConfig read(String node, String zone, Settings settings) {
     Map<String, Endpoint> founders = founders(settings.block("founders"));
     Settings peers = settings.block("peer");
     String transport = peers.name("transport");
@@ -114,6 +147,10 @@ public record ClusterConfig(
     long logBytes = settings.size("log-size", 1 << 20, 1L << 50);
     Duration maxClockSkew =
         settings.duration("max-clock-skew", Duration.ofMillis(500), Duration.ofSeconds(5));
+    Duration repairDelay =
+        settings.text("repair-delay").equals("off")
+            ? Duration.ZERO
+            : settings.duration("repair-delay", Duration.ofSeconds(5), Duration.ofDays(365));
     settings.rejectUnknown();
     if (listen == null || founders.isEmpty()) {
       return null;
@@ -136,7 +173,9 @@ public record ClusterConfig(
         heartbeat,
         logBytes,
         tls,
-        maxClockSkew);
+        maxClockSkew,
+        zone,
+        repairDelay);
   }
 
   private static Map<String, Endpoint> founders(Settings settings) {

@@ -123,7 +123,8 @@ public record NodeConfig(
     Settings settings = layers.withEnvironment(environment);
     Settings node = settings.block("node");
     String name = node.name("name");
-    ClusterConfig cluster = ClusterConfig.read(name, settings.block("cluster"));
+    String zone = node.text("zone").isEmpty() ? "" : node.identifier("zone");
+    ClusterConfig cluster = ClusterConfig.read(name, zone, settings.block("cluster"));
     String clusterId = clusterId(node, cluster != null);
     node.rejectUnknown();
     StoreConfig store = StoreConfig.read(settings.block("store"), cluster != null);

@@ -36,7 +36,8 @@ public enum RequestKind {
   DROP_KEYSPACE,
   CHANGE_NODE,
   FINISH_UPGRADE,
-  EXPORT;
+  EXPORT,
+  ADMINISTER;
 
   /** The kinds that read entries. */
   public static final Set<RequestKind> READS =

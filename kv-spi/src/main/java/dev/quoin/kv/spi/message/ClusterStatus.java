@@ -33,6 +33,29 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   /** The prefix of the facts that describe the move of a replica; the group's number follows. */
   public static final String MOVE_FACT = "move_";
 
+  /** The prefix of the facts that describe the progress of a split; the pool's name follows. */
+  public static final String SPLIT_FACT = "split_";
+
+  /** The fact that lists the pools whose split has not reached its cutover. */
+  public static final String SPLITTING_FACT = "splitting";
+
+  /** The prefix of the facts with a keyspace's quota in bytes; the keyspace's name follows. */
+  public static final String QUOTA_FACT = "quota_";
+
+  /** The prefix of the facts with the size in bytes of a keyspace that has a quota. */
+  public static final String SIZE_FACT = "size_";
+
+  /** The prefix of the facts that inform or advise the operator, one sentence each. */
+  public static final String NOTE_FACT = "note_";
+
+  /** The fact that lists the zones of the nodes, as {@code n1=a,n2=b}. */
+  public static final String ZONES_FACT = "zones";
+
+  /**
+   * The fact that is {@code running} during a compaction on request, and then its error, if any.
+   */
+  public static final String COMPACTION_FACT = "compaction";
+
   /**
    * The status of one replication group.
    *

@@ -30,7 +30,9 @@ public enum Feature {
   COMBINED_WRITES(8, 0, "combined writes"),
   /** Nodes confirm the leaders of many groups, and read many shards, with one request. */
   SHARED_READS(8, 0, "shared reads"),
-  EXPIRING_BATCHES(9, 128, "batches with an expiry");
+  EXPIRING_BATCHES(9, 128, "batches with an expiry"),
+  /** Splits, zones, pools with five replicas, self-repair, quotas and the operator's commands. */
+  ELASTIC_POOLS(10, 256, "splits, quotas, five replicas and the commands for maintenance");
 
   /** The feature level of the first release. */
   public static final int FIRST_LEVEL = 1;
@@ -74,6 +76,8 @@ public enum Feature {
                   ? !(((Request.Put) request).options().expiry() instanceof Expiry.Never)
                   : isNeededToAcknowledge(request);
           case BATCH -> this == EXPIRING_BATCHES && ((Request.Batch) request).batch().hasExpiry();
+          case CREATE_POOL ->
+              this == ELASTIC_POOLS && ((Request.CreatePool) request).replicas() != 0;
           case DELETE -> isNeededToAcknowledge(request);
           case UPDATE -> Edit.Type.of(((Request.Update) request).edit()).feature() == this;
           case MANY -> RequestType.parts(request).stream().anyMatch(this::isNeededBy);

@@ -359,8 +359,15 @@ public sealed interface Request {
    * @param mode how the shards are replicated
    * @param shards the number of shards, or 0 for as many as the first pool has
    * @param engine the storage engine of its replicas, or empty for the nodes' default
+   * @param replicas the number of replicas of each shard, or 0 for the usual three
    */
-  record CreatePool(String name, PoolMode mode, int shards, String engine) implements Write {}
+  record CreatePool(String name, PoolMode mode, int shards, String engine, int replicas)
+      implements Write {
+    /** Creates the request for a pool with the usual three replicas. */
+    public CreatePool(String name, PoolMode mode, int shards, String engine) {
+      this(name, mode, shards, engine, 0);
+    }
+  }
 
   /**
    * Creates a keyspace. The response is {@link Response.Done}, sent once the receiving node knows
@@ -413,6 +420,46 @@ public sealed interface Request {
     @Override
     public boolean isRepeatable() {
       return true;
+    }
+  }
+
+  /** What an {@link Administer} request does, and what its fields mean. The ordinals are stable. */
+  enum Action {
+    /**
+     * Starts doubling the shards of pool {@code target}, which has {@code number} shards so far.
+     */
+    SPLIT_POOL,
+    /** Cancels the split of pool {@code target} before its new shards serve. */
+    CANCEL_SPLIT,
+    /** Cancels the move of a replica of group {@code number}, and keeps its replicas in place. */
+    CANCEL_MOVE,
+    /** Lets the replicas of all groups move again. */
+    RESUME_MOVES,
+    /** Has node {@code target} pass the leadership of its groups to other nodes. */
+    BEGIN_MAINTENANCE,
+    /** Lets node {@code target} lead groups again. */
+    END_MAINTENANCE,
+    /** Limits keyspace {@code target} to {@code number} bytes; 0 removes the limit. */
+    SET_QUOTA,
+    /** Continues group {@code number}, which has lost its majority, from node {@code target}. */
+    RECOVER_GROUP,
+    /** Starts compacting the engines of the node that receives the request. */
+    COMPACT
+  }
+
+  /**
+   * An operator's command. The response is {@link Response.Done}, sent once the command is
+   * recorded. Its work continues in the background.
+   *
+   * @param action what to do
+   * @param target the name of a pool, node or keyspace, or empty if the action needs none
+   * @param number the action's numeric argument, or 0 if it needs none
+   */
+  record Administer(Action action, String target, long number) implements Write {
+    /** Returns false for the actions that fail when they are repeated. */
+    @Override
+    public boolean isRepeatable() {
+      return action != Action.RECOVER_GROUP && action != Action.CANCEL_SPLIT;
     }
   }
 

@@ -47,7 +47,9 @@ public enum RequestType {
   CHANGE_NODE(Request.ChangeNode.class, Scope.STORE, Access.ADMIN, Cost.SHORT),
   FINISH_UPGRADE(
       Request.FinishUpgrade.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.UPDATES),
-  EXPORT(Request.Export.class, Scope.STORE, Access.ADMIN, Cost.LONG, Feature.EXPORTS);
+  EXPORT(Request.Export.class, Scope.STORE, Access.ADMIN, Cost.LONG, Feature.EXPORTS),
+  ADMINISTER(
+      Request.Administer.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.ELASTIC_POOLS);
 
   /** The data that a request addresses. */
   public enum Scope {

@@ -86,7 +86,8 @@ final class RandomResponses {
           CREATE_KEYSPACE,
           DROP_KEYSPACE,
           CHANGE_NODE,
-          FINISH_UPGRADE ->
+          FINISH_UPGRADE,
+          ADMINISTER ->
           Response.Done.INSTANCE;
       case SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalArgumentException("cannot generate a response to " + request);

@@ -77,7 +77,7 @@ final class EventualPool {
       groups.add(new PlacedGroup(state.lastGroup() + i, POOL, List.of()));
     }
     List<List<String>> replicas =
-        Placement.place(groups, state.usable(), Placement.COPIES).stream()
+        Placement.place(groups, state.topology()).stream()
             .filter(placed -> placed.pool().equals(POOL))
             .map(PlacedGroup::replicas)
             .toList();

@@ -160,9 +160,13 @@ final class RandomFaults {
         });
   }
 
-  private void losePowerBriefly(String name) {
+  boolean hasEnded() {
+    return over;
+  }
+
+  void losePowerBriefly(String name) {
     SimulatedNode node = cluster.node(name);
-    if (node.isRunning()) {
+    if (node.isRunning() && !over) {
       node.losePower();
       after(random.nextInt(20, 500), () -> start(node));
     }

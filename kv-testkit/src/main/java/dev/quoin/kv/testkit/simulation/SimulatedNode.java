@@ -1,11 +1,14 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.server.cluster.ClusterRequests;
@@ -13,13 +16,16 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -29,6 +35,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One simulated node and its disk, across restarts. */
@@ -56,6 +63,7 @@ final class SimulatedNode {
   private final SimulationOptions options;
   private final LogLimits logLimits;
   private Duration clockErrorAtStart = Duration.ZERO;
+  private final Upkeep upkeep;
   private final World world;
   private final Map<String, Endpoint> founders;
   private final SplittableRandom random;
@@ -73,8 +81,10 @@ final class SimulatedNode {
       Endpoint endpoint,
       SimulationOptions options,
       LogLimits logLimits,
+      Upkeep upkeep,
       World world,
       Map<String, Endpoint> founders) {
+    this.upkeep = upkeep;
     this.name = name;
     this.peer = peer;
     this.endpoint = endpoint;
@@ -152,7 +162,8 @@ final class SimulatedNode {
         logLimits.bytes(),
         ReplicaOptions.defaults(),
         logLimits.groups(),
-        ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
+        ClusterOptions.DEFAULT_MAX_CLOCK_SKEW,
+        upkeep);
   }
 
   private static DispatchOptions dispatch() {
@@ -240,6 +251,58 @@ final class SimulatedNode {
                       });
         });
     return changed;
+  }
+
+  /**
+   * Passes a request to this node as a transport would. Fails after the timeout if the node
+   * crashes.
+   */
+  CompletableFuture<Response> call(
+      Request request, Duration timeout, UnaryOperator<RequestContext> context) {
+    CompletableFuture<Response> result = new CompletableFuture<>();
+    var unused =
+        world
+            .time()
+            .schedule(
+                () ->
+                    result.completeExceptionally(
+                        new KvException(
+                            ErrorCode.DEADLINE_EXCEEDED,
+                            Outcome.IN_DOUBT,
+                            name + " did not respond")),
+                timeout);
+    if (running != null) {
+      running.handler.handle(
+          context.apply(RequestContext.until(world.time().nanos() + timeout.toNanos())),
+          request,
+          new FutureResponder(result));
+    }
+    return result;
+  }
+
+  private record FutureResponder(CompletableFuture<Response> result) implements Responder {
+    @Override
+    public void answer(Response response, boolean last) {
+      result.complete(response);
+    }
+
+    @Override
+    public void fail(KvException failure) {
+      result.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void onReady(Runnable task) {}
+
+    @Override
+    public boolean isCancelled() {
+      return result.isDone();
+    }
   }
 
   /** Closes all client connections. */

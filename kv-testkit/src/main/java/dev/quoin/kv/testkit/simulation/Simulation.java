@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 
 /**
  * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
- * and links fail at random. The simulation then reverts all faults, and checks that the clients'
- * results are consistent and that all replicas are equal.
+ * and links fail at random. Depending on the seed, nodes join, leave or are replaced, and a pool is
+ * split. The simulation then reverts all faults, and checks that the clients' results are
+ * consistent and that all replicas are equal.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -121,8 +122,16 @@ public final class Simulation {
     if (eventual != null) {
       eventual.begin();
     }
+    Replayer replayer = clients > 0 && Splitter.runsIn(seed) ? new Replayer(cluster) : null;
+    if (replayer != null) {
+      replayer.next();
+    }
     plain.forEach(RandomCalls::next);
     RandomFaults faults = new RandomFaults(cluster);
+    Splitter splitter = Splitter.runsIn(seed) ? new Splitter(cluster, faults) : null;
+    if (splitter != null) {
+      splitter.begin();
+    }
     if (membership == MembershipChange.FROM_ONE) {
       faults.assumeNoRedundancy();
     }
@@ -131,12 +140,16 @@ public final class Simulation {
     cluster.run(length);
     faults.end();
     cluster.until("every shard to have a leader again", cluster::isServing);
+    cluster.until("the splits to finish", () -> splitter == null || splitter.hasEnded());
     cluster.until("replica placement to settle", cluster::isSettled);
     cluster.run(Duration.ofSeconds(1));
     // Each client must succeed again now, and often enough for the checks to be meaningful.
     for (RandomTransactions client : others) {
       int goal = Math.max(MIN_CALLS, client.calls() - client.failures());
       cluster.until("transactions to succeed", () -> client.calls() - client.failures() > goal);
+    }
+    if (replayer != null) {
+      replayer.end();
     }
     plain.forEach(RandomCalls::end);
     others.forEach(RandomTransactions::end);
@@ -152,7 +165,11 @@ public final class Simulation {
     if (!others.isEmpty()) {
       transactions.check(RandomTransactions.read(cluster.client(), LISTS));
     }
-    watcher.check(observed, contents(cluster));
+    Map<Bytes, Bytes> contents = contents(cluster);
+    watcher.check(observed, contents);
+    if (replayer != null) {
+      replayer.check(contents);
+    }
     if (eventual != null) {
 
       for (String keyspace : List.of(EventualPool.FAST, EventualPool.STRONG)) {

@@ -6,7 +6,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -23,7 +27,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A deterministic simulated cluster into which a test can inject faults. Simulated time passes only
@@ -47,7 +53,13 @@ public final class VirtualCluster implements AutoCloseable {
   /** More events than this at one instant indicate a livelock. */
   private static final int MAX_EVENTS_PER_INSTANT = 1_000_000;
 
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+  /** Removes the parents of a split soon, so that a short run covers that too. */
+  static final Upkeep QUICK_UPKEEP =
+      new Upkeep("", Upkeep.DEFAULTS.repairDelay(), Duration.ofSeconds(2));
+
   private static final int FIRST_PORT = 7_000;
 
   private final World world;
@@ -59,7 +71,12 @@ public final class VirtualCluster implements AutoCloseable {
 
   private boolean settled;
 
-  private VirtualCluster(SimulationOptions options, LogLimits logLimits, int founding, long seed) {
+  private VirtualCluster(
+      SimulationOptions options,
+      LogLimits logLimits,
+      Function<String, Upkeep> upkeep,
+      int founding,
+      long seed) {
     this.world = new World(seed);
     Map<String, Endpoint> peers = new TreeMap<>();
     Map<String, Endpoint> founders = new TreeMap<>();
@@ -76,7 +93,9 @@ public final class VirtualCluster implements AutoCloseable {
           Endpoint endpoint = new Endpoint(World.HOST, peer.port() + 1);
           world.name(endpoint, name);
           nodes.put(
-              name, new SimulatedNode(name, peer, endpoint, options, logLimits, world, founders));
+              name,
+              new SimulatedNode(
+                  name, peer, endpoint, options, logLimits, upkeep.apply(name), world, founders));
         });
   }
 
@@ -92,7 +111,17 @@ public final class VirtualCluster implements AutoCloseable {
 
   static VirtualCluster start(
       SimulationOptions options, LogLimits logLimits, int founding, long seed) {
-    VirtualCluster cluster = new VirtualCluster(options, logLimits, founding, seed);
+    return start(options, logLimits, node -> QUICK_UPKEEP, founding, seed);
+  }
+
+  /** Starts a cluster in which {@code upkeep} gives each node its zone and delays. */
+  static VirtualCluster start(
+      SimulationOptions options,
+      LogLimits logLimits,
+      Function<String, Upkeep> upkeep,
+      int founding,
+      long seed) {
+    VirtualCluster cluster = new VirtualCluster(options, logLimits, upkeep, founding, seed);
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
     cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
@@ -318,21 +347,42 @@ public final class VirtualCluster implements AutoCloseable {
     }
   }
 
-  /** Returns whether the newest catalog has no pending replica moves. */
+  /** Returns the newest catalog of any running node. */
+  CatalogState catalog() {
+    return nodes.values().stream()
+        .map(SimulatedNode::cluster)
+        .filter(Objects::nonNull)
+        .map(Cluster::catalog)
+        .max(Comparator.comparingLong(CatalogState::epoch))
+        .orElse(CatalogState.EMPTY);
+  }
+
+  /** Returns whether the newest catalog has no pending replica moves, splits or lost nodes. */
   boolean isSettled() {
-    CatalogState newest =
-        nodes.values().stream()
-            .map(SimulatedNode::cluster)
-            .filter(Objects::nonNull)
-            .map(Cluster::catalog)
-            .max(Comparator.comparingLong(CatalogState::epoch))
-            .orElse(null);
+    CatalogState newest = catalog();
     // Cached, because this is called after every event and computing a placement is expensive.
-    if (newest != null && newest.epoch() != evaluatedEpoch) {
+    if (newest.epoch() != evaluatedEpoch) {
       evaluatedEpoch = newest.epoch();
-      settled = newest.isSettled();
+      settled =
+          newest.isBootstrapped()
+              && newest.isSettled()
+              && !newest.lineage().isChanging()
+              && newest.nodes().values().stream().noneMatch(node -> node.traits().isLost());
     }
-    return newest != null && settled;
+    return settled;
+  }
+
+  /** Sends a request to a random node, bypassing the client. */
+  CompletableFuture<Response> call(Request request, UnaryOperator<RequestContext> context) {
+    List<SimulatedNode> all = List.copyOf(nodes.values());
+    List<SimulatedNode> running = all.stream().filter(SimulatedNode::isRunning).toList();
+    List<SimulatedNode> choices = running.isEmpty() ? all : running;
+    return choices.get(world.random().nextInt(choices.size())).call(request, CALL_TIMEOUT, context);
+  }
+
+  /** Runs a task after this much simulated time. */
+  void after(long millis, Runnable task) {
+    var unused = world.time().schedule(task, Duration.ofMillis(millis));
   }
 
   /** Heals all network faults. */

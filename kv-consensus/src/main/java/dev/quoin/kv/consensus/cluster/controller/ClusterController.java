@@ -1,11 +1,15 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Split;
+import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.CatalogBootstrap;
+import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
@@ -14,14 +18,17 @@ import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /**
  * Runs the cluster-wide tasks that belong to the leader of the catalog or of a group. It persists
  * nothing: each step is derived from the catalog, so a new leader continues where the old one
- * stopped. Not thread-safe.
+ * stopped. {@link #tick} must not be called concurrently; the other methods are thread-safe.
  */
 public final class ClusterController {
   /** How many heartbeats the cluster must be stable for before leadership is rebalanced. */
@@ -38,6 +45,11 @@ public final class ClusterController {
   private final MoveExecutor moves;
   private final LeaderBalancer balancer;
   private final KeyspacePurger purger;
+  private final LostNodes lost;
+  private final UsageReports usage;
+  private final SplitPlanner planner;
+  private final SplitExecutor splits;
+  private final QuotaKeeper quotas;
   private final Clock clock;
   private long ledSinceNanos;
   private CompletableFuture<?> bootstrap = CompletableFuture.completedFuture(null);
@@ -49,7 +61,9 @@ public final class ClusterController {
       PeerNodes peerNodes,
       CatalogClient catalog,
       PeerCalls calls,
-      Replication replication) {
+      Replication replication,
+      CatalogView view,
+      LongFunction<Shard> shards) {
     this.directory = directory;
     this.options = options;
     this.engine = parts.engine().name();
@@ -62,6 +76,13 @@ public final class ClusterController {
     Duration stablePeriod = options.heartbeat().multipliedBy(STABLE_HEARTBEATS);
     this.balancer = new LeaderBalancer(clock, stablePeriod, peerNodes, calls, replication, self);
     this.purger = new KeyspacePurger(clock, replication.groups());
+    Remote remote = new Remote(parts.platform(), view, catalog, shards);
+    this.lost =
+        new LostNodes(clock, options.upkeep().repairDelay(), options.node(), peerNodes, catalog);
+    this.usage = new UsageReports(options.node(), parts.platform(), calls, replication);
+    this.planner = new SplitPlanner(remote, usage);
+    this.splits = new SplitExecutor(remote, options.upkeep().parentRetention());
+    this.quotas = new QuotaKeeper(remote, usage);
   }
 
   public void tick(CatalogState state) {
@@ -69,6 +90,11 @@ public final class ClusterController {
       moves.tick(state);
       balancer.tick(state);
       purger.tick(state);
+      CatalogReplica own = replication.catalog();
+      boolean leads = own != null && own.member().leads();
+      lost.tick(state, leads);
+      splits.tick(state, leads);
+      quotas.tick(state, leads);
       return;
     }
     CatalogReplica catalog = replication.catalog();
@@ -82,6 +108,33 @@ public final class ClusterController {
                   CatalogBootstrap.command(founding, options, engine, peerNodes.lastHeartbeats()))
               .handle((result, failure) -> result);
     }
+  }
+
+  /** Implements {@link Cluster#split}. */
+  public CompletableFuture<?> split(String pool, long shards, long deadlineNanos) {
+    return planner.start(pool, shards, deadlineNanos);
+  }
+
+  /** Counts a write to a keyspace that has a quota. */
+  public void admit(int keyspace, long bytes) {
+    usage.admit(keyspace, bytes);
+  }
+
+  /** Implements {@link Cluster#splits}. */
+  public Map<String, String> splits(CatalogState state) {
+    Map<String, String> byPool = new TreeMap<>();
+    for (Split split : state.lineage().splits()) {
+      String progress = splits.describe(split);
+      if (progress != null) {
+        byPool.put(split.pool(), progress);
+      }
+    }
+    return byPool;
+  }
+
+  /** Implements {@link Cluster#keyspaceBytes}. */
+  public Map<Integer, Long> keyspaceBytes() {
+    return quotas.sizes();
   }
 
   /** Returns whether every founder has sent a heartbeat, and with it its feature level. */

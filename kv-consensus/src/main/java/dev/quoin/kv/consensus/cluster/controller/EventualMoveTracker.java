@@ -57,8 +57,9 @@ final class EventualMoveTracker {
     String add = active.move().add();
     String remove = active.move().remove();
     if (active.stage() == Stage.ADDING && add != null) {
-      boolean isLost = isLost(add);
-      if (ring.self().equals(add)
+      boolean isLost = isLost(add) || state.pinned().contains(group);
+      if (!isLost
+          && ring.self().equals(add)
           && isCurrent(group, state)
           && hasSyncedWithMajority(group, members.before(), active.number())) {
         return new FinishStep(group, Stage.ADDING);

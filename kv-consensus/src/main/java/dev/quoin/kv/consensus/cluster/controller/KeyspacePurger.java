@@ -46,7 +46,7 @@ final class KeyspacePurger {
     }
     for (GroupReplica replica : groups.all()) {
       long group = replica.member().group().id();
-      if (!replica.member().leads()) {
+      if (!replica.member().leads() || !replica.machine().isServing()) {
         empty.remove(group);
         continue;
       }

@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.placement.Leaders;
 import dev.quoin.kv.consensus.placement.Leaders.Handover;
+import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -77,6 +78,9 @@ final class LeaderBalancer {
     Map<String, NodeHeartbeat> live = peerNodes.live();
     Map<Long, String> leaders = leaders(live);
     Set<String> eligible = eligible(live);
+    if (state.isInMaintenance(self.name())) {
+      eligible.remove(self.text());
+    }
     boolean settled =
         leaders.equals(lastSeen)
             && state.moves().isEmpty()
@@ -86,7 +90,11 @@ final class LeaderBalancer {
       lastSeen = leaders;
       changedNanos = clock.nanos();
     } else if (clock.nanos() - changedNanos >= stablePeriod.toNanos()) {
-      Handover next = Leaders.next(state.placed(), leaders, eligible);
+      Map<String, String> zones = new TreeMap<>();
+      state.nodes().values().stream()
+          .filter(node -> eligible.contains(node.id()))
+          .forEach(node -> zones.put(node.id(), node.traits().zone()));
+      Handover next = Leaders.next(state.placed(), leaders, new Topology(zones, state::copies));
       String leader = next == null ? null : leaders.get(next.group());
       if (next != null && leader != null) {
         inFlight = requestTransfer(new NodeId(leader), next);

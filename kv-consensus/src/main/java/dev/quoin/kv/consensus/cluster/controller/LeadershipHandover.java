@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership away from a node that is shutting down, so that clients need not wait for an
- * election, or whose disk is full.
+ * election, whose disk is full, or that is in maintenance.
  */
 public final class LeadershipHandover {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

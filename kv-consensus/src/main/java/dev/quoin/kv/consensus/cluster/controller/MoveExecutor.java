@@ -115,7 +115,7 @@ final class MoveExecutor {
     Group group = state.groups().get(active.move().group());
     if (member != null && member.leads() && !member.isChanging() && group != null) {
       var unused = member.refresh();
-      stepRaftMove(active, progress, group, member);
+      stepRaftMove(active, progress, group, member, state.pinned().contains(group.number()));
     }
   }
 
@@ -141,7 +141,8 @@ final class MoveExecutor {
     starting = submit(new StartMove(move));
   }
 
-  private void stepRaftMove(ActiveMove active, Progress progress, Group group, GroupMember member) {
+  private void stepRaftMove(
+      ActiveMove active, Progress progress, Group group, GroupMember member, boolean isCancelled) {
     Move move = active.move();
     NodeId added = move.add() == null ? null : new NodeId(move.add()).joined(active.number());
     NodeId removed = move.remove() == null ? null : group.member(move.remove());
@@ -150,7 +151,7 @@ final class MoveExecutor {
             active.stage(),
             added,
             removed,
-            newReplica(move, progress, member),
+            isCancelled ? new MoveStep.NewReplica(false, true) : newReplica(move, progress, member),
             member.self(),
             member.members(),
             member.voters());

@@ -31,7 +31,10 @@ sealed interface MoveStep {
   /** Waits; there is nothing to do yet. */
   record Await() implements MoveStep {}
 
-  /** Whether the new replica has caught up, and whether its node is unreachable for too long. */
+  /**
+   * Whether the new replica has caught up, and whether it is given up: cancelled, or unreachable
+   * for too long.
+   */
   record NewReplica(boolean ready, boolean lost) {}
 
   /**

@@ -62,7 +62,7 @@ public final class EventualRing implements PeerDirectory {
     String first = null;
     for (String id : members(group)) {
       if (isLive(id)) {
-        if (!isBehind(id, group)) {
+        if (!isBehind(id, group) && !(id.equals(self()) && view.state().isInMaintenance(node()))) {
           return Members.name(id);
         }
         first = first == null ? Members.name(id) : first;

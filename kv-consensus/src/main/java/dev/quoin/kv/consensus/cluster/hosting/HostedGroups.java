@@ -129,7 +129,14 @@ public final class HostedGroups implements AutoCloseable {
     NodeId wanted = state.member(group, self.text());
     NodeId stored = RestoredGroup.member(parts.log().group(group));
     CatalogState.Group known = state.groups().get(group);
-    if (stored != null && !stored.equals(wanted)) {
+    FirstState first = new FirstState(parts, self, state);
+    long successor = state.lineage().afterRecoveries(group);
+    if (successor != group && (first.isNeeded(successor) || inFlight.containsKey(successor))) {
+      // The recovery still needs this replica's data.
+      return;
+    } else if (known != null && first.isNeeded(group)) {
+      begin(spec(group, known, self), first);
+    } else if (stored != null && !stored.equals(wanted)) {
       if (known != null
           && state.isEventual(group)
           && !eventual.has(group)
@@ -144,9 +151,30 @@ public final class HostedGroups implements AutoCloseable {
     }
   }
 
+  private static GroupSpec spec(long group, CatalogState.Group known, NodeId member) {
+    return new GroupSpec(
+        group, known.pool(), member, known.originalMembers().stream().map(NodeId::new).toList());
+  }
+
+  private void begin(GroupSpec spec, FirstState first) {
+    Long lost = state.lineage().recoveries().get(spec.number());
+    if (lost != null && inFlight.containsKey(lost)) {
+      return;
+    }
+    run(
+        spec.number(),
+        () -> {
+          GroupReplica replaced = lost == null ? null : replicas.remove(lost);
+          if (replaced != null) {
+            replaced.close();
+          }
+          first.write(spec);
+          open(spec);
+        });
+  }
+
   private void open(long group, CatalogState.Group known, NodeId member) {
-    List<NodeId> originals = known.originalMembers().stream().map(NodeId::new).toList();
-    GroupSpec spec = new GroupSpec(group, known.pool(), member, originals);
+    GroupSpec spec = spec(group, known, member);
     CatalogState now = state;
     run(group, now.isEventual(group) ? () -> eventual.open(spec, now) : () -> open(spec));
   }

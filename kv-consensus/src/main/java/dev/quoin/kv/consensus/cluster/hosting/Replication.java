@@ -288,6 +288,11 @@ public final class Replication implements AutoCloseable {
     return diskSpace.isFull() || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
   }
 
+  /** Returns how many bytes the replicas can add before the disk is nearly full. */
+  public long spareBytes() {
+    return diskSpace.spareBytes();
+  }
+
   public HostedGroups groups() {
     return groups;
   }

@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterOptions.InitialLayout;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -55,7 +56,9 @@ public final class CatalogBootstrap {
       groups.add(new PlacedGroup(group, InitialLayout.NAME, List.of()));
     }
     List<List<String>> shards =
-        Placement.place(groups, ids, Placement.COPIES).stream().map(PlacedGroup::replicas).toList();
+        Placement.place(groups, Topology.of(ids, Placement.COPIES)).stream()
+            .map(PlacedGroup::replicas)
+            .toList();
     return new Bootstrap(
             founding.clusterId(),
             nodes,

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoint the sender's advertised peer endpoint
  * @param epoch the epoch of its catalog
- * @param leaving whether it must not be given leadership, because it is shutting down, has failed
- *     or has a full disk
+ * @param leaving whether it must not be given leadership, because it is shutting down, has failed,
+ *     has a full disk or is in maintenance
  * @param featureLevel the highest feature level that it supports
  * @param leads the term of each group that it leads
  * @param catchingUp the applied index of each group in which it is still catching up

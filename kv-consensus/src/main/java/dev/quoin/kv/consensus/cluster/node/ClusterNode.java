@@ -16,6 +16,7 @@ import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
+import dev.quoin.kv.consensus.cluster.controller.ClusterController;
 import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover;
 import dev.quoin.kv.consensus.cluster.hosting.EventualGroups;
 import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
@@ -72,7 +73,7 @@ public final class ClusterNode implements Cluster {
   private static final Duration IDLE_MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SPREAD_TIMEOUT = Duration.ofMillis(500);
 
-  /** The interval between attempts to transfer leadership away while the disk is full. */
+  /** The interval between attempts to transfer leadership away from a running node. */
   private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration LEAD_WARNING = Duration.ofMinutes(1);
@@ -107,7 +108,7 @@ public final class ClusterNode implements Cluster {
     this.platform = parts.platform();
     this.view = new CatalogView(platform.clock());
     this.pace = new Pace(platform.clock());
-    this.unresolved = new UnresolvedTransactions(platform.clock(), this::shard);
+    this.unresolved = new UnresolvedTransactions(platform.clock(), this::shard, view::state);
     opened.add(parts.peers()::close);
     boolean complete = false;
     try {
@@ -142,7 +143,8 @@ public final class ClusterNode implements Cluster {
                   () -> report.get(),
                   this::leadersChanged,
                   pace::recordActivity,
-                  this::fail));
+                  this::fail,
+                  this::shard));
       map = new ShardMapCache(view, lifecycle.leads()::of);
       Listener listener =
           parts
@@ -209,7 +211,7 @@ public final class ClusterNode implements Cluster {
         directory.identity(),
         options.reached(),
         view.state().epoch(),
-        leaving || failure.isDone() || (local != null && local.lacksRoom()),
+        leaving || failure.isDone() || (local != null && avoidsLeading(local)),
         Feature.LATEST_LEVEL,
         local == null ? Map.of() : local.leads(),
         local == null ? Map.of() : local.catchingUp(),
@@ -246,6 +248,7 @@ public final class ClusterNode implements Cluster {
         || lifecycle.replication() == null
         || !state.isBootstrapped()
         || !state.moves().isEmpty()
+        || state.lineage().splits().stream().anyMatch(split -> split.cutover() == 0)
         || calls.retries().hasPending()
         || clock.problem() != null;
   }
@@ -271,12 +274,16 @@ public final class ClusterNode implements Cluster {
     return names;
   }
 
-  /** Transfers leadership away while the disk is full, unless the other disks are full too. */
-  private void handOverIfDiskFull() {
+  private boolean avoidsLeading(Replication local) {
+    return local.lacksRoom() || view.state().isInMaintenance(options.node());
+  }
+
+  /** Transfers leadership away while this node avoids it, unless the other nodes do too. */
+  private void handOverIfAvoiding() {
     Replication local = lifecycle.replication();
     long now = platform.clock().nanos();
     boolean isDue = handover.isDone() && now - lastHandoverNanos >= HANDOVER_INTERVAL.toNanos();
-    if (local != null && !leaving && isDue && local.lacksRoom()) {
+    if (local != null && !leaving && isDue && avoidsLeading(local)) {
       lastHandoverNanos = now;
       handover = LeadershipHandover.handOver(local, peerNodes, platform);
     }
@@ -284,7 +291,7 @@ public final class ClusterNode implements Cluster {
 
   private Duration maintain() {
     lifecycle.advance(leaving);
-    handOverIfDiskFull();
+    handOverIfAvoiding();
     CatalogState state = view.state();
     if (addresses.follow(state)) {
       file.save(state);
@@ -377,6 +384,35 @@ public final class ClusterNode implements Cluster {
       throw KvException.notApplied(ErrorCode.UNAVAILABLE, notJoinedMessage());
     }
     return calls.coordinators().claim(id);
+  }
+
+  @Override
+  public CompletableFuture<?> split(String pool, long count, long deadlineNanos) {
+    ClusterController controller = lifecycle.controller();
+    pace.recordActivity();
+    return controller == null
+        ? Failure.unavailable(notJoinedMessage())
+        : controller.split(pool, count, deadlineNanos);
+  }
+
+  @Override
+  public Map<String, String> splits() {
+    ClusterController controller = lifecycle.controller();
+    return controller == null ? Map.of() : controller.splits(view.state());
+  }
+
+  @Override
+  public void countWrite(int keyspace, long bytes) {
+    ClusterController controller = lifecycle.controller();
+    if (controller != null) {
+      controller.admit(keyspace, bytes);
+    }
+  }
+
+  @Override
+  public Map<Integer, Long> keyspaceBytes() {
+    ClusterController controller = lifecycle.controller();
+    return controller == null ? Map.of() : controller.keyspaceBytes();
   }
 
   private Shard route(long group) {

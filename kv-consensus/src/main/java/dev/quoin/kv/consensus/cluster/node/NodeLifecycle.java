@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.node;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.controller.ClusterController;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
 import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +68,8 @@ final class NodeLifecycle implements AutoCloseable {
       Supplier<Bytes> report,
       Runnable leadersChanged,
       Runnable active,
-      Consumer<Throwable> failed) {}
+      Consumer<Throwable> failed,
+      LongFunction<Shard> shards) {}
 
   private final ClusterOptions options;
   private final ClusterParts parts;
@@ -76,7 +79,7 @@ final class NodeLifecycle implements AutoCloseable {
   private final Registration registration;
   private volatile @Nullable ClusterCalls calls;
   private volatile @Nullable Replication replication;
-  private @Nullable ClusterController controller;
+  private volatile @Nullable ClusterController controller;
   private final EventualRing ring;
   private String lastWaitReason = "";
   private long nextLogNanos;
@@ -90,7 +93,11 @@ final class NodeLifecycle implements AutoCloseable {
     this.quorums = new QuorumView(context.view(), context.peerNodes(), options.node());
     this.registration =
         new Registration(
-            context.directory(), options.reached(), parts.platform(), context.failed());
+            context.directory(),
+            options.reached(),
+            options.upkeep().zone(),
+            parts.platform(),
+            context.failed());
   }
 
   /**
@@ -114,8 +121,9 @@ final class NodeLifecycle implements AutoCloseable {
         local = open(identity, current);
       }
       local.follow(context.view().state());
-      if (controller != null && !leaving) {
-        controller.tick(context.view().state());
+      ClusterController running = controller;
+      if (running != null && !leaving) {
+        running.tick(context.view().state());
       }
     }
     registration.tick(context.view().state(), current.catalog());
@@ -238,13 +246,20 @@ final class NodeLifecycle implements AutoCloseable {
             context.peerNodes(),
             current.catalog(),
             current.peers(),
-            opened);
+            opened,
+            context.view(),
+            context.shards());
     return opened;
   }
 
   private @Nullable GroupMember member(long group) {
     Replication local = replication;
     return local == null ? null : local.member(group);
+  }
+
+  /** Returns the controller, or null until the node is a member. */
+  @Nullable ClusterController controller() {
+    return controller;
   }
 
   EventualRing ring() {

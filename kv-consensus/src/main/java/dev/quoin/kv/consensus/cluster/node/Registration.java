@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.node;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Failure;
@@ -18,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node's disk id, feature level and endpoints up to date in the catalog. A node that
- * starts with an empty disk learns its incarnation from the response. {@link #tick} must not be
- * called concurrently.
+ * Keeps this node's disk id, feature level, endpoints and zone up to date in the catalog. A node
+ * that starts with an empty disk learns its incarnation from the response. {@link #tick} must not
+ * be called concurrently.
  */
 final class Registration {
 
@@ -29,6 +30,7 @@ final class Registration {
 
   private final NodeDirectory directory;
   private final Platform platform;
+  private final String zone;
   private final Consumer<Throwable> failed;
   private volatile Map<String, Endpoint> endpoints;
   private volatile boolean inFlight;
@@ -39,7 +41,12 @@ final class Registration {
    * {@code failed} receives the error if the catalog rejects this node, which is fatal.
    */
   Registration(
-      NodeDirectory directory, Endpoint reached, Platform platform, Consumer<Throwable> failed) {
+      NodeDirectory directory,
+      Endpoint reached,
+      String zone,
+      Platform platform,
+      Consumer<Throwable> failed) {
+    this.zone = zone;
     this.directory = directory;
     this.platform = platform;
     this.failed = failed;
@@ -60,17 +67,21 @@ final class Registration {
   void tick(CatalogState state, CatalogClient catalog) {
     NodeIdentity identity = directory.identity();
     long now = platform.clock().nanos();
-    if (inFlight || now - pauseUntilNanos < 0 || isUpToDate(state, identity)) {
+    if (inFlight
+        || now - pauseUntilNanos < 0
+        || (isUpToDate(state, identity) && !lacksZone(state, identity))) {
       return;
     }
     inFlight = true;
-    RegisterNode register =
-        new RegisterNode(
-            identity.node(),
-            identity.incarnation(),
-            identity.disk(),
-            Feature.LATEST_LEVEL,
-            endpoints);
+    CatalogCommand register =
+        isUpToDate(state, identity)
+            ? new CatalogCommand.SetZone(identity.node(), zone)
+            : new RegisterNode(
+                identity.node(),
+                identity.incarnation(),
+                identity.disk(),
+                Feature.LATEST_LEVEL,
+                endpoints);
     var unused =
         catalog
             .change(register, now + TIMEOUT.toNanos())
@@ -80,6 +91,13 @@ final class Registration {
                         .scheduler()
                         .execute(
                             () -> onResponse(accepted == null ? 0 : accepted.number(), failure)));
+  }
+
+  private boolean lacksZone(CatalogState state, NodeIdentity identity) {
+    CatalogState.Node known = state.nodes().get(identity.node());
+    return known != null
+        && state.featureLevel() >= Feature.ELASTIC_POOLS.level()
+        && !known.traits().zone().equals(zone);
   }
 
   private boolean isUpToDate(CatalogState state, NodeIdentity identity) {

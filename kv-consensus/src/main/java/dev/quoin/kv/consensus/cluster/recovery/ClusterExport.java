@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
@@ -19,9 +20,15 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -69,11 +76,7 @@ public final class ClusterExport implements Export {
 
   /** Returns the backup layout that corresponds to a catalog state. */
   static Layout layoutOf(CatalogState state, List<Layout.Lifetime> keyspaces, long millis) {
-    List<CatalogState.Pool> pools =
-        state.pools().values().stream()
-            .filter(pool -> !pool.name().equals(CatalogState.CATALOG_POOL))
-            .sorted(Comparator.comparing(pool -> pool.groups().get(0)))
-            .toList();
+    List<CatalogState.Pool> pools = state.dataPools();
     String id = state.clusterId();
     int end = id.indexOf(RESTORED_SEPARATOR);
     return new Layout(
@@ -108,6 +111,7 @@ public final class ClusterExport implements Export {
 
   @Override
   public Mark seal(long group, long millis) {
+    checkServing(group);
     return callAny(
         group, Stream.ofNullable(leads.of(group)).toList(), node -> node.seal(group, millis));
   }
@@ -115,13 +119,76 @@ public final class ClusterExport implements Export {
   @Override
   public Entries scan(
       long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
+    checkServing(group);
     return callAny(
         group, replicas(group), node -> node.scan(group, keyspace, from, sinceMillis, reached));
   }
 
   @Override
   public Changes changes(long group, long position, long reached) {
-    return callAny(group, replicas(group), node -> node.changes(group, position, reached));
+    checkServing(group);
+    CatalogState state = view.state();
+    Lineage.Place from = state.lineage().locate(group, position);
+    long source = from.group();
+    if (source == group) {
+      return callAny(group, replicas(group), node -> node.changes(group, from.position(), reached));
+    }
+    if (!state.groups().containsKey(source)) {
+      throw KvException.notApplied(
+          ErrorCode.HISTORY_GONE,
+          "group %s was split, and its changes are no longer retained".formatted(source));
+    }
+    Changes inherited =
+        callAny(
+            source,
+            replicas(source),
+            node -> node.changes(source, from.position(), state.lineage().end(source)));
+    return new Changes(share(inherited.rows(), source, group, state), inherited.position(), true);
+  }
+
+  /** Returns the rows of an ancestor that now belong to a group. */
+  private List<Row> share(List<Row> rows, long ancestor, long group, CatalogState state) {
+    Map<Integer, RouteRule> rules = new HashMap<>();
+    view.lifetimes()
+        .forEach(keyspace -> rules.put(keyspace.route().number(), keyspace.route().rule()));
+    List<Long> shards =
+        Objects.requireNonNull(
+                state.pools().get(Objects.requireNonNull(state.groups().get(group)).pool()))
+            .groups();
+    // The rule of a keyspace that was dropped before this node started is unknown. Its rows go to
+    // the first descendant, which a backup reads first.
+    long first =
+        shards.stream()
+            .filter(each -> state.lineage().descendsFrom(each, ancestor))
+            .findFirst()
+            .orElse(group);
+    return rows.stream()
+        .filter(
+            row -> {
+              RouteRule rule = rules.get(row.keyspace());
+              return group
+                  == (rule == null
+                      ? first
+                      : shards.get(
+                          KeyHash.shard(rule.hash(row.keyspace(), row.key()), shards.size())));
+            })
+        .map(row -> new Row(group, row.keyspace(), row.key(), row.millis(), row.stored()))
+        .toList();
+  }
+
+  /**
+   * Throws NOT_FOUND for a group that was replaced, so that the caller fetches the layout again.
+   */
+  private void checkServing(long group) {
+    CatalogState state = view.state();
+    if (state.lineage().isRetired(group) || state.lineage().afterRecoveries(group) != group) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND,
+          "group " + group + " was replaced by a split or a recovery; start the backup again");
+    } else if (state.lineage().isFilling(group)) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "this node has not learned yet that group " + group + " serves");
+    }
   }
 
   /**

@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -26,6 +27,7 @@ import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -33,26 +35,32 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the directories of all nodes of a new cluster from a backup image. The new cluster has a
  * new id and no stored addresses, so it never mixes with nodes of the old one.
  */
 public final class ClusterImport {
+  private static final long MAX_BUFFERED_BYTES = 16 << 20;
+
   private final Image image;
   private final NodeStorage storage;
   private final Map<String, NodeDirectory> nodes = new TreeMap<>();
 
-  /** Keyed by the group's number in the image. */
-  private final Map<Long, Seed> seeds = new TreeMap<>();
+  private final List<Seed> seeds = new ArrayList<>();
 
-  private @Nullable Seed current;
+  /** The shards of each keyspace, by its number. */
+  private final Map<Integer, Shards> keyspaces = new HashMap<>();
+
+  private long bufferedBytes;
+
+  private record Shards(RouteRule rule, List<Seed> seeds) {}
 
   /** The first replica of a group; the other replicas are copied from it. */
   private record Seed(
@@ -98,7 +106,7 @@ public final class ClusterImport {
     CatalogState state = catalog(founding);
     openSeeds(state, opened);
     image.replay(this::add);
-    seeds.values().forEach(this::finish);
+    seeds.forEach(this::finish);
     nodes.values().forEach(node -> writeLog(node, state));
     nodes.values().forEach(node -> node.save(node.identity().asFounder(founding)));
   }
@@ -121,7 +129,8 @@ public final class ClusterImport {
                     .forEach(group -> groups.add(new PlacedGroup(group, pool.name(), List.of()))));
     List<PlacedGroup> placed =
         Placement.place(
-            groups, nodes.keySet().stream().map(ClusterImport::id).toList(), Placement.COPIES);
+            groups,
+            Topology.of(nodes.keySet().stream().map(ClusterImport::id).toList(), Placement.COPIES));
     Catalog catalog = new Catalog();
     for (Layout.Pool pool : layout.pools()) {
       List<List<String>> shards =
@@ -154,15 +163,19 @@ public final class ClusterImport {
   private void openSeeds(CatalogState state, Closers opened) {
     for (Layout.Pool pool : image.layout().pools()) {
       List<Long> numbers = Objects.requireNonNull(state.pools().get(pool.name())).groups();
-      for (int shard = 0; shard < numbers.size(); shard++) {
-        CatalogState.Group group = Objects.requireNonNull(state.groups().get(numbers.get(shard)));
+      List<Seed> shards = new ArrayList<>();
+      for (long number : numbers) {
+        CatalogState.Group group = Objects.requireNonNull(state.groups().get(number));
         StorageEngine engine = storage.open(engineDirectory(group, group.replicas().get(0)));
         opened.add(engine::close);
-        seeds.put(
-            pool.groups().get(shard),
+        shards.add(
             new Seed(
                 group, pool.mode(), engine, new EngineImport(engine, storage.platform().random())));
       }
+      seeds.addAll(shards);
+      state.keyspaces().values().stream()
+          .filter(route -> route.pool().equals(pool.name()))
+          .forEach(route -> keyspaces.put(route.number(), new Shards(route.rule(), shards)));
     }
   }
 
@@ -170,14 +183,16 @@ public final class ClusterImport {
     return Objects.requireNonNull(nodes.get(new NodeId(replica).name())).engine(group.number());
   }
 
-  /** Adds a row. Rows arrive in long runs per group, so only one group buffers at a time. */
+  /** Adds a row to the shard of its key. The group that it came from may have been split since. */
   private void add(Row row) {
-    Seed seed = Objects.requireNonNull(seeds.get(row.group()));
-    if (current != null && current.group().number() != seed.group().number()) {
-      current.rows().flush();
+    Shards shards = Objects.requireNonNull(keyspaces.get(row.keyspace()));
+    long hash = shards.rule().hash(row.keyspace(), row.key());
+    shards.seeds().get(KeyHash.shard(hash, shards.seeds().size())).rows().add(row);
+    bufferedBytes += row.bytes();
+    if (bufferedBytes >= MAX_BUFFERED_BYTES) {
+      seeds.forEach(seed -> seed.rows().flush());
+      bufferedBytes = 0;
     }
-    current = seed;
-    seed.rows().add(row);
   }
 
   private void finish(Seed seed) {
@@ -211,7 +226,7 @@ public final class ClusterImport {
             1,
             CatalogReplica.chunks(Catalog.snapshotOf(state)));
       }
-      for (Seed seed : seeds.values()) {
+      for (Seed seed : seeds) {
         List<NodeId> members = members(seed.group());
         if (!members.contains(self)) {
           continue;

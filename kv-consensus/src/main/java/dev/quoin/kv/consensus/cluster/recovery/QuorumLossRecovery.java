@@ -20,7 +20,6 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.Cell;
@@ -212,14 +211,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   }
 
   private long applyLog(StorageEngine engine, GroupLog log) {
-    KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
-    checkComplete(log, machine.appliedIndex());
-    for (long index = machine.appliedIndex() + 1; index <= log.lastIndex(); index++) {
-      Bytes payload = new GroupLogView(log).read(index);
-      if (payload != null) {
-        machine.apply(List.of(EntryCodec.decode(index, payload)));
-      }
-    }
+    KeyspaceStateMachine machine = new GroupLogView(log).applyAll(engine);
     machines.put(log.group(), machine);
     return machine.appliedTimestamp();
   }
@@ -227,7 +219,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private long mergeAll(StorageEngine engine, long group, List<Disk> holders) {
     LastWriteWinsStore store =
         LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), Duration.ZERO);
-    checkComplete(holders.get(0).log().group(group), store.position());
+    new GroupLogView(holders.get(0).log().group(group)).checkFollows(store.position());
     for (Disk other : holders.subList(1, holders.size())) {
       try (StorageEngine source = storage.open(other.directory().engine(group))) {
         forEachCell(source, cell -> store.merge(List.of(cell)));
@@ -240,15 +232,6 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       }
     }
     return store.latest();
-  }
-
-  private static void checkComplete(GroupLog log, long applied) {
-    if (applied + 1 < log.firstIndex()) {
-      throw KvException.notApplied(
-          ErrorCode.DAMAGED,
-          "files of group %s are missing: the engine ends at entry %s, but the log starts at entry %s"
-              .formatted(log.group(), applied, log.firstIndex()));
-    }
   }
 
   private void resolveTransactions(KeyspaceStateMachine machine) {

@@ -22,6 +22,10 @@ public final class QuorumView {
     this.self = self;
   }
 
+  boolean isRetired(long group) {
+    return view.state().lineage().isRetired(group);
+  }
+
   /** Returns the error to report if a group has no reachable majority, or else null. */
   @Nullable KvException noQuorumError(long group) {
     CatalogState.Group known = view.state().groups().get(group);

@@ -32,11 +32,21 @@ public final class RetryQueue implements AutoCloseable {
    * @param isRepeatable whether the request may be retried while it is in doubt, as a read or a
    *     write in a session may
    * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
+   * @param isRetired returns whether a split has replaced the group, so that the caller must route
+   *     the request again
    */
   record Task<T>(
       Supplier<CompletableFuture<T>> attempt,
       boolean isRepeatable,
-      Supplier<@Nullable KvException> obstacle) {}
+      Supplier<@Nullable KvException> obstacle,
+      BooleanSupplier isRetired) {
+    Task(
+        Supplier<CompletableFuture<T>> attempt,
+        boolean isRepeatable,
+        Supplier<@Nullable KvException> obstacle) {
+      this(attempt, isRepeatable, obstacle, () -> false);
+    }
+  }
 
   private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> future) {}
 
@@ -168,7 +178,10 @@ public final class RetryQueue implements AutoCloseable {
       boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
       boolean isUnavailable =
           why.code() == ErrorCode.UNAVAILABLE || why.code() == ErrorCode.DEADLINE_EXCEEDED;
-      if (!(isUnavailable || isLocked) || closed || (inDoubt && !task.isRepeatable())) {
+      if (!(isUnavailable || isLocked)
+          || closed
+          || (inDoubt && !task.isRepeatable())
+          || task.isRetired().getAsBoolean()) {
         fail(why);
         return;
       }

@@ -15,6 +15,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.trace.Span;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ public final class RoutedShard implements Shard {
   private final Context context;
   private final boolean localOnly;
   private final NodeSession session;
+  private final BooleanSupplier isRetired;
 
   /** When this node's last request to keep previous values is assumed to expire. */
   private volatile long previousUntilNanos;
@@ -73,6 +76,7 @@ public final class RoutedShard implements Shard {
     this.context = context;
     this.localOnly = false;
     this.session = new NodeSession(context.random, this::register);
+    this.isRetired = () -> context.quorums.isRetired(group);
   }
 
   /** Creates the non-forwarding view that {@link #here} returns. */
@@ -82,6 +86,7 @@ public final class RoutedShard implements Shard {
     this.context = other.context;
     this.localOnly = true;
     this.session = other.session;
+    this.isRetired = other.isRetired;
   }
 
   @Override
@@ -168,7 +173,8 @@ public final class RoutedShard implements Shard {
               return submitOnce(submission, isRepeatable, deadlineNanos);
             },
             isRepeatable,
-            () -> context.quorums.noQuorumError(group)),
+            () -> context.quorums.noQuorumError(group),
+            isRetired),
         deadlineNanos);
   }
 
@@ -180,9 +186,7 @@ public final class RoutedShard implements Shard {
     Command command = submission.command();
     return submission.session() != Submission.NO_SESSION
         || command instanceof Command.RegisterSession
-        || command instanceof Command.Abort
-        || command instanceof Command.Resolve
-        || command instanceof Command.Forget;
+        || KeyspaceStateMachine.ignoresRole(command);
   }
 
   private CompletableFuture<Applied> submitOnce(
@@ -230,7 +234,8 @@ public final class RoutedShard implements Shard {
     if (localOnly && consistency == Consistency.LINEARIZABLE) {
       return leadsHere() ? readOnce(query, consistency, seen, deadlineNanos) : unavailable();
     }
-    if (consistency == Consistency.SEQUENTIAL && context.groups.get(group) != null) {
+    GroupReplica local = consistency == Consistency.SEQUENTIAL ? context.groups.get(group) : null;
+    if (local != null && local.machine().isServing()) {
       // Do not retry: if the local replica lags too far, the caller tries another node.
       return readOnce(query, consistency, seen, deadlineNanos);
     }
@@ -238,7 +243,8 @@ public final class RoutedShard implements Shard {
         new RetryQueue.Task<>(
             () -> readOnce(query, consistency, seen, deadlineNanos),
             true,
-            () -> context.quorums.noQuorumError(group)),
+            () -> context.quorums.noQuorumError(group),
+            isRetired),
         deadlineNanos);
   }
 

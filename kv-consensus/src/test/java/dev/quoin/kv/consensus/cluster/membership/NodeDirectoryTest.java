@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +71,20 @@ class NodeDirectoryTest {
     CatalogFile copy = new CatalogFile(FILES, file);
     assertThat(copy.load()).isEqualTo(CatalogState.EMPTY);
     CatalogState state =
-        new CatalogState("c", 5, 1, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
+        new CatalogState(
+            "c",
+            5,
+            1,
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            0,
+            0,
+            Map.of(),
+            Set.of(),
+            Map.of(),
+            CatalogState.EMPTY.lineage());
     copy.save(state);
     assertThat(new CatalogFile(FILES, file).load()).isEqualTo(state);
     FILES.replace(file, new byte[] {1, 2, 3, 4, 5, 6});

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.routing.ShardMap.Node;
 import dev.quoin.kv.spi.routing.ShardMap.Pool;
 import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.v1.AdministerRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest.Change;
 import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
@@ -139,7 +140,24 @@ final class ClusterMessages {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
     return new Request.CreatePool(
-        request.getName(), mode, request.getShards(), request.getEngine());
+        request.getName(), mode, request.getShards(), request.getEngine(), request.getReplicas());
+  }
+
+  static AdministerRequest.Builder administer(Request.Administer request) {
+    return AdministerRequest.newBuilder()
+        .setAction(AdministerRequest.Action.valueOf("ACTION_" + request.action()))
+        .setTarget(request.target())
+        .setNumber(request.number());
+  }
+
+  static Request.Administer administer(AdministerRequest request) {
+    Request.Action[] actions = Request.Action.values();
+    int number = request.getActionValue();
+    if (number < 1 || number > actions.length) {
+      throw new IllegalArgumentException(
+          "action: %s (expected: 1 to %s)".formatted(number, actions.length));
+    }
+    return new Request.Administer(actions[number - 1], request.getTarget(), request.getNumber());
   }
 
   private static RouteRule rule(String text) {

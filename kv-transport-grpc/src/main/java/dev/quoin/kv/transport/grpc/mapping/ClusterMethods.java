@@ -4,6 +4,8 @@ import static dev.quoin.kv.transport.grpc.mapping.RpcMethods.encoder;
 
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.transport.grpc.v1.AdministerRequest;
+import dev.quoin.kv.transport.grpc.v1.AdministerResponse;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeResponse;
 import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
@@ -66,7 +68,8 @@ final class ClusterMethods {
                           .setName(request.name())
                           .setMode(request.mode().toString())
                           .setShards(request.shards())
-                          .setEngine(request.engine()),
+                          .setEngine(request.engine())
+                          .setReplicas(request.replicas()),
                   CreatePoolRequest.Builder::setContext),
               ClusterMessages::createPool,
               CreatePoolRequest::getContext,
@@ -102,6 +105,15 @@ final class ClusterMethods {
               message -> new Request.FinishUpgrade(),
               FinishUpgradeRequest::getContext,
               response -> Responses.done(response, FinishUpgradeResponse.getDefaultInstance()),
+              message -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.Administer.class,
+              AdministerRequest.getDefaultInstance(),
+              AdministerResponse.getDefaultInstance(),
+              encoder(ClusterMessages::administer, AdministerRequest.Builder::setContext),
+              ClusterMessages::administer,
+              AdministerRequest::getContext,
+              response -> Responses.done(response, AdministerResponse.getDefaultInstance()),
               message -> Response.Done.INSTANCE));
 
   private ClusterMethods() {}

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * 21 finish upgrade
  * 24 create pool       name, mode (0 raft, 1 eventual), shards (varint), engine (text)
  * 25 export            call (bytes)
+ * 26 administer        action (from 1, in the order of Request.Action), target (text), number
+ *                      (64-bit varint)
+ * 27 create pool       as 24, then replicas (varint)
  *
  * response             fields
  * 14 moved             group (64-bit varint), leader (optional text), epoch (64-bit varint)
@@ -48,6 +52,8 @@ final class ClusterCodec {
   static final int FINISH_UPGRADE = 21;
   static final int CREATE_POOL = 24;
   static final int EXPORT = 25;
+  static final int ADMINISTER = 26;
+  static final int CREATE_POOL_OF_REPLICAS = 27;
 
   private static final int MOVED = 14;
   private static final int MAPPED = 15;
@@ -56,6 +62,8 @@ final class ClusterCodec {
 
   /** The minimum encoded size of a replica: eleven fields of at least one byte each. */
   private static final int MIN_REPLICA_BYTES = 11;
+
+  private static final List<Request.Action> ACTIONS = List.of(Request.Action.values());
 
   private ClusterCodec() {}
 
@@ -74,6 +82,15 @@ final class ClusterCodec {
         out.unsignedByte(create.mode() == PoolMode.RAFT ? 0 : 1);
         out.varInt(create.shards());
         out.text(create.engine());
+        if (create.replicas() != 0) {
+          out.varInt(create.replicas());
+        }
+      }
+      case ADMINISTER -> {
+        Request.Administer command = (Request.Administer) request;
+        out.unsignedByte(ACTIONS.indexOf(command.action()) + 1);
+        out.text(command.target());
+        out.varLong(command.number());
       }
       case DROP_KEYSPACE -> out.text(((Request.DropKeyspace) request).name());
       case CHANGE_NODE -> {
@@ -98,13 +115,24 @@ final class ClusterCodec {
       case LIST_REPLICAS -> new Request.ListReplicas();
       case CREATE_KEYSPACE -> new Request.CreateKeyspace(in.text(), in.text(), rule(in));
       case CREATE_POOL -> new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text());
+      case CREATE_POOL_OF_REPLICAS ->
+          new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text(), in.varInt());
+      case ADMINISTER -> new Request.Administer(action(in), in.text(), in.varLong());
       case DROP_KEYSPACE -> new Request.DropKeyspace(in.text());
       case CHANGE_NODE ->
           new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
       case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 25)");
+      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 27)");
     };
+  }
+
+  private static Request.Action action(FrameReader in) {
+    int number = in.unsignedByte();
+    if (number < 1 || number > ACTIONS.size()) {
+      throw Frame.malformed("action: %s (expected: 1 to %s)".formatted(number, ACTIONS.size()));
+    }
+    return ACTIONS.get(number - 1);
   }
 
   private static PoolMode mode(FrameReader in) {

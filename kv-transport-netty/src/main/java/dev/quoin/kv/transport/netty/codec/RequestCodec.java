@@ -33,8 +33,7 @@ import java.util.Objects;
  *                   page size in bytes (varint), pages (varint), read options
  * 12 count          keyspace, range
  * 13 many           count (varint), then for each: type and fields of a get, put, delete or update
- * 14 to 18, 21,
- * 24, 25            cluster administration: see {@code ClusterCodec}
+ * 14 to 18, 21, 24 to 27            cluster administration: see {@code ClusterCodec}
  * 19, 20            expiry and updates: see {@code UpdateCodec}
  * 22                transactions: see {@code TransactionCodec}
  * 23                watches: see {@code WatchCodec}
@@ -96,7 +95,7 @@ public final class RequestCodec {
     return request;
   }
 
-  private static int number(RequestType type) {
+  private static int number(RequestType type, Request request) {
     return switch (type) {
       case PING -> PING;
       case DESCRIBE -> DESCRIBE;
@@ -117,7 +116,11 @@ public final class RequestCodec {
       case WATCH -> WatchCodec.WATCH;
       case GET_SHARD_MAP -> ClusterCodec.GET_SHARD_MAP;
       case LIST_REPLICAS -> ClusterCodec.LIST_REPLICAS;
-      case CREATE_POOL -> ClusterCodec.CREATE_POOL;
+      case CREATE_POOL ->
+          ((Request.CreatePool) request).replicas() == 0
+              ? ClusterCodec.CREATE_POOL
+              : ClusterCodec.CREATE_POOL_OF_REPLICAS;
+      case ADMINISTER -> ClusterCodec.ADMINISTER;
       case CREATE_KEYSPACE -> ClusterCodec.CREATE_KEYSPACE;
       case DROP_KEYSPACE -> ClusterCodec.DROP_KEYSPACE;
       case CHANGE_NODE -> ClusterCodec.CHANGE_NODE;
@@ -131,7 +134,7 @@ public final class RequestCodec {
 
   private static void write(FrameWriter out, Request request) {
     RequestType type = RequestType.of(request);
-    out.unsignedByte(number(type));
+    out.unsignedByte(number(type, request));
     if (type.accessesEntries() && type.scope() != RequestType.Scope.PARTS) {
       out.name(Objects.requireNonNull(request.keyspace()));
     }

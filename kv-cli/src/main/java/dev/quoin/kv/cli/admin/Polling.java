@@ -1,0 +1,52 @@
+package dev.quoin.kv.cli.admin;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Terminal;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for work that a node does in the background, and reports its progress on standard error.
+ */
+final class Polling {
+  private static final Duration PERIOD = Duration.ofMillis(250);
+  private static final Duration REPORT_PERIOD = Duration.ofSeconds(1);
+
+  private Polling() {}
+
+  /**
+   * Polls until {@code progress} returns null. A failure that a retry may fix is reported as
+   * progress, because the work continues while nodes restart.
+   */
+  static void await(Terminal terminal, Supplier<@Nullable String> progress) {
+    String shown = "";
+    long shownNanos = System.nanoTime() - REPORT_PERIOD.toNanos();
+    for (String now = poll(progress); now != null; now = poll(progress)) {
+      if (!now.equals(shown) && System.nanoTime() - shownNanos >= REPORT_PERIOD.toNanos()) {
+        terminal.err().println(now);
+        shown = now;
+        shownNanos = System.nanoTime();
+      }
+      try {
+        Thread.sleep(PERIOD.toMillis());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw KvException.notApplied(
+            ErrorCode.CANCELLED, "stopped waiting; the nodes continue in the background", e);
+      }
+    }
+  }
+
+  private static @Nullable String poll(Supplier<@Nullable String> progress) {
+    try {
+      return progress.get();
+    } catch (KvException e) {
+      if (!e.code().isRetryable()) {
+        throw e;
+      }
+      return "still waiting: " + e.getMessage();
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package dev.quoin.kv.consensus.cluster;
+
+import java.time.Duration;
+
+/**
+ * The options with which a node keeps the cluster's layout in shape. Immutable.
+ *
+ * @param zone the node's failure domain, or empty
+ * @param repairDelay how long a node must be down before its replicas are rebuilt on other nodes;
+ *     zero disables that
+ * @param parentRetention how long the shards that a split has replaced are kept, so that watches
+ *     and backups can read their last changes
+ */
+public record Upkeep(String zone, Duration repairDelay, Duration parentRetention) {
+  public static final Upkeep DEFAULTS =
+      new Upkeep("", Duration.ofMinutes(10), Duration.ofMinutes(5));
+}

@@ -1,0 +1,180 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Split;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.ShardRole;
+import dev.quoin.kv.core.operation.Submission;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the splits in the catalog while this node leads it. {@link #tick} must not be called
+ * concurrently; {@link #describe} is thread-safe.
+ */
+final class SplitExecutor {
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final int MAX_CALLS = 64;
+  private static final System.Logger LOG = System.getLogger(SplitExecutor.class.getName());
+
+  private final Remote remote;
+  private final Duration retention;
+  private final Map<Long, Progress> byFirstChild = new ConcurrentHashMap<>();
+
+  /** This node's in-memory state for one split. */
+  private static final class Progress {
+    CompletableFuture<?> step = CompletableFuture.completedFuture(null);
+    volatile long nextStepNanos;
+    volatile @Nullable SplitAttempt attempt;
+    volatile boolean isActive;
+
+    /** Why the last step failed, or empty. */
+    volatile String failure = "";
+
+    Progress(long nowNanos) {
+      this.nextStepNanos = nowNanos;
+    }
+  }
+
+  SplitExecutor(Remote remote, Duration retention) {
+    this.remote = remote;
+    this.retention = retention;
+  }
+
+  void tick(CatalogState state, boolean leadsCatalog) {
+    List<Split> open =
+        state.lineage().splits().stream()
+            .filter(split -> leadsCatalog && split.stage() != Split.Stage.DONE)
+            .toList();
+    byFirstChild.keySet().retainAll(open.stream().map(Split::firstChild).toList());
+    for (Split split : open) {
+      Progress progress =
+          byFirstChild.computeIfAbsent(split.firstChild(), number -> new Progress(remote.nanos()));
+      if (progress.step.isDone() && remote.nanos() - progress.nextStepNanos >= 0) {
+        progress.step =
+            step(split, progress).whenComplete((done, failure) -> ended(split, progress, failure));
+      }
+    }
+  }
+
+  private CompletableFuture<?> step(Split split, Progress progress) {
+    if (split.stage() == Split.Stage.COPYING) {
+      return remote
+          .change(new RenewSplit(split.firstChild()))
+          .thenCompose(
+              renewed -> {
+                SplitAttempt attempt = new SplitAttempt(remote, split, renewed.number());
+                progress.attempt = attempt;
+                // Requests are waiting, so activate the children without waiting for a tick.
+                return attempt
+                    .run()
+                    .thenCompose(done -> activate(split, renewed.number(), progress));
+              });
+    } else if (split.stage() == Split.Stage.CANCELLING) {
+      return forAll(split.parents(), parent -> setRole(parent, split.attempt(), ShardRole.SERVING))
+          .thenCompose(done -> remote.change(new EndSplit(split.firstChild())));
+    }
+    return progress.isActive ? removeParents(split) : activate(split, split.attempt(), progress);
+  }
+
+  private CompletableFuture<?> activate(Split split, long attempt, Progress progress) {
+    // A child that refuses is active already, and has begun a split of its own.
+    return forAll(
+            split.children(),
+            child ->
+                remote
+                    .shards()
+                    .apply(child)
+                    .submit(
+                        Submission.of(new Command.SetRole(attempt, ShardRole.SERVING)),
+                        remote.deadline()))
+        .thenRun(
+            () -> {
+              LOG.log(
+                  System.Logger.Level.INFO,
+                  "pool {0} now has {1} shards",
+                  split.pool(),
+                  Integer.toString(split.children().size()));
+              progress.isActive = true;
+              progress.nextStepNanos = remote.nanos() + retention.toNanos();
+            });
+  }
+
+  private CompletableFuture<?> removeParents(Split split) {
+    return forAll(
+            split.parents(),
+            parent ->
+                setRole(parent, split.attempt(), ShardRole.SEALED)
+                    .thenAccept(
+                        applied -> {
+                          if (SplitAttempt.unfinished(applied) > 0) {
+                            throw KvException.notApplied(
+                                ErrorCode.UNAVAILABLE,
+                                "group "
+                                    + parent
+                                    + " has not passed on the outcome of all its transactions");
+                          }
+                        }))
+        .thenCompose(done -> remote.change(new EndSplit(split.firstChild())));
+  }
+
+  private CompletableFuture<Applied> setRole(long group, long attempt, ShardRole role) {
+    return remote.submit(group, new Command.SetRole(attempt, role), remote.deadline());
+  }
+
+  /** Runs a task for each group that still exists. A recovered group has left the split. */
+  private CompletableFuture<Void> forAll(
+      List<Long> groups, Function<Long, CompletableFuture<?>> task) {
+    return AsyncLoops.forEach(
+        groups.stream().filter(remote.view().state().groups()::containsKey).toList(),
+        MAX_CALLS,
+        remote.executor(),
+        task);
+  }
+
+  private void ended(Split split, Progress progress, @Nullable Throwable failure) {
+    progress.failure = failure == null ? "" : String.valueOf(Failure.of(failure).getMessage());
+    if (failure != null) {
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "a step of the split of pool " + split.pool() + " failed and will be retried",
+          failure);
+      SplitAttempt attempt = progress.attempt;
+      boolean isUrgent = attempt != null && attempt.hasSealed() && !progress.isActive;
+      progress.nextStepNanos = remote.nanos() + (isUrgent ? 0 : PAUSE.toNanos());
+    }
+  }
+
+  /** Returns the progress of a split, or null unless this node executes it. */
+  @Nullable String describe(Split split) {
+    Progress progress = byFirstChild.get(split.firstChild());
+    if (progress == null) {
+      return null;
+    }
+    SplitAttempt attempt = progress.attempt;
+    long copied = attempt == null ? 0 : attempt.copiedBytes();
+    String stage =
+        switch (split.stage()) {
+          case COPYING ->
+              "splitting into %s shards: copied %s of about %s MiB"
+                  .formatted(
+                      split.children().size(), copied >> 20, Math.max(copied, split.bytes()) >> 20);
+          case CANCELLING -> "cancelling its split";
+          case RETIRING, DONE ->
+              "was split into %s shards; groups %s are kept for a few minutes"
+                  .formatted(split.children().size(), split.parents());
+        };
+    return progress.failure.isEmpty() ? stage : stage + "; retrying after: " + progress.failure;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.StartSplit;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Lineage;
+import dev.quoin.kv.consensus.catalog.Split;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Places the children of a split, and checks that the disks have room for them. Thread-safe. */
+record SplitPlanner(Remote remote, UsageReports usage) {
+  /**
+   * The disk space that a copy needs per byte of entries, for the engine's overhead and new writes.
+   */
+  private static final double OVERHEAD = 1.5;
+
+  /** Starts splitting a pool of {@code shards}, unless that split has already been started. */
+  CompletableFuture<?> start(String name, long shards, long deadlineNanos) {
+    CatalogState state = remote.view().state();
+    CatalogState.Pool pool =
+        state.dataPools().stream()
+            .filter(each -> each.name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    KvException.notApplied(
+                        ErrorCode.NOT_FOUND,
+                        "pool %s is not one of %s"
+                            .formatted(
+                                name,
+                                state.dataPools().stream().map(CatalogState.Pool::name).toList())));
+    Split pending = state.lineage().pending(name);
+    int count = pool.groups().size();
+    if (count == 2 * shards
+        || (count == shards && pending != null && pending.stage() == Split.Stage.COPYING)) {
+      return CompletableFuture.completedFuture(null);
+    } else if (count != shards) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "pool %s has %s shards, not %s".formatted(name, count, shards));
+    }
+    Map<String, CompletableFuture<Usage>> reports = new TreeMap<>();
+    for (String id : state.usable()) {
+      String node = new NodeId(id).name();
+      reports.put(
+          id,
+          usage
+              .of(node, deadlineNanos)
+              .exceptionally(
+                  failure -> {
+                    throw KvException.notApplied(
+                        ErrorCode.UNAVAILABLE,
+                        "cannot check the disk of node %s (%s); start or drain the node before splitting"
+                            .formatted(node, Failure.of(failure).getMessage()),
+                        failure);
+                  }));
+    }
+    return CompletableFuture.allOf(reports.values().toArray(CompletableFuture[]::new))
+        .thenComposeAsync(
+            done -> {
+              Map<String, Usage> nodes = new TreeMap<>();
+              reports.forEach((id, report) -> nodes.put(id, report.join()));
+              return remote.catalog().change(plan(state, pool, nodes), deadlineNanos);
+            },
+            remote.executor());
+  }
+
+  private static StartSplit plan(
+      CatalogState state, CatalogState.Pool pool, Map<String, Usage> nodes) {
+    List<List<String>> children = state.place(pool.name(), 2 * pool.groups().size(), pool.copies());
+    List<Long> sizes =
+        pool.groups().stream()
+            .map(
+                group ->
+                    nodes.values().stream()
+                        .mapToLong(node -> node.liveBytes().getOrDefault(group, 0L))
+                        .max()
+                        .orElse(0))
+            .toList();
+    nodes.forEach(
+        (id, node) -> {
+          long needed =
+              (long)
+                  (OVERHEAD
+                      * IntStream.range(0, children.size())
+                          .filter(child -> children.get(child).contains(id))
+                          .mapToLong(child -> sizes.get(child / 2) / 2)
+                          .sum());
+          if (needed >= node.spareBytes()) {
+            throw KvException.notApplied(
+                ErrorCode.NO_SPACE,
+                "splitting pool %s needs %s MiB on node %s, which can spare %s MiB; free space or add nodes first"
+                    .formatted(
+                        pool.name(),
+                        (needed >> 20) + 1,
+                        new NodeId(id).name(),
+                        node.spareBytes() >> 20));
+          }
+        });
+    long lastIndex = nodes.values().stream().mapToLong(Usage::lastIndex).max().orElse(0);
+    return new StartSplit(
+        pool.name(),
+        children,
+        lastIndex + Lineage.INDEX_GAP,
+        sizes.stream().mapToLong(Long::longValue).sum());
+  }
+}

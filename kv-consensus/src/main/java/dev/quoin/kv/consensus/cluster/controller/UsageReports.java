@@ -1,0 +1,57 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.hosting.Replication;
+import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reports this node's {@link Usage}, and fetches that of the others. Thread-safe. */
+final class UsageReports {
+  private final String self;
+  private final Platform platform;
+  private final PeerCalls calls;
+  private final Replication replication;
+  private final Map<Long, AtomicLong> admitted = new ConcurrentHashMap<>();
+
+  UsageReports(String self, Platform platform, PeerCalls calls, Replication replication) {
+    this.self = self;
+    this.platform = platform;
+    this.calls = calls;
+    this.replication = replication;
+    calls.serve(Kind.USAGE, (from, request) -> own().thenApply(Usage::encode));
+  }
+
+  /** Counts a write to a keyspace that has a quota. */
+  void admit(int keyspace, long bytes) {
+    admitted.computeIfAbsent((long) keyspace, number -> new AtomicLong()).addAndGet(bytes);
+  }
+
+  CompletableFuture<Usage> of(String node, long deadlineNanos) {
+    return node.equals(self)
+        ? own()
+        : calls.call(node, Kind.USAGE, Bytes.EMPTY, deadlineNanos).thenApply(Usage::decode);
+  }
+
+  private CompletableFuture<Usage> own() {
+    return CompletableFuture.supplyAsync(this::measure, platform.scheduler()::execute);
+  }
+
+  private Usage measure() {
+    Map<Long, Long> live = new TreeMap<>();
+    long lastIndex = 0;
+    for (GroupReplica replica : replication.groups().all()) {
+      live.put(replica.member().group().id(), replica.engine().statistics().liveBytes());
+      lastIndex = Math.max(lastIndex, replica.replica().appliedIndex());
+    }
+    Map<Long, Long> bytes = new TreeMap<>();
+    admitted.forEach((keyspace, sum) -> bytes.put(keyspace, sum.get()));
+    return new Usage(replication.spareBytes(), live, lastIndex, bytes);
+  }
+}

@@ -1,0 +1,186 @@
+package dev.quoin.kv.server;
+
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The facts about moves, splits, zones and quotas that {@code kv status} and the console show. */
+final class LayoutFacts {
+  /** Above this size, a shard takes minutes to move or to rebuild. */
+  private static final long LARGE_SHARD_BYTES = 16L << 30;
+
+  private final Cluster cluster;
+  private final CatalogState catalog;
+  private final Map<String, String> facts = new LinkedHashMap<>();
+
+  private LayoutFacts(Cluster cluster) {
+    this.cluster = cluster;
+    this.catalog = cluster.catalog();
+  }
+
+  static Map<String, String> of(Cluster cluster) {
+    LayoutFacts layout = new LayoutFacts(cluster);
+    layout.addNodes();
+    layout.addMoves();
+    layout.addPools();
+    layout.addQuotas();
+    return layout.facts;
+  }
+
+  private void addNodes() {
+    list(
+        ClusterStatus.NODE_STATES_FACT,
+        catalog.nodes().values().stream()
+            .filter(
+                node ->
+                    node.state() == CatalogState.NodeState.JOINING
+                        || node.state() == CatalogState.NodeState.DRAINING)
+            .map(node -> node.name() + "=" + node.state().name().toLowerCase(Locale.ROOT)));
+    list(
+        ClusterStatus.ZONES_FACT,
+        catalog.nodes().values().stream()
+            .filter(node -> !node.traits().zone().isEmpty())
+            .map(node -> node.name() + "=" + node.traits().zone()));
+    for (CatalogState.Node node : catalog.nodes().values()) {
+      if (node.traits().isLost()) {
+        warn(
+            "lost_" + node.name(),
+            "node %s stays down, so its replicas are rebuilt on the other nodes; start it again, or drain and remove it"
+                .formatted(node.name()));
+      }
+      if (node.traits().isInMaintenance()) {
+        note(
+            "maintenance_" + node.name(),
+            "node %1$s is in maintenance; let it lead again with: kv node maintenance %1$s --end"
+                .formatted(node.name()));
+      }
+    }
+    List<Long> crowded = catalog.crowdedGroups();
+    if (!crowded.isEmpty()) {
+      warn(
+          "zones",
+          "groups %s would lose their majority with one zone; they need nodes in three zones"
+              .formatted(crowded));
+    }
+  }
+
+  private void addMoves() {
+    List<Long> stuck = cluster.health().withoutMajority();
+    catalog
+        .moves()
+        .forEach(
+            (group, active) -> {
+              Move move = active.move();
+              String step =
+                  active.stage() == CatalogState.Stage.ADDING
+                      ? "copying to " + move.add()
+                      : "removing from " + move.remove();
+              facts.put(
+                  ClusterStatus.MOVE_FACT + group,
+                  stuck.contains(group) ? step + ", stuck without a majority" : step);
+            });
+    if (!stuck.isEmpty()) {
+      warn(
+          "majority",
+          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of docs/guides/operations.md"
+              .formatted(stuck));
+    }
+    if (!catalog.pinned().isEmpty()) {
+      warn(
+          "pinned",
+          "the replicas of groups %s are neither moved nor repaired, because a move was cancelled; undo that with: kv move resume"
+              .formatted(catalog.pinned()));
+    }
+  }
+
+  private void addPools() {
+    List<CatalogState.Pool> pools =
+        catalog.dataPools().stream().filter(pool -> pool.mode() == PoolMode.RAFT).toList();
+    list(
+        ClusterStatus.SPLITTING_FACT,
+        pools.stream()
+            .map(CatalogState.Pool::name)
+            .filter(pool -> catalog.lineage().pending(pool) != null));
+    cluster
+        .splits()
+        .forEach((pool, progress) -> facts.put(ClusterStatus.SPLIT_FACT + pool, progress));
+    List<ReplicaStatus> replicas = cluster.replicas();
+    int nodes = catalog.usable().size();
+    for (CatalogState.Pool pool : pools) {
+
+      // A keyspace that is confined to one shard gains nothing from a split.
+      boolean canGain =
+          catalog.lineage().pending(pool.name()) == null
+              && catalog.keyspaces().values().stream()
+                  .anyMatch(
+                      keyspace ->
+                          keyspace.pool().equals(pool.name())
+                              && !(keyspace.rule() instanceof RouteRule.Single));
+      if (canGain && nodes > pool.copies() && pool.groups().size() < nodes) {
+        note(
+            "split_" + pool.name(),
+            "pool %1$s has %2$s shards for %3$s nodes; spread its load with: kv pool split %1$s"
+                .formatted(pool.name(), pool.groups().size(), nodes));
+      } else if (canGain
+          && replicas.stream()
+              .anyMatch(
+                  replica ->
+                      replica.dataBytes() > LARGE_SHARD_BYTES
+                          && pool.groups().contains(replica.group()))) {
+        note(
+            "split_" + pool.name(),
+            "pool %1$s has shards above %2$s GiB, which are slow to move and repair; halve them with: kv pool split %1$s"
+                .formatted(pool.name(), LARGE_SHARD_BYTES >> 30));
+      }
+    }
+  }
+
+  private void addQuotas() {
+    Map<Integer, Long> sizes = cluster.keyspaceBytes();
+    catalog
+        .keyspaces()
+        .forEach(
+            (name, keyspace) -> {
+              CatalogState.Quota quota = catalog.quotas().get(keyspace.number());
+              if (quota == null) {
+                return;
+              }
+              facts.put(ClusterStatus.QUOTA_FACT + name, Long.toString(quota.bytes()));
+              Long size = sizes.get(keyspace.number());
+              if (size != null) {
+                facts.put(ClusterStatus.SIZE_FACT + name, size.toString());
+              }
+              if (quota.isExceeded()) {
+                warn(
+                    "quota_" + name,
+                    "keyspace %s has reached its quota and rejects writes; delete entries, or raise the quota"
+                        .formatted(name));
+              }
+            });
+  }
+
+  private void list(String fact, Stream<String> items) {
+    String joined = items.collect(Collectors.joining(","));
+    if (!joined.isEmpty()) {
+      facts.put(fact, joined);
+    }
+  }
+
+  private void warn(String topic, String sentence) {
+    facts.put(ClusterStatus.WARNING_FACT + topic, sentence);
+  }
+
+  private void note(String topic, String sentence) {
+    facts.put(ClusterStatus.NOTE_FACT + topic, sentence);
+  }
+}
