@@ -77,6 +77,12 @@
       <artifactId>kv-tck</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Generates certificates for tests. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -8,6 +8,7 @@ module dev.quoin.kv.server {
   requires jakarta.inject;
   requires java.management;
   requires java.naming;
+  requires java.net.http;
   requires jdk.management;
   requires org.jose4j;
   requires typesafe.config;

@@ -91,7 +91,7 @@ public final class NodeCheck {
     SecurityConfig security = config.security();
     ClusterConfig cluster = config.cluster();
     boolean joins = cluster != null && !cluster.founders().containsKey(config.name());
-    if (security.password().isEmpty() && security.tokens().keys() == null && !joins && isNew()) {
+    if (security.password().isEmpty() && !security.tokens().hasKeys() && !joins && isNew()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "security is enabled, but a new store has no users who could log in; set"

@@ -8,6 +8,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -109,7 +110,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return control;
   }
 
-  /** Checks that the token keys can be loaded. Throws INVALID_ARGUMENT if they are unusable. */
+  /**
+   * Checks the files that tokens need, without contacting a JWKS URL. Throws INVALID_ARGUMENT if
+   * they are unusable.
+   */
   public static void checkKeys(SecurityConfig config, Platform platform) {
     Tokens.open(config.tokens(), platform);
   }
@@ -172,30 +176,50 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
                 ErrorCode.OVERLOADED, "too many password checks are queued; try again later"));
   }
 
-  /** Verifies a token on the calling thread, which takes only about 100 µs. */
+  /**
+   * Verifies a token on the calling thread, which takes only about 100 µs. If its key must be
+   * fetched first, the fetching thread verifies it.
+   */
   private CompletableFuture<Identity> byToken(
       Credentials presented, Bytes fingerprint, String client) {
-    try {
-      if (tokens == null) {
-        throw unauthenticated(
-            "this node does not accept tokens; log in with a user name and password, or configure"
-                + " quoin.security.tokens");
-      }
-      AuthenticatedUser found = tokens.check(presented.password());
-      if (!ANY_NAME.contains(presented.name()) && !presented.name().equals(found.name())) {
-        throw unauthenticated(
-            "the token belongs to user '%s', not '%s'".formatted(found.name(), presented.name()));
-      }
-      audit.login(found.name(), client, true);
-      if (verified.size() < MAX_VERIFIED) {
-        verified.put(fingerprint, found);
-      }
-      return CompletableFuture.completedFuture(found);
-    } catch (KvException e) {
-      audit.login(presented.name(), client, false);
-      listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
-      return CompletableFuture.failedFuture(e);
+    CompletableFuture<AuthenticatedUser> checked =
+        tokens != null
+            ? tokens.authenticate(presented.password())
+            : CompletableFuture.failedFuture(
+                unauthenticated(
+                    "this node does not accept tokens; log in with a user name and password, or"
+                        + " configure quoin.security.tokens"));
+    CompletableFuture<Identity> identified = new CompletableFuture<>();
+    var unused =
+        checked
+            .thenApply(found -> checkOwner(found, presented.name()))
+            .whenComplete(
+                (found, failure) -> {
+                  if (found != null) {
+                    audit.login(found.name(), client, true);
+                    if (verified.size() < MAX_VERIFIED) {
+                      verified.put(fingerprint, found);
+                    }
+                    identified.complete(found);
+                    return;
+                  }
+                  Throwable reason = Futures.unwrap(failure);
+                  audit.login(presented.name(), client, false);
+                  listener.refused(
+                      RequestKind.PING,
+                      reason instanceof KvException e ? e.code() : ErrorCode.UNAUTHENTICATED,
+                      0);
+                  identified.completeExceptionally(reason);
+                });
+    return identified;
+  }
+
+  private static AuthenticatedUser checkOwner(AuthenticatedUser found, String name) {
+    if (!ANY_NAME.contains(name) && !name.equals(found.name())) {
+      throw unauthenticated(
+          "the token belongs to user '%s', not '%s'".formatted(found.name(), name));
     }
+    return found;
   }
 
   @Override

@@ -33,7 +33,7 @@ import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
 
-/** The usable verification keys in a JWKS or PEM file, and the file's text. Immutable. */
+/** The usable verification keys in a JWKS or PEM document, and its text. Immutable. */
 record TokenKeys(String content, List<JsonWebKey> keys) {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
@@ -78,6 +78,19 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
       // jose4j throws unchecked exceptions for some JSON that is not a key.
       throw refused(file, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /**
+   * Parses a key set from a URL. Skips HS256 secrets, because anyone who can fetch the set could
+   * sign with them.
+   */
+  static TokenKeys published(String content) throws JoseException {
+    return new TokenKeys(
+        content,
+        new JsonWebKeySet(content)
+            .getJsonWebKeys().stream()
+                .filter(key -> key instanceof PublicJsonWebKey && isUsable(key))
+                .toList());
   }
 
   private static List<JsonWebKey> ofJson(String content) throws JoseException {
@@ -148,7 +161,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
             algorithmOf(each).equals(algorithm)
                 && (each.getAlgorithm() == null || each.getAlgorithm().equals(algorithm))
                 && (each.getUse() == null || each.getUse().equals(Use.SIGNATURE))
-                && (name == null || each.getKeyId() == null || each.getKeyId().equals(name));
+                && matches(each, name);
         if (isCandidate) {
           token.setKey(each.getKey());
           if (token.verifySignature()) {
@@ -160,6 +173,15 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
       throw new UnresolvableKeyException("cannot verify the signature", e);
     }
     throw new UnresolvableKeyException("no key matches the signature");
+  }
+
+  /** Returns whether any key could belong to a token with the given key ID. */
+  boolean hasCandidate(@Nullable String id) {
+    return keys.stream().anyMatch(each -> matches(each, id));
+  }
+
+  private static boolean matches(JsonWebKey key, @Nullable String id) {
+    return id == null || key.getKeyId() == null || key.getKeyId().equals(id);
   }
 
   private static String algorithmOf(JsonWebKey key) {

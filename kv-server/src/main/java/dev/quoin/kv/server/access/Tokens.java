@@ -2,15 +2,18 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.security.Key;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
@@ -19,6 +22,7 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.jwt.consumer.JwtContext;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,52 +44,57 @@ final class Tokens {
   private static final Pattern ROLE_SEPARATOR = Pattern.compile("[\\s,]+");
 
   private final SecurityConfig.Tokens config;
-  private final Path file;
+  private final KeySource source;
   private final Platform platform;
-  private volatile TokenKeys keys;
-  private @Nullable String lastError;
 
-  private Tokens(SecurityConfig.Tokens config, Path file, Platform platform) {
+  private Tokens(SecurityConfig.Tokens config, KeySource source, Platform platform) {
     this.config = config;
-    this.file = file;
+    this.source = source;
     this.platform = platform;
-    this.keys = TokenKeys.read(file, platform.files());
   }
 
-  /** Returns null if tokens are disabled. Throws INVALID_ARGUMENT for an unusable key file. */
+  /**
+   * Returns null if tokens are disabled. Throws INVALID_ARGUMENT if a configured file is unusable.
+   * Does not contact a JWKS URL.
+   */
   static @Nullable Tokens open(SecurityConfig.Tokens config, Platform platform) {
     Path file = config.keys();
-    return file == null ? null : new Tokens(config, file, platform);
+    if (file != null) {
+      return new Tokens(config, new KeyFile(file, platform.files()), platform);
+    }
+    JwksConfig jwks = config.jwks();
+    return jwks == null ? null : new Tokens(config, new FetchedKeys(jwks, platform), platform);
   }
 
   static boolean isToken(String text) {
     return text.length() <= MAX_LENGTH && FORM.matcher(text).matches();
   }
 
-  /** Reloads the key file and returns whether it changed. Logs and ignores an invalid file. */
+  /** See {@link KeySource#refresh}. */
   boolean refresh() {
+    return source.refresh();
+  }
+
+  /**
+   * Like {@link #check}, but first lets the source look for a key that it does not have yet. Also
+   * fails with UNAVAILABLE or OVERLOADED if the source cannot. Does not block.
+   */
+  CompletableFuture<AuthenticatedUser> authenticate(String token) {
+    CompletableFuture<Void> ready =
+        needsUnknownKey(token) ? source.catchUp() : CompletableFuture.completedFuture(null);
+    return ready.thenApply(done -> check(token));
+  }
+
+  private boolean needsUnknownKey(String token) {
+    if (!isToken(token)) {
+      return false;
+    }
     try {
-      TokenKeys found = TokenKeys.readAllowingNone(file, platform.files());
-      lastError = null;
-      if (found.content().equals(keys.content())) {
-        return false;
-      }
-      keys = found;
-      if (found.keys().isEmpty()) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "{0} has no usable key; all tokens are rejected until one is added",
-            file);
-      } else {
-        LOG.log(System.Logger.Level.INFO, "loaded the changed token keys from {0}", file);
-      }
-      return true;
-    } catch (KvException e) {
-      String why = String.valueOf(e.getMessage());
-      if (!why.equals(lastError)) {
-        lastError = why;
-        LOG.log(System.Logger.Level.WARNING, "keeping the previous token keys: {0}", why);
-      }
+      JsonWebSignature signature = new JsonWebSignature();
+      signature.setCompactSerialization(token);
+      return !source.keys().hasCandidate(signature.getKeyIdHeaderValue());
+    } catch (JoseException | RuntimeException e) {
+      // The check reports a malformed token.
       return false;
     }
   }
@@ -95,20 +104,21 @@ final class Tokens {
     if (!isToken(token)) {
       throw refused("is not a signed JSON Web Token of at most " + MAX_LENGTH + " characters");
     }
-    TokenKeys known = keys;
+    TokenKeys known = source.keys();
     try {
       JwtContext read = consumer(known).process(token);
       JwtClaims claims = read.getJwtClaims();
       String name = claims.getSubject();
       checkSubject(name);
-      List<String> roles = roles(claims);
+      List<String> bound = config.subjects().get(name);
+      List<String> roles = bound != null ? bound : roles(claims);
       Key key = read.getJoseObjects().get(0).getKey();
       long untilMillis = claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L;
       return new AuthenticatedUser(
           name,
           untilMillis,
           table -> {
-            if (!keys.has(key)) {
+            if (!source.keys().has(key)) {
               return null;
             }
             AccountTable.User user = table.user(name);
@@ -204,7 +214,8 @@ final class Tokens {
     }
     return refused(
         "is not signed with a trusted key (expected: RS256, ES256, EdDSA or HS256 with a key from"
-            + " quoin.security.tokens.keys)");
+            + " quoin.security.tokens."
+            + (config.keys() != null ? "keys)" : "jwks.url)"));
   }
 
   private static KvException refused(String problem) {

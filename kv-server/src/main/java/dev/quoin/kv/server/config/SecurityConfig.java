@@ -1,6 +1,9 @@
 package dev.quoin.kv.server.config;
 
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +36,38 @@ public record SecurityConfig(
   /**
    * The configuration of authentication with JSON Web Tokens.
    *
-   * @param keys the file with the verification keys, or null to reject all tokens
+   * @param keys the file with the verification keys, or null if there is none
    * @param issuer the required {@code iss} claim
    * @param audience the required {@code aud} claim
    * @param roles the name of the claim that lists the user's roles
+   * @param jwks where to fetch the keys if there is no file, or null
+   * @param subjects the roles of tokens by their {@code sub} claim, which replace any other roles
    */
-  public record Tokens(@Nullable Path keys, String issuer, String audience, String roles) {
+  public record Tokens(
+      @Nullable Path keys,
+      String issuer,
+      String audience,
+      String roles,
+      @Nullable JwksConfig jwks,
+      Map<String, List<String>> subjects) {
     static final Tokens NONE = new Tokens(null, "quoin", "quoin", "roles");
+
+    /** Copies the subjects and their roles. */
+    public Tokens {
+      Map<String, List<String>> copy = new HashMap<>();
+      subjects.forEach((subject, names) -> copy.put(subject, List.copyOf(names)));
+      subjects = Map.copyOf(copy);
+    }
+
+    /** Creates a configuration without a JWKS URL or subjects. */
+    public Tokens(@Nullable Path keys, String issuer, String audience, String roles) {
+      this(keys, issuer, audience, roles, null, Map.of());
+    }
+
+    /** Returns whether there is a key file or a JWKS URL. Otherwise, all tokens are rejected. */
+    public boolean hasKeys() {
+      return keys != null || jwks != null;
+    }
   }
 
   /** Creates a configuration that accepts no tokens. */
@@ -49,7 +77,7 @@ public record SecurityConfig(
 
   /** Returns whether no administrator password, audit file or token keys are configured. */
   public boolean isEmpty() {
-    return password.isEmpty() && audit.file() == null && tokens.keys() == null;
+    return password.isEmpty() && audit.file() == null && !tokens.hasKeys();
   }
 
   /** Omits the password, to keep it out of logs. */
@@ -78,9 +106,21 @@ public record SecurityConfig(
             tokens.text("keys").isEmpty() ? null : tokens.path("keys"),
             tokens.name("issuer"),
             tokens.name("audience"),
-            tokens.name("roles"));
+            tokens.name("roles"),
+            JwksConfig.read(tokens.block("jwks")),
+            subjects(tokens.block("subjects")));
     tokens.rejectUnknown();
+    if (tokenConfig.keys() != null && tokenConfig.jwks() != null) {
+      throw tokens.unexpected("keys", "no key file, because jwks.url is set; set only one of them");
+    }
     settings.rejectUnknown();
     return new SecurityConfig(enabled, name, password, auditConfig, tokenConfig);
+  }
+
+  private static Map<String, List<String>> subjects(Settings settings) {
+    Map<String, List<String>> subjects = new HashMap<>();
+    String expected = "a list of role names, such as [clerk], after a subject in double quotes";
+    settings.names().forEach(name -> subjects.put(name, settings.identifiers(name, expected)));
+    return subjects;
   }
 }

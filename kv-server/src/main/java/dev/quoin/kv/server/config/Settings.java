@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -102,6 +103,25 @@ final class Settings {
       throw unexpected(name, IDENTIFIER);
     }
     return text;
+  }
+
+  /** Returns a list of identifiers. A string, as from a variable, is split at commas and spaces. */
+  List<String> identifiers(String name, String expected) {
+    List<String> all =
+        read(
+            name,
+            expected,
+            () ->
+                config.getAnyRef(quoted(name)) instanceof String text
+                    ? Pattern.compile("[\\s,]+")
+                        .splitAsStream(text.strip())
+                        .filter(each -> !each.isEmpty())
+                        .toList()
+                    : config.getStringList(quoted(name)));
+    if (!all.stream().allMatch(Settings::isIdentifier)) {
+      throw unexpected(name, expected);
+    }
+    return all;
   }
 
   /** Checks that every key in this block is a valid node name. */

@@ -1,0 +1,130 @@
+package dev.quoin.kv.server.access;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.config.JwksConfig;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Token keys from a JWKS URL. Fetches run on the scheduler, one at a time, and a failed one leaves
+ * the keys as they were. There are no keys until the first fetch succeeds, so that a node starts
+ * even while the issuer is down.
+ */
+final class FetchedKeys implements KeySource {
+  private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
+
+  /** The pause before a retry, and before a fetch that an unauthenticated client can cause. */
+  static final Duration MIN_PAUSE = Duration.ofSeconds(5);
+
+  /** The number of logins that may wait for one fetch. */
+  static final int MAX_WAITING = 1_000;
+
+  private final JwksConfig config;
+  private final Platform platform;
+  private final JwksClient client;
+  private volatile TokenKeys keys = new TokenKeys("", List.of());
+
+  // Guarded by this.
+  private @Nullable CompletableFuture<Void> latest;
+  private long endedNanos;
+  private int waiting;
+  private boolean changed;
+  private @Nullable String lastError;
+
+  /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */
+  FetchedKeys(JwksConfig config, Platform platform) {
+    this.config = config;
+    this.platform = platform;
+    this.client = new JwksClient(config, platform);
+  }
+
+  @Override
+  public TokenKeys keys() {
+    return keys;
+  }
+
+  @Override
+  public synchronized boolean refresh() {
+    boolean retries = lastError != null && config.refresh().compareTo(MIN_PAUSE) > 0;
+    var unused = fetchAfter(retries ? MIN_PAUSE : config.refresh());
+    boolean result = changed;
+    changed = false;
+    return result;
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> catchUp() {
+    CompletableFuture<Void> fetch = fetchAfter(MIN_PAUSE);
+    if (!fetch.isDone() && waiting++ >= MAX_WAITING) {
+      return CompletableFuture.failedFuture(
+          KvException.notApplied(
+              ErrorCode.OVERLOADED, "too many logins are waiting for token keys; try again later"));
+    }
+    return fetch;
+  }
+
+  /** Returns the latest fetch, after starting a new one if it ended at least {@code pause} ago. */
+  private synchronized CompletableFuture<Void> fetchAfter(Duration pause) {
+    if (latest != null
+        && (!latest.isDone() || platform.clock().nanos() - endedNanos < pause.toNanos())) {
+      return latest;
+    }
+    CompletableFuture<Void> fetch = new CompletableFuture<>();
+    latest = fetch;
+    waiting = 0;
+    platform.scheduler().execute(() -> run(fetch));
+    return fetch;
+  }
+
+  /** Completes the future outside the lock, because that verifies the waiting tokens. */
+  private void run(CompletableFuture<Void> fetch) {
+    try {
+      accept(client.fetch());
+      fetch.complete(null);
+    } catch (IOException | RuntimeException e) {
+      reject(String.valueOf(e.getMessage()));
+      // The client is not authenticated, so only the log has the URL and the reason.
+      fetch.completeExceptionally(
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE,
+              "the node does not have the token's key and cannot fetch keys from"
+                  + " quoin.security.tokens.jwks.url; try again, or see the node's log"));
+    }
+  }
+
+  private synchronized void accept(TokenKeys found) {
+    endedNanos = platform.clock().nanos();
+    boolean differs = !found.content().equals(keys.content());
+    keys = found;
+    changed |= differs;
+    if (differs && found.keys().isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "{0} has no usable public key (expected: RSA of at least 2048 bits, P-256 or Ed25519);"
+              + " all tokens are rejected until one is added",
+          config.url());
+    } else if (differs || lastError != null) {
+      LOG.log(Level.INFO, "fetched the token keys from {0}", config.url());
+    }
+    lastError = null;
+  }
+
+  private synchronized void reject(String reason) {
+    endedNanos = platform.clock().nanos();
+    if (!reason.equals(lastError)) {
+      LOG.log(
+          Level.WARNING,
+          "cannot fetch the token keys from {0}, so {1}: {2}",
+          config.url(),
+          keys.keys().isEmpty() ? "tokens are rejected" : "the previous keys stay in use",
+          reason);
+    }
+    lastError = reason;
+  }
+}

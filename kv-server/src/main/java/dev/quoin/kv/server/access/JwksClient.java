@@ -1,0 +1,174 @@
+package dev.quoin.kv.server.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.config.JwksConfig;
+import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+
+/** Downloads a JSON Web Key Set. Only one fetch may run at a time. */
+final class JwksClient {
+  private static final int MAX_BYTES = 1 << 20;
+  private static final Pattern BEARER = Pattern.compile("[!-~]+");
+
+  private final JwksConfig config;
+  private final FileStore files;
+  private final @Nullable Tls tls;
+
+  /** Shuts down when it is garbage collected. Java 17 has no way to close it. */
+  private @Nullable HttpClient client;
+
+  /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */
+  JwksClient(JwksConfig config, Platform platform) {
+    this.config = config;
+    this.files = platform.files();
+    Path ca = config.ca();
+    this.tls = ca == null ? null : Tls.open(TlsFiles.authority(ca), platform);
+    var unused = request();
+  }
+
+  /** Blocks for up to the timeout. The message of a failure says what to check. */
+  TokenKeys fetch() throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    int status = download(body);
+    if (status != 200) {
+      throw new IOException("HTTP " + status + "; " + advice(status));
+    }
+    try {
+      return TokenKeys.published(body.toString(UTF_8).replace("\uFEFF", ""));
+    } catch (JoseException | RuntimeException e) {
+      throw new IOException(
+          "the response is not a JWKS; for an OpenID provider, use the jwks_uri in its"
+              + " /.well-known/openid-configuration",
+          e);
+    }
+  }
+
+  /** Returns the status. A request's own timeout would not cover the response's body. */
+  private int download(ByteArrayOutputStream body) throws IOException {
+    CompletableFuture<Integer> status = new CompletableFuture<>();
+    CompletableFuture<HttpResponse<Void>> exchange =
+        client()
+            .sendAsync(
+                request(),
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                    chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
+    var unused =
+        exchange.whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                status.complete(response.statusCode());
+              } else {
+                status.completeExceptionally(explain(Futures.unwrap(failure)));
+              }
+            });
+    try {
+      return status.get(config.timeout().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException explained ? explained : new IOException(e);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "no complete response within %s ms; check the server, the network and jwks.timeout"
+              .formatted(config.timeout().toMillis()),
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      exchange.cancel(true);
+    }
+  }
+
+  private static void append(
+      byte[] bytes, ByteArrayOutputStream body, CompletableFuture<Integer> status) {
+    if (body.size() + bytes.length <= MAX_BYTES) {
+      body.writeBytes(bytes);
+    } else {
+      status.completeExceptionally(
+          new IOException("the response is larger than 1 MiB; check the URL"));
+    }
+  }
+
+  /** Returns a client that trusts the current content of the CA file. */
+  private HttpClient client() {
+    if (client == null || (tls != null && !client.sslContext().equals(tls.context()))) {
+      // Redirects stay off, because they could send the bearer token to another host.
+      HttpClient.Builder builder =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(config.timeout());
+      client = (tls == null ? builder : builder.sslContext(tls.context())).build();
+    }
+    return client;
+  }
+
+  private HttpRequest request() {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(config.url())
+            .header("Accept", "application/jwk-set+json, application/json");
+    Path file = config.bearerFile();
+    return (file == null ? request : request.header("Authorization", "Bearer " + bearer(file)))
+        .build();
+  }
+
+  private String bearer(Path file) {
+    String setting = "quoin.security.tokens.jwks.bearer-file: ";
+    String token;
+    try {
+      token = new String(files.readAll(file), UTF_8).replace("\uFEFF", "").strip();
+    } catch (IOException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, setting + "cannot read " + file + ": " + e, e);
+    }
+    // The HTTP client would reject some of these too, but would quote the token in its message.
+    if (!BEARER.matcher(token).matches()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          setting + file + " must contain only the token, as one word of printable ASCII");
+    }
+    return token;
+  }
+
+  private static String advice(int status) {
+    if (status == 401 || status == 403) {
+      return "set jwks.bearer-file to a file with a token that may read the keys";
+    }
+    return status / 100 == 3
+        ? "redirects are not followed, so set jwks.url to the final URL"
+        : "check the URL and the server";
+  }
+
+  private static IOException explain(Throwable failure) {
+    String reason;
+    if (failure instanceof SSLException) {
+      reason =
+          "TLS failed (%s); the server's certificate must match the host name, and its CA must be in jwks.ca or the JVM's trust store"
+              .formatted(failure.getMessage());
+    } else if (failure instanceof ConnectException) {
+      reason = "the host is unknown or does not accept connections; check the URL and the network";
+    } else {
+      reason = "the connection failed (" + failure + "); check the server and the network";
+    }
+    return new IOException(reason, failure);
+  }
+}

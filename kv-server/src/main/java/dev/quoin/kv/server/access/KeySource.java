@@ -1,0 +1,26 @@
+package dev.quoin.kv.server.access;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The current keys that verify tokens. Implementations are thread-safe, except that {@link
+ * #refresh} must not be called concurrently.
+ */
+interface KeySource {
+  /** Returns the last keys that were loaded successfully. Does not block. */
+  TokenKeys keys();
+
+  /**
+   * Reloads the keys, or starts to if that is due, and returns whether they have changed since the
+   * previous call. Logs failures instead of throwing.
+   */
+  boolean refresh();
+
+  /**
+   * Returns a future that completes when the keys are recent enough to judge a token whose key is
+   * unknown. Does not block.
+   */
+  default CompletableFuture<Void> catchUp() {
+    return CompletableFuture.completedFuture(null);
+  }
+}

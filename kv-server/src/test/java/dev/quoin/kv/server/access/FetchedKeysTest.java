@@ -1,0 +1,204 @@
+package dev.quoin.kv.server.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpHandler;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.server.config.JwksConfig;
+import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.server.dispatch.DispatchListener;
+import dev.quoin.kv.server.dispatch.FakeClock;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Identity;
+import dev.quoin.kv.tck.Awaits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Logins with keys from a URL. The clock moves only when a test moves it. */
+class FetchedKeysTest {
+  private static final String CART = "system:serviceaccount:shop:cart.v2";
+  private static final Duration REFRESH = Duration.ofMinutes(5);
+
+  private final FakeClock clock = new FakeClock();
+  private JwksServer server;
+  private PublicJsonWebKey one;
+  private PublicJsonWebKey two;
+  private AccessControl control;
+
+  @BeforeEach
+  void prepare() throws Exception {
+    server = JwksServer.plain();
+    one = JwksServer.key("one");
+    two = JwksServer.key("two");
+    server.publish(one);
+  }
+
+  @AfterEach
+  void stop() {
+    control.close();
+    server.close();
+  }
+
+  /** Starts access control for a store whose only user is the administrator "boss". */
+  private void start() {
+    List<Entry> accounts =
+        List.of(
+            new Entry(
+                Accounts.key(AccountCodec.USER, "boss"),
+                AccountCodec.encode(new AccountCodec.User("", List.of(Accounts.ADMIN))),
+                new Version(1, 0)));
+    SecurityConfig.Tokens tokens =
+        new SecurityConfig.Tokens(
+            null,
+            "us",
+            "quoin",
+            "roles",
+            new JwksConfig(server.url(), null, null, REFRESH, Duration.ofMinutes(1)),
+            Map.of(CART, List.of(Accounts.ADMIN), "boss", List.of()));
+    control =
+        AccessControl.start(
+            (context, request, responder) ->
+                responder.answer(new Response.Page(accounts, false), true),
+            new SecurityConfig(
+                true, "boss", "", new SecurityConfig.Audit(null, false, 1, 1), tokens),
+            Platform.system().withClock(clock),
+            DispatchListener.NONE);
+  }
+
+  private static Credentials token(PublicJsonWebKey key, String subject, String claims)
+      throws JoseException {
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setPayload(
+        "{\"sub\":\"%s\",\"iss\":\"us\",\"aud\":[\"quoin\"],\"exp\":99999999999%s}"
+            .formatted(subject, claims));
+    signature.setAlgorithmHeaderValue(AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256);
+    signature.setKeyIdHeaderValue(key.getKeyId());
+    signature.setKey(key.getPrivateKey());
+    return new Credentials("", signature.getCompactSerialization());
+  }
+
+  private CompletableFuture<Identity> identify(PublicJsonWebKey key) throws JoseException {
+    return control.identify(token(key, CART, ""), "");
+  }
+
+  /** Returns the user's name, or the error code. */
+  private static String outcome(CompletableFuture<Identity> login) {
+    return login
+        .handle(
+            (who, failure) -> failure == null ? who.name() : ((KvException) failure).code().name())
+        .join();
+  }
+
+  private String access(Identity who) {
+    KvException denial =
+        control.authorize(who, "", new Request.Get("carts", Bytes.utf8("k"), ReadOptions.DEFAULT));
+    return denial == null ? "OK" : denial.code().name();
+  }
+
+  @Test
+  void aBoundSubjectGetsOnlyItsBoundRoles() throws Exception {
+    start();
+    String admin = ",\"roles\":[\"admin\"]";
+    assertThat(access(identify(one).join())).isEqualTo("OK");
+    assertThat(access(control.identify(token(one, CART + "x", ""), "").join()))
+        .isEqualTo("FORBIDDEN");
+    assertThat(access(control.identify(token(one, "ann", admin), "").join())).isEqualTo("OK");
+    assertThat(access(control.identify(token(one, "boss", admin), "").join()))
+        .isEqualTo("FORBIDDEN");
+  }
+
+  @Test
+  void anUnknownKeyIdCausesAtMostOneFetchPerPause() throws Exception {
+    start();
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    server.publish(one, two);
+    for (int i = 0; i < 5; i++) {
+      assertThat(outcome(identify(two))).isEqualTo("UNAUTHENTICATED");
+    }
+    clock.pass(FetchedKeys.MIN_PAUSE);
+    assertThat(outcome(identify(JwksServer.key("one")))).isEqualTo("UNAUTHENTICATED");
+    assertThat(server.requests)
+        .as("a wrong signature by a known key ID fetches nothing")
+        .hasSize(1);
+    assertThat(outcome(identify(two))).isEqualTo(CART);
+    assertThat(server.requests).hasSize(2);
+  }
+
+  @Test
+  void thePeriodicFetchRevokesOpenConnections() throws Exception {
+    start();
+    Identity who = identify(one).join();
+    assertThat(access(who)).isEqualTo("OK");
+    server.publish();
+    clock.pass(REFRESH);
+    Awaits.until("the key is revoked", () -> access(who).equals("UNAUTHENTICATED"));
+    assertThat(outcome(identify(one))).isEqualTo("UNAUTHENTICATED");
+  }
+
+  @Test
+  void aFailedFetchKeepsThePreviousKeys() throws Exception {
+    start();
+    Identity who = identify(one).join();
+    server.handler = JwksServer.response(200, "<html/>");
+    clock.pass(REFRESH);
+    assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    assertThat(access(who)).isEqualTo("OK");
+  }
+
+  @Test
+  void startsWhileTheIssuerIsDownAndRetries() throws Exception {
+    server.handler = JwksServer.response(503, "");
+    start();
+    assertThat(outcome(identify(one))).isEqualTo("UNAVAILABLE");
+    server.publish(one);
+    clock.pass(FetchedKeys.MIN_PAUSE);
+    Awaits.until("the node retries by itself", () -> server.requests.size() == 2);
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+  }
+
+  @Test
+  void aSlowIssuerBlocksNoCallerAndTheWaitingAreLimited() throws Exception {
+    start();
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    server.publish(one, two);
+    HttpHandler keys = server.handler;
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    server.handler =
+        exchange -> {
+          release.join();
+          keys.handle(exchange);
+        };
+    clock.pass(FetchedKeys.MIN_PAUSE);
+    CompletableFuture<Identity> first = identify(two);
+    try {
+      Credentials stranger = token(JwksServer.key("three"), CART, "");
+      for (int i = 1; i < FetchedKeys.MAX_WAITING; i++) {
+        assertThat(control.identify(stranger, "")).isNotDone();
+      }
+      assertThat(outcome(identify(two))).isEqualTo("OVERLOADED");
+      assertThat(identify(one)).isCompleted();
+      assertThat(first).isNotDone();
+    } finally {
+      release.complete(null);
+    }
+    assertThat(outcome(first)).isEqualTo(CART);
+    assertThat(server.requests).hasSize(2);
+  }
+}
