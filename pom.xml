@@ -128,6 +128,7 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jcache.version>1.1.1</jcache.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
 
     <!-- The starter is compiled against the oldest release line that it supports. -->
     <spring-boot.version>3.5.16</spring-boot.version>

@@ -3,7 +3,8 @@
 #   docker run -p 127.0.0.1:7400:7400 -v quoin:/data quoin
 FROM eclipse-temurin:21-jre
 
-# To include the RocksDB engine, set ARCHIVES to "target/quoin-*.tar.gz".
+# To include the RocksDB engine, set ARCHIVES to "target/quoin-*.tar.gz", which matches all archives.
+# To include only the AWS SDK, set it to "target/quoin-[0-9a]*.tar.gz".
 ARG ARCHIVES=target/quoin-[0-9]*.tar.gz
 COPY ${ARCHIVES} /tmp/
 RUN mkdir /opt/quoin \

@@ -38,6 +38,29 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The AWS SDK's credential providers, with the smallest of its HTTP clients. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For the tests of deploy/. -->
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -64,6 +87,12 @@
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-networking</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-policy</artifactId>
       <version>${fabric8.version}</version>
       <scope>test</scope>
@@ -80,7 +109,7 @@
     <plugins>
       <plugin>
         <!-- Merges the dependencies into one jar, because every extra jar slows down startup.
-             RocksDB and native TLS are large and optional, so each gets a separate jar. -->
+             RocksDB, native TLS and the AWS SDK are large and optional, so each gets a separate jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
@@ -205,6 +234,8 @@
                   <exclude>org.rocksdb:rocksdbjni</exclude>
                   <exclude>dev.quoin:kv-storage-rocks</exclude>
                   <exclude>io.netty:netty-tcnative-*</exclude>
+                  <exclude>software.amazon.*:*</exclude>
+                  <exclude>org.reactivestreams:reactive-streams</exclude>
                   <!-- Annotations that only compilers read. -->
                   <exclude>com.google.code.findbugs:jsr305</exclude>
                   <exclude>com.google.errorprone:error_prone_annotations</exclude>
@@ -241,6 +272,22 @@
               <artifactSet>
                 <includes>
                   <include>io.netty:netty-tcnative-*</include>
+                </includes>
+              </artifactSet>
+            </configuration>
+          </execution>
+          <execution>
+            <id>quoin-aws</id>
+            <phase>${quoin.jar.phase}</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/lib/quoin-aws.jar</outputFile>
+              <artifactSet>
+                <includes>
+                  <include>software.amazon.*:*</include>
+                  <include>org.reactivestreams:reactive-streams</include>
                 </includes>
               </artifactSet>
             </configuration>
@@ -290,6 +337,7 @@
                 <descriptor>src/main/assembly/quoin.xml</descriptor>
                 <descriptor>src/main/assembly/quoin-rocks.xml</descriptor>
                 <descriptor>src/main/assembly/quoin-tls.xml</descriptor>
+                <descriptor>src/main/assembly/quoin-aws.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>

@@ -4,6 +4,7 @@ module dev.quoin.kv.backup.s3 {
   requires dev.quoin.kv.spi;
   requires java.net.http;
   requires java.xml;
+  requires static software.amazon.awssdk.auth;
 
   provides dev.quoin.kv.spi.backup.BackupTargetFactory with
       dev.quoin.kv.backup.s3.S3TargetFactory;

@@ -35,6 +35,7 @@ final class Rules {
       Map.ofEntries(
           Map.entry("com.fasterxml.jackson.databind..", "kv-json"),
           Map.entry("io.opentelemetry..", "kv-opentelemetry"),
+          Map.entry("software.amazon.awssdk..", "kv-backup-s3"),
           Map.entry("io.netty..", "kv-netty"),
           Map.entry("io.grpc..", "kv-transport-grpc"),
           Map.entry("org.rocksdb..", "kv-storage-rocks"),

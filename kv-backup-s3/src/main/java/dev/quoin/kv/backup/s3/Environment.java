@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** The environment variables that configure a target. An empty one counts as unset. Thread-safe. */
-final class Environment {
+final class Environment implements CredentialSource {
   private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
 
   private final Map<String, String> variables;
@@ -41,7 +41,8 @@ final class Environment {
    * Returns the current credentials. A missing or empty credentials file may be in the middle of a
    * rotation, so failures have the code IO_ERROR, which callers retry.
    */
-  Credentials credentials() {
+  @Override
+  public Credentials credentials() {
     // Read twice, because a rotation between two files would pair the old ID with the new secret.
     Credentials first = read(ErrorCode.IO_ERROR);
     return first.equals(read(ErrorCode.IO_ERROR)) ? first : read(ErrorCode.IO_ERROR);
@@ -61,7 +62,8 @@ final class Environment {
       throw KvException.notApplied(
           code,
           file.isEmpty()
-              ? "%s is not set, but S3 needs credentials; set it or %s_FILE".formatted(name, name)
+              ? "%s is not set, but S3 needs credentials; set it or %s_FILE, or set KV_S3_CREDENTIALS=sdk to use a role"
+                  .formatted(name, name)
               : "%s_FILE: %s is empty; it must contain the value of %s"
                   .formatted(name, file, name));
     }

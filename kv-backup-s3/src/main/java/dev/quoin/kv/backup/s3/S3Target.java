@@ -26,16 +26,16 @@ final class S3Target implements BackupTarget {
   private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._-]+");
 
   private final Location location;
-  private final Environment environment;
+  private final CredentialSource source;
   private final Clock clock;
 
   /** Null once closed. Does not follow redirects, which would leak the token to another host. */
   private volatile @Nullable HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  S3Target(Location location, Environment environment, Clock clock) {
+  S3Target(Location location, CredentialSource source, Clock clock) {
     this.location = location;
-    this.environment = environment;
+    this.source = source;
     this.clock = clock;
   }
 
@@ -131,6 +131,7 @@ final class S3Target implements BackupTarget {
   public void close() {
     HttpClient open = client;
     client = null;
+    source.close();
     // Before Java 21, HttpClient has no close method and shuts down when garbage collected.
     if (open instanceof AutoCloseable closeable) {
       try {
@@ -156,11 +157,12 @@ final class S3Target implements BackupTarget {
     if (open == null) {
       throw KvException.notApplied(ErrorCode.CLOSED, this + " is closed");
     }
+    // First, so that renewing the credentials does not count toward the transfer's timeouts.
+    Credentials credentials = source.credentials();
     Transfer transfer = new Transfer(clock, failures);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url).method(method, transfer.publisher(body));
-    new Signer(
-            environment.credentials(), location.region(), Instant.ofEpochMilli(clock.wallMillis()))
+    new Signer(credentials, location.region(), Instant.ofEpochMilli(clock.wallMillis()))
         .sign(method, url, headers, body)
         .forEach(request::header);
     return transfer.run(open, request.build(), () -> client == null);

@@ -1,5 +1,7 @@
 package dev.quoin.kv.backup.s3;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.spi.backup.BackupTargetFactory;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -7,10 +9,13 @@ import java.util.Map;
 
 /**
  * Opens backup targets of the form {@code s3://bucket/prefix}. Credentials, region and endpoint
- * come only from the standard {@code AWS_…} environment variables, which {@code
- * docs/guides/backup-s3.md} lists.
+ * come from the standard {@code AWS_…} environment variables, which {@code
+ * docs/guides/backup-s3.md} lists. With {@code KV_S3_CREDENTIALS=sdk}, the credentials come from
+ * the AWS SDK instead, which reads the process's own environment and system properties.
  */
 public final class S3TargetFactory implements BackupTargetFactory {
+  private static final String SOURCE = "KV_S3_CREDENTIALS";
+
   @Override
   public String scheme() {
     return "s3";
@@ -20,7 +25,32 @@ public final class S3TargetFactory implements BackupTargetFactory {
   public BackupTarget open(String location, Map<String, String> environment, Platform platform) {
     Environment variables = new Environment(environment, platform.files());
     Location parsed = Location.parse(location, variables);
+    return new S3Target(parsed, source(variables), platform.clock());
+  }
+
+  /** Uses the SDK only on request, because it may pick up any identity that the machine has. */
+  private static CredentialSource source(Environment variables) {
+    String kind = variables.get(SOURCE);
+    if (kind.equalsIgnoreCase("sdk")) {
+      return sdk();
+    }
+    if (!kind.isEmpty()) {
+      throw Failures.invalid(SOURCE, kind, "sdk, or no value to use AWS_ACCESS_KEY_ID");
+    }
     variables.checkCredentials();
-    return new S3Target(parsed, variables, platform.clock());
+    return variables;
+  }
+
+  private static CredentialSource sdk() {
+    try {
+      return new SdkCredentials();
+    } catch (NoClassDefFoundError e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          SOURCE
+              + " is sdk, but the AWS SDK is not installed; unpack quoin-aws-VERSION.tar.gz over the"
+              + " distribution, or add software.amazon.awssdk:sts to your application",
+          e);
+    }
   }
 }

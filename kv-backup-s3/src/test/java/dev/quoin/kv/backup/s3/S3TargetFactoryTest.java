@@ -61,6 +61,7 @@ class S3TargetFactoryTest {
     "AWS_SESSION_TOKEN_FILE, no-such-file",
     "AWS_SESSION_TOKEN, é" + Targets.SECRET,
     "AWS_REGION, eu west",
+    "KV_S3_CREDENTIALS, role",
     "AWS_ENDPOINT_URL, localhost:9000",
     "AWS_ENDPOINT_URL, http://localhost:99999",
     "AWS_ENDPOINT_URL_S3, http://local host",
