@@ -1,5 +1,9 @@
 # docs/guides/deploy.md explains how to use these values.
 
+# The name of the objects, and the prefix of the nodes' names. Do not change it after installation.
+# Empty means the release name, or RELEASE-quoin for a subchart (RELEASE-ALIAS with an alias).
+fullnameOverride: ""
+
 image:
   # Build the image from deploy/Dockerfile and push it to your registry.
   repository: quoin
@@ -47,6 +51,26 @@ security:
   roles: {}
   # The roles of each user, for example: {ann: [clerk]}
   users: {}
+  # Authentication with JSON Web Tokens. Needs secret, issuer and one source in jwks.
+  tokens:
+    # The required iss and aud claims.
+    issuer: ""
+    audience: quoin
+    # The claim that lists a token's roles.
+    rolesClaim: roles
+    # The roles of tokens by subject, for example: {"system:serviceaccount:shop:cart": [clerk]}
+    subjects: {}
+    jwks:
+      # Fetches the keys of this cluster's service accounts from its API server.
+      kubernetes: false
+      # Fetches the keys from an HTTPS URL.
+      url: ""
+      # For url: the optional paths of a CA file and of a bearer token, in extraVolumeMounts.
+      ca: ""
+      bearerFile: ""
+      # Reads the keys from the entry jwks.json of a config map or a secret.
+      configMap: ""
+      secret: ""
 
 backup:
   # s3://bucket/prefix, or a directory below /backups. Empty turns backups off.
@@ -58,6 +82,11 @@ backup:
     secret: ""
     # Whether the secret also has AWS_SESSION_TOKEN.
     sessionToken: false
+    # Instead of secret: uses the role of serviceAccountName, through web identity or EKS Pod Identity.
+    # Needs an image that includes the AWS SDK.
+    sdk: false
+    # Whether the SDK may fall back to the role of the EC2 instance.
+    instanceRole: false
     region: us-east-1
     # Empty means Amazon S3.
     endpoint: ""
@@ -80,6 +109,26 @@ backup:
 config: ""
 # Extra environment variables for the nodes, as in a pod spec.
 env: []
+# Extra volumes for the nodes, and where to mount them, as in a pod spec.
+extraVolumes: []
+extraVolumeMounts: []
+# An existing service account for all pods. It needs no permissions. Empty means the default one.
+serviceAccountName: ""
+
+networkPolicy:
+  # Lets only the nodes of this cluster connect to the peer port.
+  enabled: false
+  # Who may connect to the client ports, as in the "from" of a network policy. Empty means anyone.
+  clients: []
+
+zones:
+  # Spreads the pods over zones, and gives each node the zone of its machine (Kubernetes 1.35 or later).
+  enabled: false
+  # Set to false to schedule a pod even if that makes the zones uneven.
+  required: true
+  # For earlier versions of Kubernetes: the zone of each pod's volume, starting with pod 0.
+  # Nothing checks this list; read "Zones" in docs/guides/deploy.md.
+  byPod: []
 
 antiAffinity:
   # Set to false to let nodes share a machine if there are not enough machines.
@@ -89,6 +138,8 @@ antiAffinity:
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+# Extra labels for all pods.
+podLabels: {}
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 7400

@@ -1,16 +1,31 @@
+{{/*
+The name of the objects and the prefix of the nodes' names. It must never change for an installed
+release. A subchart shares the release with its parent, so it appends its name or alias.
+*/}}
+{{- define "quoin.name" -}}
+{{- if .Values.fullnameOverride -}}
+{{ .Values.fullnameOverride }}
+{{- else if .Chart.IsRoot -}}
+{{ .Release.Name }}
+{{- else -}}
+{{ .Release.Name }}-{{ .Chart.Name | lower | replace "_" "-" }}
+{{- end }}
+{{- end }}
+
 {{/* The DNS domain of the pods. */}}
 {{- define "quoin.domain" -}}
-{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "quoin.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{/* The bootstrap endpoint for clients. */}}
 {{- define "quoin.endpoint" -}}
-{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7400
+{{ include "quoin.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7400
 {{- end }}
 
+{{/* The instance is not the release, so that two subcharts do not select each other's pods. */}}
 {{- define "quoin.labels" -}}
 app.kubernetes.io/name: quoin
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "quoin.name" . | quote }}
 {{- end }}
 
 {{/* Selects the nodes, and not the pod of the users job. */}}
@@ -19,7 +34,16 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: node
 {{- end }}
 
+{{- define "quoin.podLabels" -}}
+{{- range $name, $value := .Values.podLabels }}
+{{ $name | quote }}: {{ $value | quote }}
+{{- end }}
+{{- end }}
+
 {{- define "quoin.pod" -}}
+{{- with .Values.serviceAccountName -}}
+serviceAccountName: {{ quote . }}
+{{ end -}}
 automountServiceAccountToken: false
 # Service links would add QUOIN_... variables, which look like settings.
 enableServiceLinks: false
@@ -39,6 +63,22 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
+{{/* The source of the volume for tokens, or nothing if they need none. */}}
+{{- define "quoin.jwksVolume" -}}
+{{- with dig "tokens" "jwks" dict .Values.security }}
+{{- if .kubernetes -}}
+projected:
+  sources:
+    - serviceAccountToken: {path: token, expirationSeconds: 3600}
+    - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+{{- else if .configMap -}}
+configMap: {name: {{ quote .configMap }}}
+{{- else if .secret -}}
+secret: {secretName: {{ quote .secret }}}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Renders a list as quoted shell arguments. Escapes $, because Kubernetes reads $$ in a command as $. */}}
 {{- define "quoin.words" -}}
 {{ range . }} '{{ . | replace "'" "'\\''" | replace "$" "$$" }}'{{ end }}
@@ -46,8 +86,33 @@ securityContext:
 
 {{/* Rejects values that would install but not work. */}}
 {{- define "quoin.check" -}}
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,49}$" .Release.Name) }}
-  {{- fail (printf "release name: %s (expected: up to 50 lowercase letters, digits and hyphens, beginning with a letter)" .Release.Name) }}
+{{- $name := include "quoin.name" . }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,48}[a-z0-9])?$" $name) }}
+  {{- fail (printf "name: %s (expected: up to 50 lowercase letters, digits and hyphens, beginning with a letter); change the release name or set fullnameOverride" $name) }}
+{{- end }}
+{{- if not (or .Chart.IsRoot .Values.fullnameOverride) }}
+  {{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+  {{- if eq (dig "metadata" "labels" "app.kubernetes.io/name" "" $existing) "quoin" }}
+    {{- fail (printf "this release has Quoin nodes named %s-N, but the subchart %s would start empty ones named %s-N; set %s.fullnameOverride to %s to keep the nodes, or to %s for a new cluster" .Release.Name .Chart.Name $name .Chart.Name .Release.Name $name) }}
+  {{- end }}
+{{- end }}
+{{- range list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "topology.kubernetes.io/zone" }}
+  {{- if hasKey ($.Values.podLabels | default dict) . }}
+    {{- fail (printf "podLabels must not contain %s, which the chart or Kubernetes sets" .) }}
+  {{- end }}
+{{- end }}
+{{- range .Values.extraVolumes }}
+  {{- if has .name (list "data" "tmp" "config" "tls" "users" "s3" "backups" "jwks") }}
+    {{- fail (printf "extraVolumes: the chart uses the name %s; choose another" .name) }}
+  {{- end }}
+{{- end }}
+{{- with .Values.zones }}
+  {{- if and .byPod (not .enabled) }}
+    {{- fail "zones.byPod is set, but zones.enabled is false; set it to true" }}
+  {{- end }}
+  {{- if and .byPod (lt (len .byPod) (int $.Values.replicas)) }}
+    {{- fail (printf "zones.byPod has %d entries (expected: one for each of the %v replicas)" (len .byPod) $.Values.replicas) }}
+  {{- end }}
 {{- end }}
 {{- if lt (int .Values.replicas) (int .Values.founders) }}
   {{- fail (printf "replicas: %v (expected: at least the %v founders); for a smaller new cluster, lower founders too" .Values.replicas .Values.founders) }}
@@ -59,11 +124,31 @@ securityContext:
   {{- if or (hasKey .users "admin") (hasKey .roles "admin") }}
     {{- fail "security.users and security.roles must not define admin; the admin user and role always exist" }}
   {{- end }}
+  {{- $secret := .secret }}
+  {{- with .tokens }}
+    {{- $jwks := .jwks | default dict }}
+    {{- $sources := compact (list $jwks.kubernetes $jwks.url $jwks.configMap $jwks.secret) }}
+    {{- if or (gt (len $sources) 1) (and (or .issuer .subjects) (not $sources)) }}
+      {{- fail "security.tokens.jwks needs exactly one of kubernetes, url, configMap and secret" }}
+    {{- end }}
+    {{- if and (or $jwks.ca $jwks.bearerFile) (not $jwks.url) }}
+      {{- fail "security.tokens.jwks.ca and bearerFile apply only to a URL; set security.tokens.jwks.url" }}
+    {{- end }}
+    {{- if and $sources (not $secret) }}
+      {{- fail "security.secret is empty, but security.tokens is set; authentication needs a secret with the password of admin" }}
+    {{- end }}
+    {{- if and $sources (not .issuer) }}
+      {{- fail "security.tokens.issuer is empty; set it to the iss claim of the tokens. For service accounts, see: kubectl get --raw /.well-known/openid-configuration" }}
+    {{- end }}
+  {{- end }}
 {{- end }}
 {{- with .Values.backup }}
+  {{- if and .s3.secret .s3.sdk }}
+    {{- fail "backup.s3.secret and backup.s3.sdk are both set; set only one of them" }}
+  {{- end }}
   {{- if hasPrefix "s3://" .to }}
-    {{- if not .s3.secret }}
-      {{- fail "backup.s3.secret is empty, but backup.to is an S3 URL; set it to the name of a secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" }}
+    {{- if not (or .s3.secret .s3.sdk) }}
+      {{- fail "backup.s3.secret is empty, but backup.to is an S3 URL; set it to the name of a secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set backup.s3.sdk to use the role of the service account" }}
     {{- end }}
   {{- else if and .to (not (and .claim (hasPrefix "/backups/" (clean .to)))) }}
     {{- fail (printf "backup.to: %s (expected: s3://bucket/prefix, or a directory below /backups together with backup.claim, a volume that all nodes share)" .to) }}

@@ -2,11 +2,16 @@
 {{- define "quoin.config" -}}
 quoin {
   node.name = ${POD_NAME}
+  {{- with .Values.zones }}
+  {{- if and .enabled (not .byPod) }}
+  node.zone = ${POD_ZONE}
+  {{- end }}
+  {{- end }}
   cluster {
     # Names, because a pod's address changes when it is replaced.
     founders {
       {{- range until (int .Values.founders) }}
-      "{{ $.Release.Name }}-{{ . }}" = "{{ $.Release.Name }}-{{ . }}.{{ include "quoin.domain" $ }}:7500"
+      "{{ include "quoin.name" $ }}-{{ . }}" = "{{ include "quoin.name" $ }}-{{ . }}.{{ include "quoin.domain" $ }}:7500"
       {{- end }}
     }
     host = ${POD_NAME}".{{ include "quoin.domain" . }}"
@@ -33,6 +38,33 @@ quoin {
   {{- end }}
   {{- if .Values.security.secret }}
   security.enabled = true
+  {{- end }}
+  {{- with .Values.security.tokens }}
+  {{- if .issuer }}
+  security.tokens {
+    issuer = {{ toJson .issuer }}
+    audience = {{ .audience | default "quoin" | toJson }}
+    roles = {{ .rolesClaim | default "roles" | toJson }}
+    subjects = {{ .subjects | default dict | toJson }}
+    {{- with .jwks }}
+    {{- if .kubernetes }}
+    jwks {
+      url = "https://kubernetes.default.svc/openid/v1/jwks"
+      ca = "/secrets/jwks/ca.crt"
+      bearer-file = "/secrets/jwks/token"
+    }
+    {{- else if .url }}
+    jwks {
+      url = {{ toJson .url }}
+      ca = {{ .ca | default "" | toJson }}
+      bearer-file = {{ .bearerFile | default "" | toJson }}
+    }
+    {{- else }}
+    keys = "/secrets/jwks/jwks.json"
+    {{- end }}
+    {{- end }}
+  }
+  {{- end }}
   {{- end }}
   {{- with .Values.backup }}
   {{- if .to }}

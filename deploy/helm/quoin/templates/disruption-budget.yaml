@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "quoin.name" . }}"
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: "{{ .Release.Name }}-nodes"
+  name: "{{ include "quoin.name" . }}-nodes"
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:
@@ -18,7 +18,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "quoin.name" . }}"
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:

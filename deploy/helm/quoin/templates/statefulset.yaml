@@ -1,13 +1,16 @@
 {{- include "quoin.check" . }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.secret) }}
+{{- /* After "helm upgrade --reuse-values", values that the previous chart did not have are missing. */}}
+{{- $zones := .Values.zones | default dict }}
+{{- $jwksVolume := include "quoin.jwksVolume" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "quoin.name" . }}"
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ .Release.Name }}-nodes
+  serviceName: {{ include "quoin.name" . }}-nodes
   replicas: {{ int .Values.replicas }}
   # No node can become ready alone. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
@@ -16,7 +19,9 @@ spec:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "quoin.selector" . | nindent 8 }}
+      labels:
+        {{- include "quoin.selector" . | nindent 8 }}
+        {{- with include "quoin.podLabels" . }}{{ trim . | nindent 8 }}{{ end }}
       annotations:
         checksum/config: {{ include "quoin.config" . | sha256sum | quote }}
         {{- range $name, $value := .Values.podAnnotations }}
@@ -37,6 +42,15 @@ spec:
             - weight: 100
               podAffinityTerm: {{ toJson $term }}
           {{- end }}
+      {{- if $zones.enabled }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (dig "required" true $zones) }}
+          # Otherwise an unreachable zone counts as empty, and pods in the others cannot be replaced.
+          nodeTaintsPolicy: Honor
+          labelSelector: {{ toJson $nodes }}
+      {{- end }}
       containers:
         - name: quoin
           {{- include "quoin.container" . | nindent 10 }}
@@ -78,6 +92,15 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            {{- if $zones.byPod }}
+            # A file for each pod, so that scaling does not change this template.
+            - {name: QUOIN_NODE_ZONE_FILE, value: "/etc/quoin/zone-$(POD_NAME)"}
+            {{- else if $zones.enabled }}
+            # Kubernetes copies this label from the machine when it schedules the pod.
+            - name: POD_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            {{- end }}
             # By default the JVM caches a replaced pod's address for 30 seconds.
             - name: KV_JAVA_OPTS
               value: {{ print "-Dsun.net.inetaddr.ttl=5 " .Values.javaOptions | quote }}
@@ -94,6 +117,13 @@ spec:
             {{- if .sessionToken }}
             - {name: AWS_SESSION_TOKEN_FILE, value: /secrets/s3/AWS_SESSION_TOKEN}
             {{- end }}
+            {{- else if .sdk }}
+            - {name: KV_S3_CREDENTIALS, value: sdk}
+            {{- if not .instanceRole }}
+            - {name: AWS_EC2_METADATA_DISABLED, value: "true"}
+            {{- end }}
+            {{- end }}
+            {{- if or .secret .sdk }}
             - {name: AWS_REGION, value: {{ quote .region }}}
             - {name: AWS_ENDPOINT_URL_S3, value: {{ quote .endpoint }}}
             {{- end }}
@@ -118,12 +148,18 @@ spec:
             {{- if .Values.backup.claim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
+            {{- if $jwksVolume }}
+            - {name: jwks, mountPath: /secrets/jwks, readOnly: true}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         # Native libraries are unpacked here.
         - name: tmp
           emptyDir: {}
         - name: config
-          configMap: {name: {{ quote .Release.Name }}}
+          configMap: {name: {{ include "quoin.name" . | quote }}}
         {{- with .Values.tls.secret }}
         - name: tls
           secret: {secretName: {{ quote . }}}
@@ -141,6 +177,13 @@ spec:
         {{- with .Values.backup.claim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+        {{- with $jwksVolume }}
+        - name: jwks
+          {{- . | nindent 10 }}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -2,7 +2,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: "{{ .Release.Name }}-users"
+  name: "{{ include "quoin.name" . }}-users"
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
   annotations:
@@ -16,6 +16,7 @@ spec:
       labels:
         {{- include "quoin.labels" . | nindent 8 }}
         app.kubernetes.io/component: users
+        {{- with include "quoin.podLabels" . }}{{ trim . | nindent 8 }}{{ end }}
     spec:
       {{- include "quoin.pod" . | nindent 6 }}
       restartPolicy: Never

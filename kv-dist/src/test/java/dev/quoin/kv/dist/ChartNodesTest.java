@@ -3,6 +3,8 @@ package dev.quoin.kv.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
@@ -13,6 +15,7 @@ import dev.quoin.kv.spi.backup.BackupTargetFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.netty.NettyOptions;
@@ -25,11 +28,15 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -42,6 +49,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.RsaJsonWebKey;
+import org.jose4j.jwk.RsaJwkGenerator;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +65,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ChartNodesTest {
   private static final String SERVICE = "db.shop.svc.cluster.local";
   private static final String DOMAIN = ".db-nodes.shop.svc.cluster.local";
+  private static final String API_SERVER = "kubernetes.default.svc";
+  private static final String POD_TOKEN = "token-of-the-pod";
 
   @TempDir Path directory;
 
@@ -169,6 +183,88 @@ class ChartNodesTest {
     awaitProbes(chart.container(), "db-0", null);
   }
 
+  @Test
+  void aServiceAccountLogsInWithKeysFromTheApiServer() throws Exception {
+    Distribution kv = Distribution.unpack(directory);
+    Path certs = directory.resolve("certs");
+    assertThat(kv.run("certs", "create", "--dir", certs, "--host", API_SERVER).code()).isZero();
+    secrets.put("passwords", Map.of("admin", "first secret"));
+    secrets.put("kube-root-ca.crt", Map.of("ca.crt", Files.readString(certs.resolve("ca.pem"))));
+    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    key.setKeyId("cluster");
+    Manifests chart =
+        Manifests.render(
+            directory,
+            """
+        replicas: 1
+        founders: 1
+        shards: 1
+        security:
+          secret: passwords
+          tokens:
+            issuer: https://kubernetes.default.svc.cluster.local
+            jwks: {kubernetes: true}
+            subjects: {"system:serviceaccount:shop:cart": [admin]}
+        """);
+    HttpsServer api = apiServer(certs, new JsonWebKeySet(key).toJson());
+    try {
+      String address = "//" + API_SERVER + ":" + api.getAddress().getPort() + "/";
+      String text = chart.config().replace("//" + API_SERVER + "/", address);
+      assertThat(text).contains(address);
+      containers.start("db-0" + DOMAIN, text, create(chart.pod(), "db-0"));
+      awaitProbes(chart.container(), "db-0", null);
+      try (Kv cart = serviceAccount("cart", key);
+          Kv other = serviceAccount("other", key)) {
+        Awaits.until(
+            "the node accepts the token",
+            () -> catchThrowableOfType(KvException.class, () -> write(cart, "k")) == null);
+        assertThat(catchThrowableOfType(KvException.class, () -> write(other, "k")).code())
+            .isEqualTo(ErrorCode.FORBIDDEN);
+      }
+    } finally {
+      api.stop(0);
+    }
+  }
+
+  /** Serves the keys only to a pod's own token, as the Kubernetes API server does. */
+  private static HttpsServer apiServer(Path certs, String keys) throws IOException {
+    HttpsServer server =
+        HttpsServer.create(
+            new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
+    TlsFiles files = new TlsFiles(certs.resolve("node.pem"), certs.resolve("node.key"), null);
+    server.setHttpsConfigurator(new HttpsConfigurator(Tls.open(files).context()));
+    server.createContext(
+        "/openid/v1/jwks",
+        exchange -> {
+          try (exchange) {
+            String bearer = exchange.getRequestHeaders().getFirst("Authorization");
+            exchange.sendResponseHeaders(("Bearer " + POD_TOKEN).equals(bearer) ? 200 : 401, 0);
+            exchange.getResponseBody().write(keys.getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    server.start();
+    return server;
+  }
+
+  private Kv serviceAccount(String name, RsaJsonWebKey key) throws JoseException {
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setPayload(
+        """
+        {"aud": ["quoin"], "exp": 99999999999, "iss": "https://kubernetes.default.svc.cluster.local",
+         "kubernetes.io": {"namespace": "shop"}, "sub": "system:serviceaccount:shop:%s"}
+        """
+            .formatted(name));
+    signature.setAlgorithmHeaderValue("RS256");
+    signature.setKeyIdHeaderValue(key.getKeyId());
+    signature.setKey(key.getPrivateKey());
+    String token = signature.getCompactSerialization();
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints("db-0" + DOMAIN + ":" + containers.port("db-0" + DOMAIN, 7400))
+        .credentials(() -> Credentials.ofToken(token))
+        .build();
+  }
+
   private static void write(Kv kv, String key) {
     kv.keyspace("default").put(Bytes.utf8(key), Bytes.utf8("value"));
   }
@@ -191,6 +287,8 @@ class ChartNodesTest {
       for (Volume volume : spec.getVolumes()) {
         if (volume.getName().equals(mount.getName()) && volume.getSecret() != null) {
           project(volume, mounted);
+        } else if (volume.getName().equals(mount.getName()) && volume.getProjected() != null) {
+          project(volume.getProjected().getSources(), mounted);
         }
       }
     }
@@ -216,6 +314,20 @@ class ChartNodesTest {
     }
     for (KeyToPath item : items) {
       Files.writeString(mounted.resolve(item.getPath()), secret.get(item.getKey()));
+    }
+  }
+
+  private void project(List<VolumeProjection> sources, Path mounted) throws IOException {
+    for (VolumeProjection source : sources) {
+      if (source.getServiceAccountToken() != null) {
+        Files.writeString(mounted.resolve(source.getServiceAccountToken().getPath()), POD_TOKEN);
+        continue;
+      }
+      for (KeyToPath item : source.getConfigMap().getItems()) {
+        Files.writeString(
+            mounted.resolve(item.getPath()),
+            secrets.get(source.getConfigMap().getName()).get(item.getKey()));
+      }
     }
   }
 

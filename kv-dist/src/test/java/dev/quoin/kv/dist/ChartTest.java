@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.SecurityConfig;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +37,16 @@ class ChartTest {
       image: {tag: "1", pullSecrets: [{name: pull}]}
       storage: {className: fast}
       tls: {secret: certs}
-      security: {secret: passwords, roles: {clerk: ["read:*"]}, users: {ann: [clerk]}}
+      security:
+        secret: passwords
+        roles: {clerk: ["read:*"]}
+        users: {ann: [clerk]}
+        tokens: {issuer: us, jwks: {kubernetes: true}}
+      serviceAccountName: quoin
+      extraVolumes: [{name: audit, emptyDir: {}}]
+      extraVolumeMounts: [{name: audit, mountPath: /audit}]
+      networkPolicy: {enabled: true}
+      zones: {enabled: true}
       backup: {to: "s3://bucket/db", claim: shared, s3: {secret: keys, sessionToken: true}}
       env: [{name: TZ, value: UTC}]
       antiAffinity: {required: false}
@@ -138,6 +153,174 @@ class ChartTest {
     assertThat(chart.objects()).doesNotHaveAnyElementsOfTypes(Job.class);
   }
 
+  @Test
+  void theServiceAccountAndLabelsApplyToAllPodsButNotToSelectors() throws IOException {
+    Manifests chart = render(EVERYTHING + "podLabels: {team: shop, tier: 1, mesh: true}");
+    var nodes = chart.nodes().getSpec();
+    for (var pod :
+        List.of(nodes.getTemplate(), chart.get(Job.class, "db-users").getSpec().getTemplate())) {
+      assertThat(pod.getMetadata().getLabels())
+          .containsAllEntriesOf(Map.of("team", "shop", "tier", "1", "mesh", "true"));
+      assertThat(pod.getSpec().getServiceAccountName()).isEqualTo("quoin");
+      assertThat(pod.getSpec().getAutomountServiceAccountToken()).isFalse();
+    }
+    // Kubernetes rejects an upgrade that changes these.
+    assertThat(nodes.getServiceName()).isEqualTo("db-nodes");
+    assertThat(nodes.getSelector().getMatchLabels())
+        .isEqualTo(
+            Map.of(
+                "app.kubernetes.io/name", "quoin",
+                "app.kubernetes.io/instance", "db",
+                "app.kubernetes.io/component", "node"));
+  }
+
+  /** This is what {@code helm upgrade --reuse-values} does to values that a release lacks. */
+  @Test
+  void newerValuesMayBeMissing() throws IOException {
+    Manifests chart =
+        render(
+            """
+            {fullnameOverride: null, extraVolumes: null, extraVolumeMounts: null, podLabels: null,
+             serviceAccountName: null, networkPolicy: null, zones: null, security: {tokens: null},
+             backup: {s3: {sdk: null, instanceRole: null}}}
+            """);
+    assertThat(chart).isEqualTo(render(""));
+  }
+
+  @Test
+  void onlyNodesMayReachThePeerPort() throws IOException {
+    assertThat(render("").objects()).doesNotHaveAnyElementsOfTypes(NetworkPolicy.class);
+    Manifests chart = render("networkPolicy: {enabled: true}");
+    var policy = chart.get(NetworkPolicy.class, "db").getSpec();
+    var nodes = chart.nodes().getSpec().getSelector();
+    assertThat(policy.getPodSelector()).isEqualTo(nodes);
+    assertThat(policy.getPolicyTypes()).containsExactly("Ingress");
+    assertThat(policy.getIngress()).hasSize(2);
+    var peers = policy.getIngress().get(0);
+    assertThat(peers.getPorts())
+        .extracting(port -> port.getPort().getIntVal())
+        .containsExactly(7500);
+    assertThat(peers.getFrom()).containsExactly(new NetworkPolicyPeer(null, null, nodes));
+    var clients = policy.getIngress().get(1);
+    assertThat(clients.getFrom()).isEmpty();
+    assertThat(clients.getPorts())
+        .extracting(port -> port.getPort().getIntVal())
+        .isEqualTo(
+            chart.get(Service.class, "db").getSpec().getPorts().stream()
+                .map(ServicePort::getPort)
+                .toList());
+  }
+
+  @Test
+  void restrictedClientPortsStayOpenToTheUsersJob() throws IOException {
+    Manifests chart =
+        render(
+            """
+            security: {secret: passwords, users: {ann: []}}
+            networkPolicy: {enabled: true, clients: [{podSelector: {matchLabels: {app: cart}}}]}
+            """);
+    var from = chart.get(NetworkPolicy.class, "db").getSpec().getIngress().get(1).getFrom();
+    assertThat(from).hasSize(2);
+    assertThat(chart.get(Job.class, "db-users").getSpec().getTemplate().getMetadata().getLabels())
+        .containsAllEntriesOf(from.get(0).getPodSelector().getMatchLabels());
+    assertThat(from.get(1).getPodSelector().getMatchLabels()).isEqualTo(Map.of("app", "cart"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, DoNotSchedule", "false, ScheduleAnyway"})
+  void aNodeGetsTheZoneOfItsMachine(boolean required, String action) throws IOException {
+    assertThat(render("").config()).doesNotContain("zone");
+    Manifests chart = render("zones: {enabled: true, required: " + required + "}");
+    assertThat(chart.config()).contains("\n  node.zone = ${POD_ZONE}\n");
+    assertThat(variables(chart).get("POD_ZONE").getValueFrom().getFieldRef().getFieldPath())
+        .isEqualTo("metadata.labels['topology.kubernetes.io/zone']");
+    var spread = chart.pod().getTopologySpreadConstraints().get(0);
+    assertThat(spread.getTopologyKey()).isEqualTo("topology.kubernetes.io/zone");
+    assertThat(spread.getWhenUnsatisfiable()).isEqualTo(action);
+    assertThat(spread.getLabelSelector()).isEqualTo(chart.nodes().getSpec().getSelector());
+  }
+
+  @Test
+  void listedZonesAreFilesThatScalingCanExtend() throws IOException {
+    Manifests chart = render("zones: {enabled: true, byPod: [eu-1a, eu-1b, \"3\"]}");
+    assertThat(chart.config()).doesNotContain("zone");
+    assertThat(chart.get(ConfigMap.class, "db").getData())
+        .containsAllEntriesOf(Map.of("zone-db-0", "eu-1a", "zone-db-1", "eu-1b", "zone-db-2", "3"));
+    // Kubernetes expands only the variables that come earlier.
+    assertThat(chart.container().getEnv())
+        .extracting(EnvVar::getName)
+        .containsSubsequence("POD_NAME", "QUOIN_NODE_ZONE_FILE");
+    assertThat(variables(chart).get("QUOIN_NODE_ZONE_FILE").getValue())
+        .isEqualTo("/etc/quoin/zone-$(POD_NAME)");
+    Manifests larger =
+        render("{replicas: 4, zones: {enabled: true, byPod: [eu-1a, eu-1b, \"3\", eu-1a]}}");
+    assertThat(larger.nodes().getSpec().getTemplate())
+        .isEqualTo(chart.nodes().getSpec().getTemplate());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"configMap", "secret"})
+  void tokenKeysComeFromAMountedObject(String kind) throws IOException {
+    Manifests chart = renderTokens("jwks: {" + kind + ": keys}");
+    assertThat(tokens(chart).keys()).hasToString("/secrets/jwks/jwks.json");
+    assertThat(chart.container().getVolumeMounts())
+        .last()
+        .extracting(VolumeMount::getMountPath)
+        .isEqualTo("/secrets/jwks");
+    var volume = chart.pod().getVolumes().get(chart.pod().getVolumes().size() - 1);
+    assertThat(
+            kind.equals("secret")
+                ? volume.getSecret().getSecretName()
+                : volume.getConfigMap().getName())
+        .isEqualTo("keys");
+  }
+
+  @Test
+  void tokenKeysComeFromAUrl() throws IOException {
+    var tokens =
+        tokens(
+            renderTokens(
+                """
+                audience: db, rolesClaim: groups, subjects: {"ann@example.com": [clerk], "a${b}": []},
+                jwks: {url: "https://login.example/keys?a=1&b=2", ca: /ca/ca.crt}
+                """));
+    assertThat(List.of(tokens.issuer(), tokens.audience(), tokens.roles()))
+        .containsExactly("us", "db", "groups");
+    assertThat(tokens.subjects())
+        .isEqualTo(Map.of("ann@example.com", List.of("clerk"), "a${b}", List.of()));
+    assertThat(tokens.jwks().url()).hasToString("https://login.example/keys?a=1&b=2");
+    assertThat(tokens.jwks().ca()).hasToString("/ca/ca.crt");
+    assertThat(tokens.jwks().bearerFile()).isNull();
+  }
+
+  @Test
+  void theSdkGetsNoKeysAndNoInstanceRoleByDefault() throws IOException {
+    String values =
+        "backup: {to: \"s3://bucket\", s3: {sdk: true, region: eu-west-1, instanceRole: %s}}";
+    Map<String, EnvVar> variables = variables(render(values.formatted(false)));
+    assertThat(variables).doesNotContainKey("AWS_ACCESS_KEY_ID_FILE");
+    assertThat(List.of("KV_S3_CREDENTIALS", "AWS_REGION", "AWS_EC2_METADATA_DISABLED"))
+        .extracting(name -> variables.get(name).getValue())
+        .containsExactly("sdk", "eu-west-1", "true");
+    assertThat(variables(render(values.formatted(true))))
+        .doesNotContainKey("AWS_EC2_METADATA_DISABLED");
+  }
+
+  private Manifests renderTokens(String values) throws IOException {
+    return render("{security: {secret: s, tokens: {issuer: us, " + values + "}}}");
+  }
+
+  private static SecurityConfig.Tokens tokens(Manifests chart) {
+    return NodeConfig.parse(chart.config(), "quoin.conf", Map.of("POD_NAME", "db-0"))
+        .security()
+        .tokens();
+  }
+
+  private static Map<String, EnvVar> variables(Manifests chart) {
+    return chart.container().getEnv().stream()
+        .collect(Collectors.toMap(EnvVar::getName, each -> each));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -148,7 +331,20 @@ class ChartTest {
         "security: {secret: s, users: {admin: []}} | always exist",
         "backup: {to: /backups/db} | all nodes share",
         "backup: {to: /data/db, claim: c} | below /backups",
-        "backup: {to: \"s3://bucket\"} | backup.s3.secret is empty"
+        "backup: {to: \"s3://bucket\"} | backup.s3.secret is empty",
+        "backup: {s3: {secret: s, sdk: true}} | set only one of them",
+        "fullnameOverride: My.Db | lowercase letters",
+        "podLabels: {app.kubernetes.io/name: x} | podLabels must not contain",
+        "podLabels: {topology.kubernetes.io/zone: a} | podLabels must not contain",
+        "extraVolumes: [{name: data}] | choose another",
+        "zones: {byPod: [a, b, c]} | zones.enabled is false",
+        "zones: {enabled: true, byPod: [a, b]} | one for each of the 3 replicas",
+        "security: {tokens: {issuer: i, jwks: {kubernetes: true}}} | security.secret is empty",
+        "security: {secret: s, tokens: {jwks: {kubernetes: true}}} | issuer is empty",
+        "security: {secret: s, tokens: {issuer: i}} | exactly one of",
+        "security: {secret: s, tokens: {issuer: i, jwks: {secret: a, configMap: b}}} | exactly one of",
+        "security: {secret: s, tokens: {issuer: i, jwks: {secret: a, ca: /ca}}} | only to a URL",
+        "security: {secret: s, tokens: {issuer: i, jwks: {url: \"http://login.example\"}}} | https://"
       })
   void refusesValuesThatCannotWork(String values, String message) {
     assertThatThrownBy(() -> render(values)).hasMessageContaining(message);

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +46,8 @@ record Manifests(List<HasMetadata> objects) {
           StatefulSet.class,
           "batch/v1 Job",
           Job.class,
+          "networking.k8s.io/v1 NetworkPolicy",
+          NetworkPolicy.class,
           "policy/v1 PodDisruptionBudget",
           PodDisruptionBudget.class);
 
@@ -70,9 +73,16 @@ record Manifests(List<HasMetadata> objects) {
 
   /** Renders the release {@code db} in the namespace {@code shop}. */
   static Manifests render(Path directory, String values) throws IOException {
+    Path chart = directory.resolve("chart");
+    copyChart(chart, "{}");
+    return render(chart, directory, values);
+  }
+
+  /** Renders a chart that is, or contains, a copy of ours. */
+  static Manifests render(Path chart, Path directory, String values) throws IOException {
     Path file = Files.writeString(directory.resolve("values.yaml"), values);
     return parse(
-        withHooks(directory)
+        new Helm(chart)
             .template()
             .withName("db")
             .withNamespace("shop")
@@ -80,17 +90,23 @@ record Manifests(List<HasMetadata> objects) {
             .call());
   }
 
-  /** helm-java leaves hooks out of its output, so this copy makes them ordinary objects. */
-  private static Helm withHooks(Path directory) throws IOException {
-    Path copy = directory.resolve("chart");
+  /**
+   * Copies the chart for helm-java. Hooks become ordinary objects, because it leaves them out of
+   * its output. Lookups return the given YAML, because it would send them to the user's own
+   * cluster.
+   */
+  static void copyChart(Path copy, String existing) throws IOException {
     try (Stream<Path> files = Files.walk(CHART)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Path target = copy.resolve(CHART.relativize(file));
         Files.createDirectories(target.getParent());
-        Files.writeString(target, Files.readString(file).replace("helm.sh/hook:", "hook:"));
+        Files.writeString(
+            target,
+            Files.readString(file)
+                .replace("helm.sh/hook:", "hook:")
+                .replaceAll("\\blookup \"[^})]*", "fromYaml \"" + existing + "\" "));
       }
     }
-    return new Helm(copy);
   }
 
   static Manifests parse(String text) {
@@ -118,6 +134,10 @@ record Manifests(List<HasMetadata> objects) {
         .map(kind::cast)
         .findFirst()
         .orElseThrow(() -> new AssertionError("no " + kind.getSimpleName() + " " + name));
+  }
+
+  String config() {
+    return get(ConfigMap.class, "db").getData().get("quoin.conf");
   }
 
   StatefulSet nodes() {
