@@ -5,8 +5,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ final class Retries {
 
   private final Scheduler scheduler;
   private final Consumer<String> warnings;
-  private final Set<CountDownLatch> pauses = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<Boolean>> pauses = ConcurrentHashMap.newKeySet();
   private volatile boolean retriesDisabled;
   private volatile boolean cancelled;
 
@@ -72,12 +72,12 @@ final class Retries {
   }
 
   void pause(Duration time) {
-    CountDownLatch over = new CountDownLatch(1);
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
     pauses.add(over);
-    Scheduler.Cancellable timer = scheduler.schedule(over::countDown, time);
+    Scheduler.Cancellable timer = scheduler.schedule(() -> over.complete(true), time);
     try {
       checkCancelled();
-      over.await();
+      scheduler.await(over);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -97,11 +97,11 @@ final class Retries {
   /** Disables retries, and ends the pauses in progress. */
   void stopRetrying() {
     retriesDisabled = true;
-    pauses.forEach(CountDownLatch::countDown);
+    pauses.forEach(over -> over.complete(true));
   }
 
   void cancel() {
     cancelled = true;
-    pauses.forEach(CountDownLatch::countDown);
+    pauses.forEach(over -> over.complete(true));
   }
 }

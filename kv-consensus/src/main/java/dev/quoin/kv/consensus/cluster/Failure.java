@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -24,11 +25,16 @@ public final class Failure {
   }
 
   /** Waits for a future, which must have its own deadline, and throws its unwrapped failure. */
-  public static <T> T await(CompletableFuture<T> future) {
+  public static <T> T await(Scheduler scheduler, CompletableFuture<T> future) {
     try {
+      scheduler.await(future);
       return future.join();
     } catch (CompletionException e) {
       throw of(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "the node was interrupted; retry on another node", e);
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
  * end.
  */
 final class Replayer {
+  private static final String PREFIX = "once-";
   private static final long SESSION = 0x5E5510;
   private static final int MAX_PAUSE_MILLIS = 10;
 
@@ -70,7 +71,11 @@ final class Replayer {
   }
 
   private static Bytes key(long sequence) {
-    return Bytes.utf8("once-" + sequence);
+    return Bytes.utf8(PREFIX + sequence);
+  }
+
+  static boolean isOwn(Bytes key) {
+    return key.startsWith(Bytes.utf8(PREFIX));
   }
 
   void end() {

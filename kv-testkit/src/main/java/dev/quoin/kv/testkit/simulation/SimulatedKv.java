@@ -1,6 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -11,6 +12,7 @@ import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.lease.Leases;
@@ -27,13 +29,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client whose blocking calls advance the simulation until they complete. It may be used only by
  * the thread that drives the simulation and by simulated threads.
  */
-final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
+final class SimulatedKv implements Kv, BackupSource, TransactionalStore, WatchableStore {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final KvClient client;
@@ -143,5 +146,12 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
     public Watch watch(KeyRange range, WatchOptions options) {
       return StoreWatch.begin(SimulatedKv.this, platform, name(), range, options);
     }
+  }
+
+  @Override
+  public Bytes export(Bytes call) {
+    return ((Response.Exported)
+            cluster.await(cluster.call(new Request.Export(call), UnaryOperator.identity())))
+        .answer();
   }
 }

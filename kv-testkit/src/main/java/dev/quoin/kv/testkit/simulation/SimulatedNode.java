@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
@@ -141,12 +142,26 @@ final class SimulatedNode {
     Dispatcher dispatcher = Dispatcher.start(requests, platform, dispatch(), DispatchListener.NONE);
     RequestHandler behind = options.door().apply(dispatcher);
     RequestHandler handler =
-        (context, request, responder) ->
+        (context, request, responder) -> {
+          if (request instanceof Request.Export export) {
+            process.executeBlocking(() -> export(cluster, export, responder));
+          } else {
             process.run(() -> behind.handle(on(process, context), request, responder));
+          }
+        };
     running = new Running(process, files, peers, cluster, handler);
     listen();
     var unused =
         cluster.failure().thenAccept(why -> failed(process, String.valueOf(why.getMessage())));
+  }
+
+  private static void export(Cluster cluster, Request.Export request, Responder responder) {
+    try {
+      responder.answer(
+          new Response.Exported(RemoteExport.serve(cluster.export(), request.call())), true);
+    } catch (KvException e) {
+      responder.fail(e);
+    }
   }
 
   private ClusterOptions clusterOptions() {
@@ -347,6 +362,13 @@ final class SimulatedNode {
     if (listener != null) {
       listener.close();
       listener = null;
+    }
+  }
+
+  /** Ends the process when the simulation is over. */
+  void abortThreads() {
+    if (running != null) {
+      running.process.end();
     }
   }
 

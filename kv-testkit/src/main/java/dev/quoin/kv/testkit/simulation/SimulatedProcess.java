@@ -6,7 +6,9 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +33,7 @@ final class SimulatedProcess implements Clock, Scheduler {
   private final double rate;
   private final long skewMillis;
   private final List<Runnable> held = new ArrayList<>();
+  private final List<SimulatedThread> threads = new ArrayList<>();
   private long errorMillis;
   private boolean paused;
   private boolean over;
@@ -82,6 +85,32 @@ final class SimulatedProcess implements Clock, Scheduler {
     return made;
   }
 
+  @Override
+  public void executeBlocking(Runnable task) {
+    threads.removeIf(SimulatedThread::hasEnded);
+    SimulatedThread thread =
+        new SimulatedThread(
+            this::execute,
+            "blocking task",
+            () -> {
+              try {
+                task.run();
+              } catch (RuntimeException e) {
+                defects.accept(e);
+              }
+            });
+    threads.add(thread);
+    execute(thread::resume);
+  }
+
+  @Override
+  public void await(CompletableFuture<?> future) {
+    if (!future.isDone()) {
+      Objects.requireNonNull(SimulatedThread.current(), "only a simulated thread can wait")
+          .await(future);
+    }
+  }
+
   /** Runs a task now, defers it if the process is paused, or drops it if the process has exited. */
   void run(Runnable task) {
     if (over) {
@@ -113,6 +142,7 @@ final class SimulatedProcess implements Clock, Scheduler {
   void end() {
     over = true;
     held.clear();
+    List.copyOf(threads).forEach(SimulatedThread::end);
   }
 
   boolean isPaused() {

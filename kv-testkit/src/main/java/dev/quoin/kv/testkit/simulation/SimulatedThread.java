@@ -1,12 +1,13 @@
 package dev.quoin.kv.testkit.simulation;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application thread in a simulation. The thread and the simulation take turns and never run
- * concurrently, so each seed yields one interleaving.
+ * A thread of an application or a node in a simulation. The thread and the simulation take turns
+ * and never run concurrently, so each seed yields one interleaving.
  */
 final class SimulatedThread {
   private static final ThreadLocal<@Nullable SimulatedThread> CURRENT = new ThreadLocal<>();
@@ -16,7 +17,7 @@ final class SimulatedThread {
     private static final long serialVersionUID = 1L;
   }
 
-  private final World world;
+  private final Executor executor;
   private final Semaphore go = new Semaphore(0);
   private final Semaphore yielded = new Semaphore(0);
   private final Thread thread;
@@ -24,8 +25,9 @@ final class SimulatedThread {
   private boolean ended;
   private @Nullable Throwable failure;
 
-  SimulatedThread(World world, String name, Runnable body) {
-    this.world = world;
+  /** Creates a thread that runs, and resumes after each wait, in a task of {@code executor}. */
+  SimulatedThread(Executor executor, String name, Runnable body) {
+    this.executor = executor;
     this.thread = new Thread(() -> run(body), name);
     thread.setDaemon(true);
     thread.start();
@@ -63,7 +65,7 @@ final class SimulatedThread {
 
   /** Yields to the simulation until {@code done} completes. Called by this thread. */
   void await(CompletableFuture<?> done) {
-    var unused = done.whenComplete((value, error) -> world.time().execute(this::resume));
+    var unused = done.whenComplete((value, error) -> executor.execute(this::resume));
     yielded.release();
     go.acquireUninterruptibly();
     if (over) {

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 /**
  * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
  * and links fail at random. Depending on the seed, nodes join, leave or are replaced, and a pool is
- * split. The simulation then reverts all faults, and checks that the clients' results are
- * consistent and that all replicas are equal.
+ * split while backups are taken. The simulation then reverts all faults, and checks that the
+ * clients' results are consistent and that all replicas are equal.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -126,6 +126,10 @@ public final class Simulation {
     if (replayer != null) {
       replayer.next();
     }
+    BackupTaker backups = replayer == null ? null : new BackupTaker(cluster);
+    if (backups != null) {
+      cluster.thread("backups", backups);
+    }
     plain.forEach(RandomCalls::next);
     RandomFaults faults = new RandomFaults(cluster);
     Splitter splitter = Splitter.runsIn(seed) ? new Splitter(cluster, faults) : null;
@@ -160,6 +164,10 @@ public final class Simulation {
     holders.forEach(LockHolder::end);
     watcher.end();
     cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
+    if (backups != null) { // The last write of the replayer ends within its timeout.
+      cluster.run(Duration.ofSeconds(1));
+      backups.end();
+    }
     cluster.join();
     history.check();
     if (!others.isEmpty()) {
@@ -169,6 +177,9 @@ public final class Simulation {
     watcher.check(observed, contents);
     if (replayer != null) {
       replayer.check(contents);
+    }
+    if (backups != null) {
+      backups.check(contents);
     }
     if (eventual != null) {
 

@@ -205,7 +205,7 @@ public final class VirtualCluster implements AutoCloseable {
    * such thread, and yields only in blocking calls to a client or to this cluster.
    */
   public void thread(String name, Runnable body) {
-    SimulatedThread thread = new SimulatedThread(world, name, body);
+    SimulatedThread thread = new SimulatedThread(world.time()::execute, name, body);
     threads.add(thread);
     world.time().execute(thread::resume);
   }
@@ -401,10 +401,11 @@ public final class VirtualCluster implements AutoCloseable {
     return world.trace().timeline();
   }
 
-  /** Aborts the application threads. The cluster holds no other resources. */
+  /** Aborts the threads of the application and the nodes. The cluster holds no other resources. */
   @Override
   public void close() {
     threads.forEach(SimulatedThread::end);
+    nodes.values().forEach(SimulatedNode::abortThreads);
   }
 
   /**

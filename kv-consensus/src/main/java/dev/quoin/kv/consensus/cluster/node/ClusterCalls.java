@@ -67,12 +67,12 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
               Replication own = replication.get();
               return own == null ? null : own.catalog();
             });
-    ReplicaExport export = new ReplicaExport(replication, clock);
+    ReplicaExport export = new ReplicaExport(replication, clock, platform.scheduler());
     calls.serve(
         Kind.EXPORT,
         (from, call) ->
             CompletableFuture.supplyAsync(
-                () -> RemoteExport.serve(export, call), platform.scheduler()::execute));
+                () -> RemoteExport.serve(export, call), platform.scheduler()::executeBlocking));
     ShardService.start(
         calls,
         platform.clock(),

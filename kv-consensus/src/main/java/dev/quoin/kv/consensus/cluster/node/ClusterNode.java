@@ -553,6 +553,7 @@ public final class ClusterNode implements Cluster {
         view,
         peerNodes,
         clock,
+        platform.scheduler(),
         lifecycle.leads(),
         lifecycle.ring(),
         lifecycle::replication,

@@ -23,6 +23,7 @@ import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,6 +50,7 @@ public final class ClusterExport implements Export {
   private final CatalogView view;
   private final PeerNodes peerNodes;
   private final ClusterClock clock;
+  private final Scheduler scheduler;
   private final GroupLeaders leads;
   private final EventualRing ring;
   private final Supplier<@Nullable Replication> replication;
@@ -59,6 +61,7 @@ public final class ClusterExport implements Export {
       CatalogView view,
       PeerNodes peerNodes,
       ClusterClock clock,
+      Scheduler scheduler,
       GroupLeaders leads,
       EventualRing ring,
       Supplier<@Nullable Replication> replication,
@@ -68,6 +71,7 @@ public final class ClusterExport implements Export {
     this.view = view;
     this.peerNodes = peerNodes;
     this.clock = clock;
+    this.scheduler = scheduler;
     this.leads = leads;
     this.ring = ring;
     this.replication = replication;
@@ -104,6 +108,7 @@ public final class ClusterExport implements Export {
     }
     // A no-op that acts as a barrier: it completes once this node has all earlier catalog changes.
     Failure.await(
+        scheduler,
         cluster.change(new CatalogCommand.RaiseFeatureLevel(known.featureLevel()), deadline()));
     List<Layout.Lifetime> keyspaces = view.lifetimes();
     return layoutOf(view.state(), keyspaces, view.now());
@@ -235,8 +240,9 @@ public final class ClusterExport implements Export {
   private Export exportOf(String node) {
     PeerCalls calls = peerCalls.get();
     return calls == null || node.equals(cluster.node())
-        ? new ReplicaExport(replication, clock)
-        : new RemoteExport(call -> Failure.await(calls.call(node, Kind.EXPORT, call, deadline())));
+        ? new ReplicaExport(replication, clock, scheduler)
+        : new RemoteExport(
+            call -> Failure.await(scheduler, calls.call(node, Kind.EXPORT, call, deadline())));
   }
 
   private long deadline() {

@@ -13,12 +13,14 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the calls of {@link ClusterExport} from local replicas, without forwarding. */
-public record ReplicaExport(Supplier<@Nullable Replication> replication, ClusterClock clock)
+public record ReplicaExport(
+    Supplier<@Nullable Replication> replication, ClusterClock clock, Scheduler scheduler)
     implements Export {
   private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
@@ -33,11 +35,12 @@ public record ReplicaExport(Supplier<@Nullable Replication> replication, Cluster
   public Mark seal(long group, long millis) {
     Replica replica = replica(group);
     long deadline = clock.nanos() + SEAL_TIMEOUT.toNanos();
-    long index = Failure.await(replica.advance(millis, clock.latestMillis(), deadline)).index();
+    long index =
+        Failure.await(scheduler, replica.advance(millis, clock.latestMillis(), deadline)).index();
     // Wait for transactions prepared before the seal: they may still commit with an earlier time.
     long sealed = HybridLogicalClock.at(millis + 1);
     while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {
-      index = Failure.await(replica.sequential(index + 1, deadline));
+      index = Failure.await(scheduler, replica.sequential(index + 1, deadline));
     }
     return replica.read(
         machine ->
@@ -64,6 +67,7 @@ public record ReplicaExport(Supplier<@Nullable Replication> replication, Cluster
   private Replica caughtUp(long group, long position) {
     Replica replica = replica(group);
     Failure.await(
+        scheduler,
         replica.sequential(
             StoredChange.writeOf(position), clock.nanos() + CATCH_UP_TIMEOUT.toNanos()));
     return replica;

@@ -1,0 +1,94 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** What the tests of splits and repairs do to a simulated cluster. */
+final class Operator {
+  static final String POOL = "default";
+
+  private Operator() {}
+
+  /** Starts a cluster whose nodes rebuild the replicas of a node that is down for three seconds. */
+  static VirtualCluster start(int nodes, int shards, UnaryOperator<String> zones) {
+    VirtualCluster cluster =
+        VirtualCluster.start(
+            SimulationOptions.usual().nodes(nodes).shards(shards),
+            LogLimits.TIGHT,
+            node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
+            nodes,
+            1);
+    cluster.run(Duration.ofSeconds(1));
+    cluster.until("placement to settle", cluster::isSettled);
+    return cluster;
+  }
+
+  static VirtualCluster start(int nodes, int shards) {
+    return start(nodes, shards, node -> "");
+  }
+
+  static Response call(VirtualCluster cluster, Request request) {
+    return cluster.await(cluster.call(request, UnaryOperator.identity()));
+  }
+
+  static void administer(
+      VirtualCluster cluster, Request.Action action, String target, long number) {
+    call(cluster, new Request.Administer(action, target, number));
+  }
+
+  static List<Long> groups(VirtualCluster cluster, String pool) {
+    CatalogState.Pool known = cluster.catalog().pools().get(pool);
+    return known == null ? List.of() : known.groups();
+  }
+
+  /** Returns the names of the nodes that hold a group. */
+  static List<String> holders(VirtualCluster cluster, long group) {
+    return Objects.requireNonNull(cluster.catalog().groups().get(group)).replicas().stream()
+        .map(id -> new NodeId(id).name())
+        .toList();
+  }
+
+  static void split(VirtualCluster cluster) {
+    int before = groups(cluster, POOL).size();
+    administer(cluster, Request.Action.SPLIT_POOL, POOL, before);
+    cluster.until("the cutover", () -> groups(cluster, POOL).size() == 2 * before);
+  }
+
+  /** Writes entries whose values name their keys, and returns all entries of the keyspace. */
+  static List<Entry> fill(Keyspace keyspace, int count) {
+    for (int i = 0; i < count; i++) {
+      keyspace.put(utf8("key-" + i), utf8("value-" + i));
+    }
+    return entries(keyspace);
+  }
+
+  static List<Entry> entries(Keyspace keyspace) {
+    List<Entry> all = new ArrayList<>();
+    new ScanIterator(keyspace, Scan.all()).forEachRemaining(all::add);
+    return all;
+  }
+
+  static KvException failure(Runnable call) {
+    try {
+      call.run();
+    } catch (KvException e) {
+      return e;
+    }
+    throw new AssertionError("the call succeeded");
+  }
+}

@@ -1,0 +1,280 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.Operator.POOL;
+import static dev.quoin.kv.testkit.simulation.Operator.administer;
+import static dev.quoin.kv.testkit.simulation.Operator.call;
+import static dev.quoin.kv.testkit.simulation.Operator.entries;
+import static dev.quoin.kv.testkit.simulation.Operator.failure;
+import static dev.quoin.kv.testkit.simulation.Operator.fill;
+import static dev.quoin.kv.testkit.simulation.Operator.groups;
+import static dev.quoin.kv.testkit.simulation.Operator.holders;
+import static dev.quoin.kv.testkit.simulation.Operator.split;
+import static dev.quoin.kv.testkit.simulation.Operator.start;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Request.Action;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class RepairTest {
+  private static Keyspace keyspace(VirtualCluster cluster) {
+    return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+  }
+
+  private static boolean isEverywhere(VirtualCluster cluster, Predicate<List<String>> holds) {
+    return cluster.catalog().moves().isEmpty()
+        && cluster.catalog().groups().keySet().stream()
+            .allMatch(group -> holds.test(holders(cluster, group)));
+  }
+
+  private static String zone(String node) {
+    return "zone-" + Integer.parseInt(node.substring(1)) % 3;
+  }
+
+  @Test
+  void theReplicasOfALostNodeAreRebuiltAndReturnWithIt() {
+    try (VirtualCluster cluster = start(5, 6)) {
+      call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
+      List<Entry> before = fill(keyspace(cluster), 50);
+      cluster.kill("n1");
+      cluster.run(Duration.ofSeconds(2));
+      assertThat(cluster.catalog().moves()).as("moves before the delay").isEmpty();
+      cluster.until(
+          "three replicas without n1",
+          () -> isEverywhere(cluster, nodes -> nodes.size() == 3 && !nodes.contains("n1")));
+      cluster.kill("n2");
+      assertThat(entries(keyspace(cluster))).isEqualTo(before);
+      cluster.restart("n1");
+      cluster.restart("n2");
+      cluster.until("the cluster to settle", cluster::isSettled);
+      assertThat(isEverywhere(cluster, nodes -> !nodes.contains("n1"))).isFalse();
+    }
+  }
+
+  @Test
+  void aReplicaThatNothingCanReplaceIsKept() {
+    try (VirtualCluster cluster = start(5, 2)) {
+      call(cluster, new Request.CreatePool("five", PoolMode.RAFT, 2, "", 5));
+      call(cluster, new Request.CreateKeyspace("safe", "five", RouteRule.whole()));
+      cluster.until(
+          "the catalog to grow", () -> cluster.isSettled() && holders(cluster, 0).size() == 5);
+      Keyspace safe = cluster.client().keyspace("safe");
+      List<Entry> before = fill(safe, 10);
+      cluster.kill("n1");
+      cluster.kill("n2");
+      cluster.run(Duration.ofSeconds(20));
+      assertThat(groups(cluster, "five")).allMatch(group -> holders(cluster, group).size() == 5);
+      assertThat(entries(safe)).isEqualTo(before);
+      assertThat(fill(safe, 20)).hasSize(20);
+    }
+  }
+
+  @Test
+  void fiveReplicasNeedFiveNodesAndRaft() {
+    try (VirtualCluster cluster = start(3, 1)) {
+      assertThat(failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.RAFT, 1, "", 5))))
+          .hasMessageContaining("add nodes");
+      assertThat(
+              failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.EVENTUAL, 1, "", 5)))
+                  .code())
+          .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      assertThat(
+              failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.RAFT, 1, "", 4)))
+                  .code())
+          .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+  }
+
+  @Test
+  void everyShardServesSoonAfterTheLossOfAZone() {
+    try (VirtualCluster cluster = start(6, 6, RepairTest::zone)) {
+      split(cluster);
+      cluster.until("the cluster to settle", cluster::isSettled);
+      assertThat(
+              isEverywhere(
+                  cluster, nodes -> nodes.stream().map(RepairTest::zone).distinct().count() == 3))
+          .isTrue();
+      assertThat(cluster.catalog().crowdedGroups()).isEmpty();
+      Keyspace keyspace = keyspace(cluster);
+      fill(keyspace, 100);
+      long began = cluster.world().time().nanos();
+      cluster.kill("n1");
+      cluster.kill("n4");
+      fill(keyspace, 100);
+      assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
+          .isLessThan(Duration.ofSeconds(3));
+      cluster.until(
+          "the repair",
+          () -> isEverywhere(cluster, nodes -> !nodes.contains("n1") && !nodes.contains("n4")));
+      assertThat(cluster.catalog().crowdedGroups()).hasSize(13);
+    }
+  }
+
+  @Test
+  void aShardIsRecoveredFromItsSurvivor() {
+    try (VirtualCluster cluster = start(6, 6)) {
+      List<String> catalog = holders(cluster, 0);
+      long group =
+          groups(cluster, POOL).stream()
+              .filter(
+                  each -> holders(cluster, each).stream().filter(catalog::contains).count() <= 2)
+              .findFirst()
+              .orElseThrow();
+      List<String> nodes =
+          holders(cluster, group).stream().sorted(Comparator.comparing(catalog::contains)).toList();
+      Keyspace keyspace = keyspace(cluster);
+      List<Entry> before = fill(keyspace, 100);
+      assertThat(failure(() -> administer(cluster, Action.RECOVER_GROUP, nodes.get(2), group)))
+          .hasMessageContaining("has a majority");
+      cluster.run(Duration.ofSeconds(1));
+      cluster.kill(nodes.get(0));
+      cluster.kill(nodes.get(1));
+      cluster.run(Duration.ofSeconds(2));
+      for (long each : groups(cluster, POOL)) {
+        List<String> left =
+            holders(cluster, each).stream().filter(node -> cluster.node(node).isRunning()).toList();
+        if (left.size() == 1) {
+          administer(cluster, Action.RECOVER_GROUP, left.get(0), each);
+        }
+      }
+      cluster.losePower(nodes.get(2));
+      cluster.restart(nodes.get(2));
+      cluster.until(
+          "three replicas again",
+          () ->
+              isEverywhere(
+                  cluster,
+                  all ->
+                      all.size() == 3
+                          && all.stream().allMatch(node -> cluster.node(node).isRunning())));
+      assertThat(groups(cluster, POOL)).hasSize(6).doesNotContain(group);
+      assertThat(entries(keyspace)).isEqualTo(before);
+      List<Entry> after = fill(keyspace, 120);
+      cluster.restart(nodes.get(0));
+      cluster.restart(nodes.get(1));
+      cluster.until("the cluster to settle", cluster::isSettled);
+      split(cluster);
+      assertThat(entries(keyspace)).isEqualTo(after);
+    }
+  }
+
+  @Test
+  void aCancelledMoveWaitsUntilItIsResumed() {
+    try (VirtualCluster cluster = start(4, 1)) {
+      String target =
+          cluster.nodes().stream()
+              .filter(node -> !holders(cluster, 1).contains(node))
+              .findFirst()
+              .orElseThrow();
+      String source = holders(cluster, 1).get(0);
+      assertThat(failure(() -> administer(cluster, Action.CANCEL_MOVE, "", 1)))
+          .hasMessageContaining("no replica of group 1 is moving");
+      cluster.node(target).slowSyncs(Duration.ofMillis(400).toNanos());
+      var unused =
+          cluster.call(
+              new Request.ChangeNode(source, Request.NodeChange.DRAIN, false),
+              UnaryOperator.identity());
+      cluster.until("the move", () -> cluster.catalog().moves().containsKey(1L));
+      cluster.await(
+          cluster
+              .node(holders(cluster, 1).get(1))
+              .change(new CatalogCommand.CancelMove(1), Duration.ofSeconds(5)));
+      cluster.run(Duration.ofSeconds(10));
+      assertThat(cluster.catalog().moves()).isEmpty();
+      assertThat(holders(cluster, 1)).contains(source).doesNotContain(target);
+      cluster.node(target).slowSyncs(0);
+      administer(cluster, Action.RESUME_MOVES, "", 0);
+      cluster.until("the drain", () -> !holders(cluster, 1).contains(source));
+    }
+  }
+
+  @Test
+  void aNodeInMaintenanceLeadsNothing() {
+    try (VirtualCluster cluster = start(3, 6)) {
+      Supplier<Long> led =
+          () ->
+              cluster.shardMap().pools().values().stream()
+                  .flatMap(pool -> pool.shards().stream())
+                  .filter(shard -> "n1".equals(shard.leader()))
+                  .count();
+      cluster.until("n1 to lead", () -> led.get() > 0);
+      administer(cluster, Action.BEGIN_MAINTENANCE, "n1", 0);
+      cluster.run(Duration.ofSeconds(30));
+      assertThat(led.get()).isZero();
+      administer(cluster, Action.END_MAINTENANCE, "n1", 0);
+      cluster.until("n1 to lead again", () -> led.get() >= 2);
+    }
+  }
+
+  @Test
+  void aFullKeyspaceRejectsOnlyItsOwnWrites() {
+    try (VirtualCluster cluster = start(3, 2)) {
+      call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
+      for (String pool : List.of(POOL, "fast")) {
+        call(cluster, new Request.CreateKeyspace("in-" + pool, pool, RouteRule.whole()));
+        Keyspace limited = cluster.client().keyspace("in-" + pool);
+        administer(cluster, Action.SET_QUOTA, limited.name(), 20_000);
+        Bytes value = Bytes.copyOf(new byte[1_000]);
+        for (int i = 0; i < 40; i++) {
+          limited.put(utf8("same"), value);
+          cluster.run(Duration.ofMillis(100));
+        }
+        AtomicInteger written = new AtomicInteger();
+        KvException full =
+            failure(
+                () -> {
+                  while (written.get() < 100) {
+                    limited.put(utf8("key-" + written.getAndIncrement()), value);
+                    cluster.run(Duration.ofMillis(100));
+                  }
+                });
+        assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE);
+        assertThat(full).hasMessageContaining("quota of 20000 bytes");
+        assertThat(written.get()).isBetween(19, 40);
+        assertThat(limited.get(utf8("same"))).isPresent();
+        keyspace(cluster).put(utf8("elsewhere"), value);
+        if (pool.equals(POOL)) {
+          cluster.run(Duration.ofSeconds(1));
+          assertThat(
+                  failure(
+                          () ->
+                              cluster
+                                  .client()
+                                  .transact(
+                                      tx -> {
+                                        tx.put(limited.name(), utf8("k"), value);
+                                        return true;
+                                      }))
+                      .code())
+              .isEqualTo(ErrorCode.NO_SPACE);
+          assertThat(
+                  failure(() -> limited.batch(Batch.builder().put(utf8("k"), value).build()))
+                      .code())
+              .isEqualTo(ErrorCode.NO_SPACE);
+        }
+        limited.deleteRange(KeyRange.prefix(utf8("key-")));
+        cluster.run(Duration.ofSeconds(3));
+        limited.put(utf8("again"), value);
+      }
+    }
+  }
+}
