@@ -157,12 +157,16 @@
                 <exclude>io/grpc/channelz/**</exclude>
               </excludes>
             </filter>
-            <!-- Drop platform-specific files for systems other than Linux and macOS. -->
+            <!-- Drop platform-specific files for systems other than Linux and macOS on x86 and ARM. -->
             <filter>
               <artifact>com.github.jnr:jnr-constants</artifact>
               <excludes>
                 <exclude>jnr/constants/platform/aix/**</exclude>
                 <exclude>jnr/constants/platform/*bsd/**</exclude>
+                <exclude>jnr/constants/platform/linux/loongarch64/**</exclude>
+                <exclude>jnr/constants/platform/linux/mips64el/**</exclude>
+                <exclude>jnr/constants/platform/linux/powerpc64/**</exclude>
+                <exclude>jnr/constants/platform/linux/s390x/**</exclude>
                 <exclude>jnr/constants/platform/solaris/**</exclude>
                 <exclude>jnr/constants/platform/windows/**</exclude>
               </excludes>

@@ -42,6 +42,72 @@ groups:
           description: >-
             One more failure would make these groups unavailable. Run 'kv status' to see the
             unreachable nodes and the replica moves in progress.
+            - alert: QuoinNodeLost
+        expr: max by (job) (quoin_cluster_nodes_lost) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} nodes of {{ $labels.job }} stay down, and their replicas are rebuilt elsewhere"
+          description: >-
+            Run 'kv status' to find the nodes. Restart them, or drain and remove them. Check that
+            the remaining disks have room for the replicas.
+      - alert: QuoinShardWithoutMajority
+        expr: min by (job) (quoin_cluster_groups_without_majority) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} groups of {{ $labels.job }} have lost their majority"
+          description: >-
+            Restart the failed nodes. If their disks are gone, see entries 3 and 11 of the runbook.
+      - alert: QuoinZoneRisk
+        expr: max by (job) (quoin_cluster_groups_crowded) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups of {{ $labels.job }} would lose their majority with one zone"
+          description: >-
+            Run 'kv status' to see the zones. Add or restart nodes until there are three zones.
+      - alert: QuoinSplitSlow
+        expr: max by (job) (quoin_cluster_splits) > 0
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A split in {{ $labels.job }} has been running for six hours"
+          description: >-
+            Run 'kv status' to see its progress and its last error. Cancel it with 'kv pool split
+            NAME --cancel' if it does not advance.
+      - alert: QuoinMoveSlow
+        expr: max by (job) (quoin_cluster_moves) > 0
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replicas of {{ $labels.job }} have been moving for six hours"
+          description: >-
+            Run 'kv move list' and 'kv status' to see whether the moves advance.
+      - alert: QuoinGroupPinned
+        expr: max by (job) (quoin_cluster_groups_pinned) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups of {{ $labels.job }} are not repaired, because a move was cancelled"
+          description: >-
+            Run 'kv move resume'.
+      - alert: QuoinQuotaReached
+        expr: max by (job) (quoin_cluster_keyspaces_over_quota) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} keyspaces of {{ $labels.job }} have reached their quota and reject writes"
+          description: >-
+            Run 'kv status' to find them. Delete entries, or raise the quota with 'kv keyspace
+            quota'.
       - alert: QuoinClockSkew
         expr: quoin_cluster_clock_ignored > 0
         for: 1m
@@ -107,39 +173,17 @@ groups:
           summary: "The nodes of {{ $labels.job }} run different versions"
           description: Upgrade the remaining nodes, then run 'kv upgrade finish'.
 
-  - name: quoin-requests
-    rules:
-      - alert: QuoinSlow
-        expr: >-
-          histogram_quantile(0.99, sum by (job, instance, kind, le)
-          (rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch"}[5m])))
-          > 0.25
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          description: >-
-            Check the dashboard from top to bottom for the cause: requests waiting for a thread,
-            slow syncs, write stalls or JVM pauses.
-      - alert: QuoinOverloaded
-        expr: sum by (job, instance) (rate(quoin_server_refused_total{reason="overloaded"}[5m])) > 1
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second"
-          description: >-
-            Clients retry rejected requests and see higher latency. Find the client that is sending
-            more than usual, and add nodes if the load is permanent.
-      - alert: QuoinDefect
-        expr: increase(quoin_server_defects_total[10m]) > 0
-        labels:
-          severity: warning
-        annotations:
-          summary: "A {{ $labels.kind }} request on {{ $labels.instance }} failed with an internal error"
-          description: >-
-            This is a bug in Quoin. Report it with the stack trace from the node's log.
+- name: quoin-requests rules: - alert: QuoinSlow expr: >- histogram_quantile(0.99, sum by (job, instance, kind, le)
+(rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch"}[5m]))) > 0.25 for: 10m labels:
+severity: warning annotations: summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{
+$value | humanizeDuration }}" description: >- Check the dashboard from top to bottom for the cause: requests waiting for
+a thread, slow syncs, write stalls or JVM pauses. - alert: QuoinOverloaded expr: sum by (job, instance)
+(rate(quoin_server_refused_total{reason="overloaded"}[5m])) > 1 for: 5m labels: severity: warning annotations: summary:
+"{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second" description: >- Clients
+retry rejected requests and see higher latency. Find the client that is sending more than usual, and add nodes if the
+load is permanent. - alert: QuoinDefect expr: increase(quoin_server_defects_total[10m]) > 0 labels: severity: warning
+annotations: summary: "A {{ $labels.kind }} request on {{ $labels.instance }} failed with an internal error"
+description: >- This is a bug in Quoin. Report it with the stack trace from the node's log.
 
   - name: quoin-storage
     rules:

@@ -18,7 +18,7 @@ replicas: 3
 # The number of nodes that form the initial cluster. Do not change it after installation.
 founders: 3
 # The number of shards in the first pool. Used only when the cluster is created.
-shards: 12
+shards: 3
 # The storage engine: mmap, lmdb or rocks. rocks needs an image that includes RocksDB.
 engine: mmap
 clusterDomain: cluster.local

@@ -31,6 +31,7 @@ final class RunbookCluster implements AutoCloseable {
   private final Path directory;
   private final int port = FreePorts.next(8);
   private final Map<Integer, Node> running = new TreeMap<>();
+  private volatile CompletableFuture<Boolean> newReplicas = CompletableFuture.completedFuture(true);
 
   RunbookCluster(Path directory) {
     this.directory = directory;
@@ -91,11 +92,28 @@ final class RunbookCluster implements AutoCloseable {
           public long usableBytes(Path path) throws IOException {
             return diskFull ? 32 << 20 : super.usableBytes(path);
           }
+
+          @Override
+          public void createDirectories(Path path) throws IOException {
+            if (path.toString().matches(".*/groups/\\d+/.*") && !Files.exists(path)) {
+              newReplicas.join();
+            }
+            super.createDirectories(path);
+          }
         };
     Platform platform = Platform.system().withClock(clock).withFiles(disk);
     NodeParts parts =
         NodeParts.discovered(platform, List.of(), List.of(), List.of(), StorageListener.NONE);
     running.put(node, Node.start(NodeConfig.read(config, Map.of()), parts));
+  }
+
+  /** Blocks the nodes when they create the directory of a replica's engine. */
+  void holdNewReplicas() {
+    newReplicas = new CompletableFuture<>();
+  }
+
+  void releaseNewReplicas() {
+    newReplicas.complete(true);
   }
 
   void stop(int node) {
@@ -126,6 +144,7 @@ final class RunbookCluster implements AutoCloseable {
   /** Stops all nodes. They can be started again. */
   @Override
   public void close() {
+    releaseNewReplicas();
     running.values().stream()
         .map(
             node -> CompletableFuture.runAsync(node::close, Platform.system().scheduler()::execute))

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.Commands;
 import dev.quoin.kv.cli.Commands.Result;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.released.Release;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +17,10 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +39,7 @@ final class RunbookTest {
   private static final List<String> PATHS =
       List.of("/backups/shop", "old/n1", "recovered", "restored", "certs/ca.pem");
   private static final String ASKS_NODES =
-      "(status|node|scan|keyspace|upgrade|put|get|backup create|restore .*--keyspace).*";
+      "(status|node|pool|move|shard|scan|keyspace|upgrade|put|get|backup create|restore .*--keyspace).*";
 
   @TempDir Path directory;
   private RunbookCluster cluster;
@@ -55,7 +59,7 @@ final class RunbookTest {
 
   @Test
   void everyEntryHasATest() {
-    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(10);
+    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(14);
   }
 
   @Test
@@ -222,6 +226,125 @@ final class RunbookTest {
     Awaits.until(
         () -> cluster.facts("cluster_feature_level").equals(cluster.facts("feature_level")));
     assertThat(remaining).isEmpty();
+  }
+
+  @Test
+  void aShardHasLostItsMajority() throws Exception {
+    open(11, "");
+    addFourthNode("");
+    repeat("upgrade check", result -> result.code() == 0);
+    List<String> catalog;
+    ShardMap.Shard shard;
+    try (KvClient client = cluster.client()) {
+      Awaits.until("a shard on n4", () -> shardOutsideTheCatalog(client).isPresent());
+      repeat("upgrade check", result -> result.code() == 0);
+      catalog = shards(client, "catalog").get(0).replicas();
+      shard = shardOutsideTheCatalog(client).orElseThrow();
+    }
+    assertThat(type("shard recover --yes " + shard.group()).text()).contains("has a majority");
+    assertThat(type("shard recover --yes 99").text()).contains("not a shard");
+    shard.replicas().stream()
+        .sorted(Comparator.comparing(catalog::contains))
+        .limit(2)
+        .forEach(node -> cluster.stop(Integer.parseInt(node.substring(1))));
+    repeatNext(result -> result.text().contains("no majority"));
+    String recover = remaining.remove();
+    for (long group : List.of(1L, 2L)) {
+      repeat(
+          recover.replace("7", "" + group),
+          result ->
+              (result.code() == 0 && result.text().contains("will be lost"))
+                  || (group != shard.group() && result.text().contains("has a majority")));
+    }
+    for (int i = 0; i < 20; i++) {
+      repeat("put key-" + i + " 1", result -> result.code() == 0);
+    }
+    assertDone();
+  }
+
+  private static List<ShardMap.Shard> shards(KvClient client, String pool) {
+    return client.admin().map().pools().get(pool).shards();
+  }
+
+  private static Optional<ShardMap.Shard> shardOutsideTheCatalog(KvClient client) {
+    List<String> catalog = shards(client, "catalog").get(0).replicas();
+    return shards(client, "default").stream()
+        .filter(
+            shard ->
+                shard.replicas().size() == 3
+                    && catalog.size() == 3
+                    && !catalog.containsAll(shard.replicas()))
+        .findFirst();
+  }
+
+  private void addFourthNode(String settings) throws Exception {
+    cluster.start(4, cluster.configure(4, "old", settings));
+    repeat("node add n4", result -> result.code() == 0);
+  }
+
+  @Test
+  void aKeyspaceHasReachedItsQuota() throws Exception {
+    open(12, "");
+    succeed("keyspace quota users 10");
+    repeat("put b 1 --keyspace users", result -> result.text().contains("quota of 10 bytes"));
+    repeat("status", result -> result.text().contains("keyspace users has reached its quota"));
+    repeatNext(result -> result.text().matches("(?s).*users\\s+10\\s+\\d+.*"));
+    next();
+    repeat("put b 1 --keyspace users", result -> result.code() == 0);
+    assertDone();
+  }
+
+  @Test
+  void aSplitAndAMoveDoNotFinish() throws Exception {
+    open(13, "");
+    cluster.holdNewReplicas();
+    succeed("pool split default --no-wait");
+    repeatNext(result -> result.text().contains("splitting into 4 shards"));
+    next();
+    cluster.releaseNewReplicas();
+    repeat(
+        "status",
+        result -> !result.text().contains("split") && !result.text().contains("not serving"));
+    cluster.holdNewReplicas();
+    addFourthNode("");
+    repeatNext(result -> result.text().contains("copying to n4"));
+    String group =
+        succeed("move list")
+            .lines()
+            .filter(line -> line.contains("copying"))
+            .findFirst()
+            .orElseThrow()
+            .strip()
+            .split("\\s", -1)[0];
+    succeed(remaining.remove().replace("7", group));
+    cluster.releaseNewReplicas();
+    repeat("status", result -> result.text().contains("kv move resume"));
+    next();
+    repeat("status", result -> !result.text().contains("kv move resume"));
+    assertDone();
+  }
+
+  @Test
+  void replicasShareAZone() throws Exception {
+    read(14);
+    for (int node = 1; node <= 3; node++) {
+      cluster.start(node, cluster.configure(node, "old", "node.zone = " + (node < 3 ? "a" : "b")));
+    }
+    repeat("put user:1 Alice --keyspace users", result -> result.code() == 0);
+    repeat(
+        "status",
+        result ->
+            result.text().contains("groups [0, 1, 2] would lose their majority with one zone"));
+    cluster.start(4, cluster.configure(4, "old", "node.zone = c"));
+    repeatNext(result -> result.code() == 0);
+    repeatNext(
+        result ->
+            result.text().contains("zone c: n4")
+                && !result.text().contains("would lose")
+                && !result.text().contains("moving"));
+    cluster.stop(1);
+    cluster.stop(2);
+    assertDone();
   }
 
   /** Reads an entry, starts a cluster, and writes the entry that {@link #assertDone} expects. */

@@ -130,10 +130,41 @@ final class MixedClusterTest {
     }
   }
 
+  @Test
+  void aHundredClientsDoNotNoticeTwoSplits() throws Exception {
+    for (int node = 0; node < NODES; node++) {
+      startToday(node);
+    }
+    try (KvClient kv = connect()) {
+      await(kv, UpgradeStatus::canStop);
+      Path said = directory.resolve("load.log");
+      Process oldLoad =
+          release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
+        awaitFirstWrites(kv.keyspace("default"));
+        for (int shards : List.of(3, 6)) {
+          kv.admin().splitPool("default", shards);
+          poll(
+              () -> kv.admin().map().pools().get("default").shards().size(),
+              now -> now == 2 * shards);
+          long writes = load.writes() + UpgradeLoad.CLIENTS;
+          poll(load::writes, now -> now >= writes);
+        }
+        end(oldLoad);
+        assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
+      } finally {
+        oldLoad.destroyForcibly();
+      }
+    }
+  }
+
   /** Nothing here may put a command into the log that the earlier build cannot read. */
   private void useNewerFeatures(KvClient kv) throws InterruptedException {
     Batch expiring = Batch.builder().put(utf8("a"), utf8("1"), Expiry.KEPT).build();
     assertThatThrownBy(() -> kv.keyspace("default").batch(expiring))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    assertThatThrownBy(() -> kv.admin().splitPool("default", 3))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
     if (release == Release.FIRST) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class ConsoleTest {
     browser = Browser.start(program.get(), profile);
     String cluster =
         """
-        settings.hosts = "%s" }, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
+        settings.hosts = "%s" }, quoin.node.name = n1, quoin.node.zone = rack-7, quoin.store.durability = sync, quoin.cluster {
           founders.n1 = "localhost:%s", shards = 2, heartbeat = 50 ms
         """;
     node = WebNode.start(directory, cluster.formatted(Browser.NAME, FreePorts.next(1)));
@@ -84,11 +85,22 @@ final class ConsoleTest {
     browser.awaitText("#nodes", "n1");
     browser.awaitText("#nodes", "up");
     browser.awaitText("#shards", "leads");
+    browser.awaitText("#nodes", "rack-7");
     browser.awaitText("#slowest", "first");
     Awaits.until(
         "writes to be counted",
         () -> put("first", "2") == 204 && browser.text(".chart dd").matches("[0-9.]+/s"));
     assertThat(browser.text("#alarms")).contains("fewer than 3 copies");
+  }
+
+  @Test
+  void itShowsAQuotaAndWarnsWhenItIsReached() throws Exception {
+    node.ask("PUT", "/v1/keyspaces/small/entries/key", "value");
+    node.change(new CatalogCommand.SetQuota("small", 4));
+    open("localhost", "");
+    browser.awaitText("#notes", "keyspace small uses 8");
+    browser.awaitText("#alarms", "keyspace small has reached its quota");
+    node.change(new CatalogCommand.DropKeyspace("small"));
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /** A real node that speaks HTTP, and somebody who asks it. */
@@ -86,5 +88,10 @@ final class WebNode implements AutoCloseable {
   @Override
   public void close() {
     node.close();
+  }
+
+  /** Applies a command to the catalog of the node's cluster. */
+  void change(CatalogCommand command) {
+    node.cluster().change(command, System.nanoTime() + Duration.ofSeconds(20).toNanos()).join();
   }
 }

@@ -133,11 +133,15 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
               .orElse(0);
       List<Object> row =
           new ArrayList<>(
-              List.of(group.number(), group.pool(), group.term(), group.commitIndex(), snapshot));
+              List.of(group.number(), pool(group), group.term(), group.commitIndex(), snapshot));
       nodes.forEach(node -> row.add(replica(group, node)));
       rows.add(row.toArray());
     }
     rows.end();
+  }
+
+  private String pool(Group group) {
+    return status.isServing(group) ? group.pool() : group.pool() + " (not serving)";
   }
 
   private Object replica(Group group, String node) {
@@ -177,7 +181,7 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
         ReplicaStatus replica = each.getValue();
         rows.add(
             group.number(),
-            group.pool(),
+            pool(group),
             each.getKey(),
             text(replica.role()),
             replica.term(),

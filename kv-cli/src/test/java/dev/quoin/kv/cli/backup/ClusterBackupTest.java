@@ -86,7 +86,8 @@ final class ClusterBackupTest {
 
   @Test
   @Tag("campaign")
-  void aHundredMomentsAreExactThoughClocksDifferAndTheArchivingNodeStops() throws Exception {
+  void aHundredMomentsAreExactThoughClocksDifferThePoolIsSplitAndTheArchivingNodeStops()
+      throws Exception {
     List<Change> history = new ArrayList<>();
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 200, scheduled());
         Watch watch = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE).watch(KeyRange.all())) {
@@ -109,6 +110,8 @@ final class ClusterBackupTest {
               .toList();
       Awaits.until(() -> transfers.get() > 200);
       succeed("backup", "create", "--to", place(), "--endpoints", nodes.endpoints());
+      succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
+      succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
       nodes.stop(nodes.awaitAfter("backup_archived_until", Instant.now()));
       nodes.awaitAfter("backup_archived_until", Instant.now());
       ending.set(true);
@@ -155,6 +158,9 @@ final class ClusterBackupTest {
       succeed("backup", "create", "--to", place(), "--endpoints", nodes.endpoints());
       users = fillUsers(nodes.client);
       first = nodes.client.keyspace("users").get(utf8("0")).orElseThrow();
+      succeed("pool", "split", "second", "--endpoints", nodes.endpoints());
+      nodes.client.keyspace("users").put(utf8("1"), utf8("after the split"));
+      users.put("1", "after the split");
       before = Instant.now().plusMillis(2);
       nodes.awaitAfter("backup_archived_until", before);
       nodes.client.admin().dropKeyspace("users");
@@ -207,6 +213,9 @@ final class ClusterBackupTest {
     try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 3, 0, scheduled())) {
       assertThat(nodes.client.keyspaces()).containsExactlyInAnyOrder("carts", "default", "users");
       assertThat(content(nodes.client.keyspace("users"))).isEqualTo(users);
+      assertThat(nodes.client.admin().map().pools().get("second").shards()).hasSize(4);
+      users.forEach(
+          (key, value) -> assertThat(nodes.client.keyspace("users").get(utf8(key))).isPresent());
       assertThat(content(nodes.client.keyspace("carts"))).isEqualTo(Map.of("alice", "an apple"));
       assertThat(
               nodes

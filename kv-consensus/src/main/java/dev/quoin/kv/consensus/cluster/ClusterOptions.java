@@ -78,7 +78,7 @@ public record ClusterOptions(
         endpoint,
         endpoint,
         "quoin",
-        new InitialLayout(12, 1 << 20),
+        new InitialLayout(3, 1 << 20),
         Duration.ofMillis(100),
         DEFAULT_LOG_BYTES,
         ReplicaOptions.defaults(),

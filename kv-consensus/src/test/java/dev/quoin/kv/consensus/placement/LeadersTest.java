@@ -121,4 +121,17 @@ class LeadersTest {
         .isNull();
     assertThat(Leaders.next(groups, Map.of(), Topology.of(nodes(3), Placement.COPIES))).isNull();
   }
+
+  @Test
+  void leadersAreSpreadOverTheZones() {
+    Topology zones =
+        new Topology(Map.of("n1", "a", "n2", "a", "n3", "b", "n4", "b"), pool -> Placement.COPIES);
+    List<PlacedGroup> groups =
+        List.of(
+            new PlacedGroup(1, "p", List.of("n1", "n3")),
+            new PlacedGroup(2, "p", List.of("n2", "n4")));
+    assertThat(Leaders.next(groups, Map.of(1L, "n1", 2L, "n2"), zones))
+        .isEqualTo(new Handover(1, "n3"));
+    assertThat(Leaders.next(groups, Map.of(1L, "n3", 2L, "n2"), zones)).isNull();
+  }
 }

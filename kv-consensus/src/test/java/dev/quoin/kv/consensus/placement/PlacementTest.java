@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -228,5 +229,38 @@ class PlacementTest {
   void aMoveMovesSomething() {
     assertThatThrownBy(() -> new Move(1, null, null)).hasMessageContaining("group 1");
     assertThatThrownBy(() -> new Move(1, "n1", "n1")).hasMessageContaining("from n1 to n1");
+  }
+
+  @Test
+  void movesSpreadReplicasOverTheZonesAndCrowdNone() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int round = 0; round < 300; round++) {
+      Set<String> nodes = nodes(5 + random.nextInt(6));
+      int copies = random.nextBoolean() ? COPIES : Placement.MAX_COPIES;
+      Map<String, String> zones = new TreeMap<>();
+      nodes.forEach(node -> zones.put(node, "z" + random.nextInt(4)));
+      Topology topology = new Topology(zones, pool -> copies);
+      List<PlacedGroup> groups = Placement.place(fresh("p", 1, 12), Topology.of(nodes, copies));
+      int limit = topology.maxPerZone("p");
+      for (int step = 0; !Placement.moves(groups, topology).isEmpty(); step++) {
+        assertThat(step).as("%s", zones).isLessThan(200);
+        Move move = Placement.moves(groups, topology).get(0);
+        int index = (int) move.group() - 1;
+        int before = topology.mostInOneZone(groups.get(index).replicas());
+        groups = apply(groups, move);
+        assertThat(topology.mostInOneZone(groups.get(index).replicas()))
+            .as("%s in %s", move, zones)
+            .isLessThanOrEqualTo(Math.max(before, limit));
+      }
+      for (PlacedGroup group : groups) {
+        assertThat(group.replicas()).hasSize(copies);
+        assertThat(topology.mostInOneZone(group.replicas()))
+            .as("%s", zones)
+            .isLessThanOrEqualTo(limit);
+      }
+      if (Set.copyOf(zones.values()).size() >= copies) {
+        assertThat(limit).isOne();
+      }
+    }
   }
 }

@@ -30,11 +30,43 @@ export async function refresh() {
   const points = cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)}));
   charts.forEach((chart) => chart.show(points));
   summary(cluster);
-  replace(byId('alarms'), cluster.alarms.map((alarm) => el('li', {}, alarm)));
-  replace(byId('nodes'), cluster.nodes.map((node) => card(node, cluster.groups)));
+    const warnings = reported(cluster, 'warning_').map(([, warning]) => warning);
+  list('alarms', [...cluster.alarms, ...warnings]);
+  list('notes', notes(cluster));
+  replace(byId('nodes'), cluster.nodes.map((node) => card(node, cluster)));
   byId('shards').parentElement.hidden = cluster.groups.length === 0;
   replace(byId('shards'), shards(cluster));
   replace(byId('slowest'), slowest(cluster));
+}
+
+function list(id, sentences) {
+  replace(byId(id), Array.from(new Set(sentences), (sentence) => el('li', {}, sentence)));
+}
+
+/** Returns the facts of all nodes that start with a prefix, as pairs of the name's rest and value. */
+function reported({nodes}, prefix) {
+  return nodes.flatMap((node) => Object.entries(node.facts))
+    .filter(([name]) => name.startsWith(prefix))
+    .map(([name, value]) => [name.slice(prefix.length), value]);
+}
+
+function notes(cluster) {
+  const quotas = new Map(reported(cluster, 'quota_'));
+  return [
+    ...reported(cluster, 'split_').map(([pool, progress]) => `pool ${pool}: ${progress}`),
+    ...reported(cluster, 'move_').map(([group, step]) => `shard ${group} is moving: ${step}`),
+    ...reported(cluster, 'size_').map(([keyspace, size]) =>
+      `keyspace ${keyspace} uses ${bytes(Number(size))}`
+        + ` of its quota of ${bytes(Number(quotas.get(keyspace)))}`),
+    ...reported(cluster, 'note_').map(([, note]) => note),
+  ];
+}
+
+/** Reads a node's zone from any node's facts, because the node itself may be down. */
+function zoneOf(node, cluster) {
+  return reported(cluster, 'zones').flatMap(([, pairs]) => pairs.split(','))
+    .map((pair) => pair.split('='))
+    .find(([name]) => name === node.node)?.[1];
 }
 
 function summary(cluster) {
@@ -53,7 +85,10 @@ function state(node) {
   return node.answers ? node.state : 'unreachable';
 }
 
-function card(node, groups) {
+function card(node, cluster) {
+  const {groups} = cluster;
+  const zone = zoneOf(node, cluster);
+
   const replicas = groups.flatMap((group) => group.replicas).filter((its) => its.node === node.node);
   const leads = groups.filter((group) => group.leader === node.node).length;
   const {facts, traffic} = node;
@@ -65,6 +100,8 @@ function card(node, groups) {
     ['clients', facts.connections ?? '–'],
     ...replicas.length > 0
       ? [['data', bytes(replicas.reduce((sum, its) => sum + its.dataBytes, 0))]] : [],
+        ...zone ? [['zone', zone]] : [],
+    ...facts.compaction ? [['compaction', facts.compaction]] : [],
     ['uptime', facts.uptime_seconds ? uptime(Number(facts.uptime_seconds)) : '–'],
   ];
   return el('article', {class: `panel node ${state(node)}`},
@@ -94,7 +131,8 @@ const uptime = (seconds) => seconds < 60 ? '< 1 min' : duration(seconds - second
 function shards({nodes, groups}) {
   const rows = groups.map((group) => [
     String(group.group),
-    group.pool,
+        group.serving === false ? `${group.pool} (not serving)` : group.pool,
+
     ...nodes.map((node) => replica(group, node)),
   ]);
   return table(['shard', 'pool', ...nodes.map((node) => node.node)], rows);

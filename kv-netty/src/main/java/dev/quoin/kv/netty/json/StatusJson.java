@@ -16,7 +16,7 @@ public final class StatusJson {
   public static void write(JsonGenerator json, ClusterStatus status) throws IOException {
     json.writeArrayFieldStart("groups");
     for (Group group : status.groups().values()) {
-      write(json, group);
+      write(json, group, status.isServing(group));
     }
     json.writeEndArray();
     json.writeArrayFieldStart("alarms");
@@ -26,10 +26,13 @@ public final class StatusJson {
     json.writeEndArray();
   }
 
-  private static void write(JsonGenerator json, Group group) throws IOException {
+  private static void write(JsonGenerator json, Group group, boolean isServing) throws IOException {
     json.writeStartObject();
     json.writeNumberField("group", group.number());
     json.writeStringField("pool", group.pool());
+    if (!isServing) {
+      json.writeBooleanField("serving", false);
+    }
     json.writeStringField("leader", group.leader());
     json.writeArrayFieldStart("members");
     for (String member : group.members()) {

@@ -35,7 +35,7 @@ class ClusterConfigTest {
     assertThat(cluster.listen()).isEqualTo(new Endpoint("b", 2));
     assertThat(cluster.peer()).isEqualTo(new Endpoint("b", 2));
     assertThat(cluster.peerTransport()).isEqualTo("netty");
-    assertThat(cluster.shards()).isEqualTo(12);
+    assertThat(cluster.shards()).isEqualTo(3);
     assertThat(cluster.heartbeat()).isEqualTo(Duration.ofMillis(100));
     assertThat(cluster.logBytes()).isEqualTo(256 << 20);
     assertThat(config.clusterId()).isEqualTo("quoin");

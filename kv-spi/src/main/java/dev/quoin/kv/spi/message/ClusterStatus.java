@@ -142,6 +142,13 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
     return leader;
   }
 
+  /** Returns false for a group that a split is still filling, or has replaced. */
+  public boolean isServing(Group group) {
+    ShardMap.Pool pool = map.pools().get(group.pool());
+    return pool == null
+        || pool.shards().stream().anyMatch(shard -> shard.group() == group.number());
+  }
+
   /** Returns whether every node responded, the cluster has a pool, and every group has a leader. */
   public boolean isReady() {
     return silent.isEmpty()

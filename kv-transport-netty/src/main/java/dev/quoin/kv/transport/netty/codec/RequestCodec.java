@@ -33,7 +33,8 @@ import java.util.Objects;
  *                   page size in bytes (varint), pages (varint), read options
  * 12 count          keyspace, range
  * 13 many           count (varint), then for each: type and fields of a get, put, delete or update
- * 14 to 18, 21, 24 to 27            cluster administration: see {@code ClusterCodec}
+ * 14 to 18, 21,
+ * 24 to 27          cluster administration: see {@code ClusterCodec}
  * 19, 20            expiry and updates: see {@code UpdateCodec}
  * 22                transactions: see {@code TransactionCodec}
  * 23                watches: see {@code WatchCodec}

@@ -6,6 +6,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -49,6 +50,8 @@ final class ClusterSamples {
           "node-" + change.name().toLowerCase(Locale.ROOT),
           new Request.ChangeNode("n4", change, change == Request.NodeChange.DRAIN));
     }
+    all.put("administer", new Request.Administer(Request.Action.SET_QUOTA, "users", 1L << 33));
+    all.put("create-pool-of-five", new Request.CreatePool("ledger", PoolMode.RAFT, 2, "", 5));
     return all;
   }
 

@@ -1,0 +1,136 @@
+package dev.quoin.kv.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.dev.LocalNodes;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Splits, quotas, maintenance and compaction, on real nodes. */
+@Timeout(240)
+final class UpkeepCommandsTest {
+  @TempDir Path directory;
+  private String endpoints = "";
+
+  private Answer run(String command) {
+    return new CommandLineFixture()
+        .run((Object[]) (command + " --endpoints " + endpoints).split(" ", -1));
+  }
+
+  private String succeed(String command) {
+    Answer answer = run(command);
+    assertThat(answer.code()).as(answer.err()).isZero();
+    return answer.out();
+  }
+
+  private String fail(String command) {
+    Answer answer = run(command);
+    assertThat(answer.code()).as(answer.out()).isNotZero();
+    return answer.err();
+  }
+
+  private LocalNodes start(int count, Map<String, String> settings) throws Exception {
+    LocalNodes nodes = new LocalNodes(directory, count, 0, settings);
+    endpoints = nodes.endpoints();
+    return nodes;
+  }
+
+  @Test
+  void aClusterOfFiveIsSplitMaintainedAndRepaired() throws Exception {
+    try (LocalNodes nodes = start(5, Map.of("QUOIN_CLUSTER_REPAIR_DELAY", "5s"))) {
+      succeed("put a 1");
+      assertThat(succeed("status")).contains("kv pool split default");
+      assertThat(succeed("pool split default")).contains("now has 6 shards");
+      assertThat(succeed("pool list")).containsPattern("default.*6");
+      assertThat(succeed("status"))
+          .contains("default (not serving)")
+          .doesNotContain("kv pool split");
+      assertThat(succeed("status -w json")).contains("\"serving\":false");
+      succeed("pool create ledger --replicas 5 --shards 1");
+      assertThat(nodes.client.admin().map().pools().get("ledger").shards().get(0).replicas())
+          .hasSize(5);
+
+      succeed("node maintenance n1");
+      assertThat(succeed("status")).contains("node n1 is in maintenance");
+      nodes.stop(0);
+      Awaits.until(
+          "the repair",
+          () ->
+              nodes.client.admin().map().pools().get("default").shards().stream()
+                  .allMatch(
+                      shard -> shard.replicas().size() == 3 && !shard.replicas().contains("n1")));
+      assertThat(succeed("status")).contains("node n1 stays down");
+      succeed("node maintenance n1 --end");
+      succeed("compact --node n2");
+      assertThat(succeed("get a")).isEqualTo("1\n");
+    }
+  }
+
+  @Test
+  void badArgumentsChangeNothing() throws Exception {
+    try (LocalNodes nodes = start(1, Map.of())) {
+      assertThat(fail("pool split absent")).contains("does not exist");
+      assertThat(fail("pool split default --cancel")).contains("is not being split");
+      assertThat(fail("pool create p --replicas 4")).contains("expected: 3, or 5");
+      assertThat(fail("pool create p --replicas 5")).contains("add nodes");
+      assertThat(fail("keyspace quota default lots")).contains("500MiB");
+      assertThat(fail("keyspace quota absent 1GB")).contains("does not exist");
+      assertThat(fail("move cancel 1")).contains("no replica of group 1 is moving");
+      assertThat(fail("node maintenance n9")).contains("n9");
+      assertThat(fail("compact --node n9")).contains("n9");
+      assertThat(nodes.client.admin().map().pools()).containsOnlyKeys("catalog", "default");
+    }
+  }
+
+  @Test
+  void aQuotaIsSetOverGrpcInAnyUnit() throws Exception {
+    try (LocalNodes nodes = start(1, Map.of())) {
+      endpoints =
+          nodes.client.admin().map().nodes().get("n1").endpoints().get("grpc")
+              + " --transport grpc";
+      Map.of("2kB", "2000", "2K", "2048", "1.5MiB", "1572864", "77", "77", "none", "none")
+          .forEach(
+              (size, shown) -> {
+                succeed("keyspace quota default " + size);
+                assertThat(succeed("keyspace quota default"))
+                    .containsPattern("default\\s+" + shown + "\\s");
+              });
+      assertThat(fail("pool create p --replicas 5")).contains("add nodes");
+    }
+  }
+
+  @Test
+  void compactingAStandaloneNodeFreesItsDisk() throws Exception {
+    String config =
+        "quoin.store.data = \"%s\"\nquoin.listeners.main.endpoint = \"localhost:0\""
+            .formatted(directory);
+    try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()))) {
+      endpoints = String.valueOf(node.endpoints().get("main"));
+      for (int i = 0; i < 4; i++) {
+        succeed("put a " + "x".repeat(500_000));
+      }
+      succeed("del a");
+      long before = bytesOnDisk();
+      succeed("compact");
+      assertThat(bytesOnDisk()).isLessThan(before);
+      assertThat(fail("move resume")).contains("standalone");
+    }
+  }
+
+  private long bytesOnDisk() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
+    }
+  }
+}
