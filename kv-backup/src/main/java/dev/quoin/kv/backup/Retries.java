@@ -4,9 +4,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ final class Retries {
 
   private final Scheduler scheduler;
   private final Consumer<String> warnings;
-  private final Set<CompletableFuture<Boolean>> pauses = ConcurrentHashMap.newKeySet();
+  private final Queue<CompletableFuture<Boolean>> pauses = new ConcurrentLinkedQueue<>();
   private volatile boolean retriesDisabled;
   private volatile boolean cancelled;
 
@@ -82,7 +82,8 @@ final class Retries {
       Thread.currentThread().interrupt();
     } finally {
       timer.cancel();
-      pauses.remove(over);
+      over.complete(true);
+      pauses.removeIf(CompletableFuture::isDone);
     }
     checkCancelled();
   }

@@ -95,6 +95,15 @@ final class LayoutFacts {
           "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of docs/guides/operations.md"
               .formatted(stuck));
     }
+    for (ReplicaStatus replica : stuck.isEmpty() ? List.<ReplicaStatus>of() : cluster.replicas()) {
+      if (stuck.contains(replica.group())
+          && catalog.lineage().isUnfilled(replica.group(), replica.lastIndex())) {
+        facts.put(
+            ClusterStatus.UNFILLED_FACT + replica.group(),
+            "the replica of group %s on node %s missed the split that created the group, so it also lacks entries from before the split"
+                .formatted(replica.group(), cluster.node()));
+      }
+    }
     if (!catalog.pinned().isEmpty()) {
       warn(
           "pinned",

@@ -6,6 +6,10 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.operation.CopyPage;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.message.Check;
@@ -35,6 +39,8 @@ final class SimulationMutants {
   private static final String SESSIONS = "session";
   private static final String TRANSACTIONS = "transaction";
 
+  private static final int DEFAULT_KEYSPACE = 1;
+
   /** What the keys of the records begin with that say what is held. */
   private static final int PREPARED = 1;
 
@@ -58,22 +64,36 @@ final class SimulationMutants {
     all.put("sessions are ignored", sound.door(SimulationMutants::withoutSessions));
     all.put("every write is a new one", sound.door(SimulationMutants::withoutSequence));
     all.put("a watch leaves out one change in a hundred", sound.door(withoutOneChangeIn(100)));
-    all.put("a split forgets the writes made during its copy", batches(sound, notInto("changed")));
     all.put(
-        "a split forgets the latest results of sessions", engine(sound, withoutSessionsInSplits()));
+        "a split forgets the writes made during its copy",
+        batches(sound, untracked(DEFAULT_KEYSPACE)));
+    all.put(
+        "a split forgets the latest results of sessions",
+        batches(sound, untracked(CopyPage.SESSIONS)));
     return all;
   }
 
-  /**
-   * Only a split looks up single session records, to copy those that changed before its cutover.
-   */
-  private static Map<String, Instead> withoutSessionsInSplits() {
-    Instead get =
-        (original, arguments) ->
-            ((Table) Objects.requireNonNull(arguments[0])).name().equals(SESSIONS)
-                ? null
-                : original.call(arguments);
-    return Map.of("get", get);
+  /** Removes one table's keys from the changes that a split copies before its cutover. */
+  private static Instead untracked(int table) {
+    return (original, arguments) -> {
+      if (!((Table) Objects.requireNonNull(arguments[0])).name().equals("changed")) {
+        return original.call(arguments);
+      }
+      Bytes key = (Bytes) Objects.requireNonNull(arguments[1]);
+      BinaryReader in =
+          new BinaryReader(
+              Bytes.copyOf(MetaRecord.open(key, (Bytes) Objects.requireNonNull(arguments[2]))),
+              "keys");
+      BinaryWriter out = new BinaryWriter();
+      while (in.remaining() > 0) {
+        long number = in.number();
+        Bytes changed = in.bytes("key", in.remaining());
+        if (number != table + 1) {
+          out.number(number).bytes(changed);
+        }
+      }
+      return original.call(arguments[0], key, MetaRecord.seal(key, out.finish()));
+    };
   }
 
   /** Returns those that clients notice who make transactions. */

@@ -196,7 +196,7 @@ public final class KeyspaceCommand {
         boolean isDecimal = parts.group(3).isEmpty() && !parts.group(4).isEmpty();
         bytes *= Math.pow(isDecimal ? 1000 : 1024, "kmgt".indexOf(parts.group(2)) + 1);
       }
-      if (bytes < 1 || bytes >= Long.MAX_VALUE / 2) {
+      if (bytes < 1 || bytes >= Long.MAX_VALUE / 2.0) {
         throw new UsageException(
             "size: " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
       }

@@ -43,6 +43,11 @@ public final class ShardCommand {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     boolean yes;
 
+    @Option(
+        names = "--force",
+        description = "Recover even from a replica that missed the split that created the shard.")
+    boolean force;
+
     Recover(Terminal terminal) {
       super(terminal);
     }
@@ -78,6 +83,13 @@ public final class ShardCommand {
             ErrorCode.CONDITION_FAILED,
             "group " + number + " has a majority and needs no recovery");
       }
+      String unfilled =
+          client.admin().describe(survivor.getKey()).get(ClusterStatus.UNFILLED_FACT + number);
+      if (unfilled != null && !force) {
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED,
+            unfilled + "; restore a backup, or accept that loss with --force");
+      }
       if (format != OutputFormat.JSON || !yes) {
         report(status, group, survivor.getKey(), survivor.getValue());
       }
@@ -107,7 +119,7 @@ public final class ShardCommand {
           node,
           replica.lastIndex() == 0 ? "" : ", with the log up to entry " + replica.lastIndex());
       out.println(
-          "Acknowledged writes that had not reached that node will be lost, usually those of the last moments before the failure. Transactions of that time may be partly applied, a lock may be granted twice, and the shard's watches must start again.");
+          "Acknowledged writes that had not reached that node will be lost: those of the last moments before the failure, or all since it went down or fell behind. Transactions of that time may be partly applied, a lock may be granted twice, and the shard's watches must start again.");
       out.println(
           "The other replicas are discarded when their nodes return. If a node can still be started, do that instead.");
     }

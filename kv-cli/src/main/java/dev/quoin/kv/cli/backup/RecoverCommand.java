@@ -126,7 +126,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
 
   private static String missing(QuorumLossRecovery.Finding finding) {
     if (finding.latestMillis() == 0) {
-      return finding.left() == 0 ? "everything" : "any write (none was received)";
+      return finding.left() == 0 ? "everything" : "any write";
     }
     Instant latest = Instant.ofEpochMilli(finding.latestMillis());
     return finding.mode() == PoolMode.RAFT

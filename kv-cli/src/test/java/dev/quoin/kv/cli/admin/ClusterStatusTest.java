@@ -103,7 +103,7 @@ class ClusterStatusTest {
         .containsPattern("1 +default +n2 +follower +2 +100 +100 +90 +10 +40 +3.0");
     assertThat(print(OutputFormat.JSON, false))
         .contains("\"node\":\"n3\",\"answers\":true", "\"leader\":\"n2\"", "\"lag\":10")
-        .endsWith("\"alarms\":[],\"moves\":{},\"warnings\":[]}\n");
+        .endsWith("\"alarms\":[],\"moves\":{},\"advice\":[],\"warnings\":[]}\n");
   }
 
   @Test

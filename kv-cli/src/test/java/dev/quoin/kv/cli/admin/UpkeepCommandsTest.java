@@ -9,6 +9,7 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -113,7 +114,7 @@ final class UpkeepCommandsTest {
   @Test
   void compactingAStandaloneNodeFreesItsDisk() throws Exception {
     String config =
-        "quoin.store.data = \"%s\"\nquoin.listeners.main.endpoint = \"localhost:0\""
+        "quoin.store { settings.segment-bytes = 4194304, data = \"%s\" }\nquoin.listeners.main.endpoint = \"localhost:0\""
             .formatted(directory);
     try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()))) {
       endpoints = String.valueOf(node.endpoints().get("main"));
@@ -121,16 +122,21 @@ final class UpkeepCommandsTest {
         succeed("put a " + "x".repeat(500_000));
       }
       succeed("del a");
-      long before = bytesOnDisk();
+      assertThat(isOnDisk("xxxxxxxx")).isTrue();
       succeed("compact");
-      assertThat(bytesOnDisk()).isLessThan(before);
+      assertThat(isOnDisk("xxxxxxxx")).isFalse();
       assertThat(fail("move resume")).contains("standalone");
     }
   }
 
-  private long bytesOnDisk() throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.mapToLong(file -> file.toFile().length()).sum();
+  private boolean isOnDisk(String text) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 }

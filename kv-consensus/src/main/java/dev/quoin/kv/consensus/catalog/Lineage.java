@@ -32,9 +32,14 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
     recoveries = Collections.unmodifiableSortedMap(new TreeMap<>(recoveries));
   }
 
-  /** Returns the split that has created a group, or null. */
+  /** Returns the split that has created a group, or null. Cheap. */
   public @Nullable Split splitOf(long child) {
-    return splits.stream().filter(split -> split.isChild(child)).findFirst().orElse(null);
+    for (int i = 0; i < splits.size(); i++) {
+      if (splits.get(i).isChild(child)) {
+        return splits.get(i);
+      }
+    }
+    return null;
   }
 
   /** Returns the split of a pool that has not reached its cutover, or null. */
@@ -43,6 +48,11 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
         .filter(split -> split.cutover() == 0 && split.pool().equals(pool))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Returns whether any split has not reached its cutover. Cheap. */
+  public boolean hasPending() {
+    return isChanging() && splits.stream().anyMatch(split -> split.cutover() == 0);
   }
 
   /** Returns whether any split is in progress, so that a request may meet a cutover. Cheap. */
@@ -97,6 +107,12 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
   public boolean isFilling(long group) {
     Split split = splitOf(group);
     return split != null && split.cutover() == 0;
+  }
+
+  /** Returns whether a replica with this log lacks entries that its group got from its parent. */
+  public boolean isUnfilled(long group, long lastIndex) {
+    Split split = splitOf(group);
+    return split != null && lastIndex < split.boundaries().getOrDefault(group, 0L);
   }
 
   /** Returns the group that was recovered from a group, or else the group itself. */

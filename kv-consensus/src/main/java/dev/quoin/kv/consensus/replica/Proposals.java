@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ final class Proposals {
   /** The maximum existing data that one entry may rewrite, so that it fits in an engine batch. */
   private static final long MAX_REWRITTEN_BYTES = 18L << 20;
 
+  /** The maximum size of an entry during a split, so that the copy is faster than the writers. */
+  private static final int MAX_BYTES_WHILE_COPIED = 512 << 10;
+
   /** The period at which all groups flush deferred commands together, to share a sync. */
   private static final long FLUSH_PERIOD_NANOS = 25_000_000;
 
@@ -50,6 +54,7 @@ final class Proposals {
   private final ReplicaOptions options;
   private final ReplicaListener listener;
   private final IntSupplier featureLevel;
+  private final BooleanSupplier isBeingCopied;
   private final SerialTask turns;
 
   private final ConcurrentLinkedQueue<PendingCommand> inbox = new ConcurrentLinkedQueue<>();
@@ -66,7 +71,8 @@ final class Proposals {
 
   private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
 
-  Proposals(ReplicaParts parts, HybridLogicalClock hybridClock) {
+  Proposals(ReplicaParts parts, HybridLogicalClock hybridClock, BooleanSupplier isBeingCopied) {
+    this.isBeingCopied = isBeingCopied;
     this.proposer = parts.proposer();
     this.hybridClock = hybridClock;
     this.clock = parts.platform().clock();
@@ -200,6 +206,7 @@ final class Proposals {
         new ArrayList<>(Math.min(waiting.size(), EntryCodec.MAX_COMMANDS));
     int size = 0;
     long rewritten = 0;
+    int maxBytes = isBeingCopied.getAsBoolean() ? MAX_BYTES_WHILE_COPIED : Integer.MAX_VALUE;
     while (!waiting.isEmpty()) {
       PendingCommand next = waiting.element();
       if (dropIfDone(next, now)) {
@@ -207,7 +214,8 @@ final class Proposals {
         continue;
       }
       rewritten += next.submission.command().rewrittenBytes();
-      boolean isFull = !commands.isEmpty() && rewritten > MAX_REWRITTEN_BYTES;
+      boolean isFull =
+          !commands.isEmpty() && (rewritten > MAX_REWRITTEN_BYTES || size + next.bytes > maxBytes);
       if (isFull || !EntryCodec.fits(commands.size(), size, next.bytes)) {
         break;
       }

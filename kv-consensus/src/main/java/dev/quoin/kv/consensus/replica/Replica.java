@@ -65,7 +65,7 @@ public final class Replica implements AutoCloseable {
     this.clock = parts.platform().clock();
     this.listener = parts.listener();
     this.hybridClock = new HybridLogicalClock(clock, machine.appliedTimestamp());
-    this.proposals = new Proposals(parts, hybridClock);
+    this.proposals = new Proposals(parts, hybridClock, this::isBeingCopied);
     this.lockWaiters = new LockWaitQueue(this::propose, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
     this.batcher = new ReadBatcher(parts.readIndex(), waiters, clock, options.reads(), listener);
@@ -381,5 +381,10 @@ public final class Replica implements AutoCloseable {
     batcher.stop(why);
     applier.stop();
     waiters.stop(why);
+  }
+
+  private boolean isBeingCopied() {
+    KeyspaceStateMachine machine = applier.machine();
+    return machine != null && machine.isBeingCopied();
   }
 }

@@ -75,6 +75,8 @@ class ElasticCommandsTest {
     assertThat(shards()).containsExactly(1L, 2L);
     apply(new FinishSplit(3, second, BOUNDARIES));
     assertThat(shards()).containsExactly(3L, 4L, 5L, 6L);
+    assertThat(catalog.state().lineage().isUnfilled(4, 1_003)).isTrue();
+    assertThat(catalog.state().lineage().isUnfilled(4, 1_004)).isFalse();
     assertThat(refusal(new CancelSplit("main"))).isEqualTo(Refusal.WRONG_STATE);
     apply(new EndSplit(3));
     assertThat(catalog.state().groups()).containsOnlyKeys(0L, 3L, 4L, 5L, 6L);

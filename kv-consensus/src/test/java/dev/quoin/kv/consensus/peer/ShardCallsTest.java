@@ -275,7 +275,7 @@ class ShardCallsTest {
     assertThatThrownBy(() -> ReadResultCodec.encode(reading))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 9})))
-        .hasMessageContaining("kind: 9 (expected: 1 to 7)");
+        .hasMessageContaining("kind: 9 (expected: 1 to 8)");
   }
 
   @Test

@@ -25,6 +25,9 @@ public record CopyPage(List<Row> rows, Position next, boolean isLast, long time)
   /** The table number of the sessions. Other tables have the number of their keyspace. */
   public static final int SESSIONS = -1;
 
+  /** The largest size of a page, unless it has only one row. */
+  public static final int MAX_BYTES = 4 << 20;
+
   public CopyPage {
     rows = List.copyOf(rows);
   }

@@ -163,7 +163,7 @@ public sealed interface Query {
    * Reads a {@link CopyPage} from the parent of a split, which is returned as {@link
    * Response.Exported}.
    */
-  record ReadCopy(CopyPage.Position from) implements Query {
+  record ReadCopy(CopyPage.Position from, int pageBytes) implements Query {
     @Override
     public int keyspace() {
       return ReadChanges.NO_KEYSPACE;
@@ -172,6 +172,7 @@ public sealed interface Query {
     @Override
     public void encode(BinaryWriter out) {
       from.write(out.octet(QueryCodec.READ_COPY).number(keyspace()));
+      out.number(pageBytes);
     }
 
     @Override

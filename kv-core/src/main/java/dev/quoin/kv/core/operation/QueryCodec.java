@@ -45,7 +45,9 @@ public final class QueryCodec {
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
-          case READ_COPY -> new Query.ReadCopy(CopyPage.Position.read(in));
+          case READ_COPY ->
+              new Query.ReadCopy(
+                  CopyPage.Position.read(in), in.number("page size", 1, CopyPage.MAX_BYTES));
           case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
           default -> throw in.malformed("query type: " + kind + " (expected: 1 to 8)");
         };

@@ -188,6 +188,11 @@ public final class KeyspaceStateMachine {
     return visibleRole.serves();
   }
 
+  /** Returns whether a split is copying this group. */
+  public boolean isBeingCopied() {
+    return visibleRole.tracks();
+  }
+
   /** Returns whether a command is one that even a group that is not serving executes. */
   public static boolean ignoresRole(Command command) {
     return command instanceof Command.SplitStep
@@ -380,7 +385,7 @@ public final class KeyspaceStateMachine {
         throw OBSOLETE_STEP.toException();
       }
       return new Response.Exported(
-          ParentRows.read(engine, tables, copy.from(), appliedTimestamp)
+          ParentRows.read(engine, tables, copy, appliedIndex, appliedTimestamp)
               .write(new BinaryWriter())
               .finish());
     }

@@ -7,6 +7,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.CopyPage.Position;
 import dev.quoin.kv.core.operation.CopyPage.Row;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -14,37 +15,51 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one {@link CopyPage} from the parent of a split. The pages first scan all tables, and then
- * repeat the rows that have changed since the split began, with their current values.
+ * repeat the rows that have changed since the split began, with their current values. A row is
+ * skipped wherever a later change will repeat it.
  *
  * <p>The table {@code changed} lists those rows. Its key is a log index and the number of a part,
  * and its value is a sequence of table numbers, each plus one, and keys.
  */
 final class ParentRows {
-  private static final int PAGE_BYTES = 512 << 10;
 
   /** Counted for every row, which limits the number of small rows in a page. */
   private static final int ROW_BYTES = 32;
 
+  /** A skipped row counts with this fraction of its size, which limits the reads for a page. */
+  private static final int SKIP_DISCOUNT = 16;
+
   private final StorageEngine engine;
   private final Tables tables;
+  private final int maxBytes;
+  private final long appliedIndex;
   private final List<Row> rows = new ArrayList<>();
+
+  /** The changed keys in this page, as rows without a value. */
+  private final Set<Row> seen = new HashSet<>();
+
   private long pageBytes;
   private long totalBytes;
 
-  private ParentRows(StorageEngine engine, Tables tables, long totalBytes) {
+  private ParentRows(StorageEngine engine, Tables tables, Query.ReadCopy query, long appliedIndex) {
     this.engine = engine;
     this.tables = tables;
-    this.totalBytes = totalBytes;
+    this.maxBytes = query.pageBytes();
+    this.appliedIndex = appliedIndex;
+    this.totalBytes = query.from().bytes();
   }
 
-  static CopyPage read(StorageEngine engine, Tables tables, Position from, long time) {
-    ParentRows page = new ParentRows(engine, tables, from.bytes());
+  static CopyPage read(
+      StorageEngine engine, Tables tables, Query.ReadCopy query, long appliedIndex, long time) {
+    ParentRows page = new ParentRows(engine, tables, query, appliedIndex);
+    Position from = query.from();
     Position next = from.table() == Position.CHANGES ? from : page.scan(from);
     return next.table() == Position.CHANGES
         ? page.follow(next, time)
@@ -57,14 +72,22 @@ final class ParentRows {
         ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(index).putInt(part).flip());
   }
 
+  private static long indexOf(Bytes changedKey) {
+    return changedKey.asByteBuffer().getLong();
+  }
+
   private Position scan(Position from) {
+    long trackedAfter;
+    try (Cursor first = scan(tables.changed(), Bytes.EMPTY)) {
+      trackedAfter = first.next() ? indexOf(first.key()) : Long.MAX_VALUE;
+    }
     TreeSet<Integer> numbers = new TreeSet<>(tables.keyspaces());
     numbers.add(CopyPage.SESSIONS);
     for (int table : numbers.tailSet(from.table())) {
       try (Cursor cursor =
           scan(tables.copied(table), table == from.table() ? from.key() : Bytes.EMPTY)) {
         while (cursor.next()) {
-          if (!add(table, cursor.key(), cursor.value())) {
+          if (!add(new Row(table, cursor.key(), cursor.value()), trackedAfter)) {
             return new Position(table, cursor.key(), 0, totalBytes);
           }
         }
@@ -85,7 +108,7 @@ final class ParentRows {
         for (offset = 0; in.remaining() > 0; offset++) {
           int table = in.number("table", 0, Integer.MAX_VALUE) - 1;
           Bytes key = in.bytes("key", in.remaining());
-          if (offset >= copied && !add(table, key, engine.get(tables.copied(table), key))) {
+          if (offset >= copied && !addChanged(table, key, indexOf(last))) {
             return new CopyPage(
                 rows, new Position(Position.CHANGES, last, offset, totalBytes), false, time);
           }
@@ -99,20 +122,39 @@ final class ParentRows {
     return engine.scan(table, ScanRange.forward(new KeyRange(from.isEmpty() ? null : from, null)));
   }
 
-  /** Adds a row, or returns false if the page is full. Throws DAMAGED rather than spread damage. */
-  private boolean add(int table, Bytes key, @Nullable Bytes stored) {
-    Row row = new Row(table, key, stored);
-    if (!rows.isEmpty() && pageBytes + row.bytes() > PAGE_BYTES) {
+  private boolean addChanged(int table, Bytes key, long index) {
+    return seen.add(new Row(table, key, null))
+        ? add(new Row(table, key, engine.get(tables.copied(table), key)), index)
+        : count(0);
+  }
+
+  /**
+   * Adds a row unless it was written after log entry {@code index}. Returns false if the page is
+   * full, and throws DAMAGED rather than spread damage.
+   */
+  private boolean add(Row row, long index) {
+    Bytes stored = row.stored();
+    if (stored != null && row.table() == CopyPage.SESSIONS) {
+      MetaRecord.open(row.key(), stored);
+    } else if (stored != null) {
+      long written = ValueHeader.decode(tables.of(row.table()).name(), row.key(), stored).index();
+      if (written > index && written <= appliedIndex) {
+        return count(row.bytes() / SKIP_DISCOUNT);
+      }
+    }
+    if (!count(row.bytes())) {
       return false;
     }
-    if (stored != null && table == CopyPage.SESSIONS) {
-      MetaRecord.open(key, stored);
-    } else if (stored != null) {
-      ValueHeader.decode(tables.of(table).name(), key, stored);
-    }
     rows.add(row);
-    pageBytes += row.bytes() + ROW_BYTES;
     totalBytes += row.bytes();
+    return true;
+  }
+
+  private boolean count(int bytes) {
+    if (pageBytes > 0 && pageBytes + bytes > maxBytes) {
+      return false;
+    }
+    pageBytes += bytes + ROW_BYTES;
     return true;
   }
 }

@@ -262,8 +262,8 @@ class CodecTest {
         Map.of(
             "00",
             "format: 0",
-            "010e",
-            "malformed result at byte 2: result type: 14 (expected: 1 to 13)",
+            "010f",
+            "malformed result at byte 2: result type: 15 (expected: 1 to 14)",
             "010203" + "02",
             "more: 2 (expected: 0 to 1)",
             "0102ffffffffffffffffff0100",

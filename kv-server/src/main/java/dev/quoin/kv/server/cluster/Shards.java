@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Futures;
@@ -105,7 +106,7 @@ final class Shards {
   void checkQuota(KeyspaceRoute keyspace, Request request, Command write) {
     Map<Integer, CatalogState.Quota> quotas = cluster.catalog().quotas();
     CatalogState.Quota quota = quotas.isEmpty() ? null : quotas.get(keyspace.number());
-    if (quota == null || !write.addsData()) {
+    if (quota == null || !write.addsData() || write instanceof ExpireOperation) {
       return;
     }
     if (quota.isExceeded()) {

@@ -48,6 +48,11 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   /** The prefix of the facts that inform or advise the operator, one sentence each. */
   public static final String NOTE_FACT = "note_";
 
+  /**
+   * The prefix of the warnings about a replica that missed its split; the group's number follows.
+   */
+  public static final String UNFILLED_FACT = WARNING_FACT + "unfilled_";
+
   /** The fact that lists the zones of the nodes, as {@code n1=a,n2=b}. */
   public static final String ZONES_FACT = "zones";
 

@@ -17,6 +17,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -254,6 +255,7 @@ class RepairTest {
         keyspace(cluster).put(utf8("elsewhere"), value);
         if (pool.equals(POOL)) {
           cluster.run(Duration.ofSeconds(1));
+          limited.expire(utf8("same"), Expiry.after(Duration.ofHours(1)));
           assertThat(
                   failure(
                           () ->

@@ -23,6 +23,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.consensus.catalog.CatalogState;
@@ -48,14 +49,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SplitTest {
@@ -322,6 +327,56 @@ class SplitTest {
     }
   }
 
+  /** Each writer overwrites one key or, if {@code appends}, writes ever higher keys. */
+  @ParameterizedTest
+  @CsvSource({"1, 300000, false", "200, 4096, false", "300, 4096, true"})
+  void aSplitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(
+            SimulationOptions.usual().shards(1),
+            new LogLimits(16 << 20, GroupOptions.defaults()),
+            3,
+            1)) {
+      cluster.run(Duration.ofSeconds(1));
+      cluster
+          .nodes()
+          .forEach(node -> cluster.node(node).slowSyncs(Duration.ofMillis(60).toNanos()));
+      AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
+      AtomicLong numbers = new AtomicLong(1_000_000);
+      Map<Bytes, Version> written = new HashMap<>();
+      AtomicBoolean ending = new AtomicBoolean();
+      for (int i = 0; i < writers; i++) {
+        Bytes own = utf8("key-" + i);
+        repeat(
+            ending,
+            () -> {
+              Bytes key = appends ? utf8("key-" + numbers.incrementAndGet()) : own;
+              return keyspace
+                  .put(key, Bytes.copyOf(new byte[valueBytes]))
+                  .thenAccept(version -> written.put(key, version));
+            });
+      }
+      administer(cluster, Action.SPLIT_POOL, POOL, 1);
+      long end = cluster.world().time().nanos() + Duration.ofSeconds(5).toNanos();
+      cluster.until(
+          "the cutover",
+          () -> groups(cluster, POOL).size() == 2 || cluster.world().time().nanos() > end);
+      assertThat(groups(cluster, POOL)).hasSize(2);
+      ending.set(true);
+      cluster.run(Duration.ofSeconds(2));
+      assertThat(
+              entries(keyspace(cluster)).stream()
+                  .collect(Collectors.toMap(Entry::key, Entry::version)))
+          .isEqualTo(written);
+    }
+  }
+
+  private static void repeat(AtomicBoolean ending, Supplier<CompletableFuture<?>> call) {
+    if (!ending.get()) {
+      var unused = call.get().thenRun(() -> repeat(ending, call));
+    }
+  }
+
   private static PhysicalLog counting(PhysicalLog log, Consumer<Integer> appended) {
     return (PhysicalLog)
         Proxy.newProxyInstance(
@@ -359,26 +414,17 @@ class SplitTest {
     AtomicBoolean ending = new AtomicBoolean();
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 200; i++) {
-      write(keyspace, random, done, ending);
+      repeat(
+          ending,
+          () ->
+              keyspace
+                  .put(utf8("key-" + random.nextInt(1_000)), Bytes.copyOf(new byte[1_024]))
+                  .thenRun(done::incrementAndGet));
     }
     cluster.run(Duration.ofSeconds(1));
     long before = done.get();
     cluster.run(Duration.ofSeconds(4));
     ending.set(true);
     return (done.get() - before) / 4;
-  }
-
-  private static void write(
-      AsyncKeyspace keyspace, SplittableRandom random, AtomicLong done, AtomicBoolean ending) {
-    var unused =
-        keyspace
-            .put(utf8("key-" + random.nextInt(1_000)), Bytes.copyOf(new byte[1_024]))
-            .thenRun(
-                () -> {
-                  done.incrementAndGet();
-                  if (!ending.get()) {
-                    write(keyspace, random, done, ending);
-                  }
-                });
   }
 }

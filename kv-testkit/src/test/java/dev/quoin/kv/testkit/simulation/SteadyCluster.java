@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A simulated cluster whose work can be counted: three nodes with the default shards and log
+ * A simulated cluster whose work can be counted: three nodes with twelve shards, the default log
  * limits, balanced leaders and no faults. Engines and logs write to real files, because a simulated
  * disk keeps its content on the heap.
  */

@@ -98,6 +98,8 @@ final class LeaderBalancer {
       String leader = next == null ? null : leaders.get(next.group());
       if (next != null && leader != null) {
         inFlight = requestTransfer(new NodeId(leader), next);
+      } else {
+        changedNanos = clock.nanos();
       }
     }
   }

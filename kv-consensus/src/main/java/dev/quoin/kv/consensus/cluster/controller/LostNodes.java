@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * start again. Not thread-safe.
  */
 final class LostNodes {
+  private static final Duration PERIOD = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final System.Logger LOG = System.getLogger(LostNodes.class.getName());
 
@@ -28,9 +30,11 @@ final class LostNodes {
   private final CatalogClient catalog;
   private final Map<String, Long> downSinceNanos = new HashMap<>();
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
+  private long nextNanos;
 
   LostNodes(Clock clock, Duration delay, String self, PeerNodes peerNodes, CatalogClient catalog) {
     this.clock = clock;
+    this.nextNanos = clock.nanos();
     this.delay = delay;
     this.self = self;
     this.peerNodes = peerNodes;
@@ -38,8 +42,12 @@ final class LostNodes {
   }
 
   void tick(CatalogState state, boolean leadsCatalog) {
-    Set<String> live = peerNodes.live().keySet();
     long now = clock.nanos();
+    if (now - nextNanos < 0 || state.featureLevel() < Feature.ELASTIC_POOLS.level()) {
+      return;
+    }
+    nextNanos = now + PERIOD.toNanos();
+    Set<String> live = peerNodes.live().keySet();
     for (CatalogState.Node node : state.nodes().values()) {
       String name = node.name();
       if (!node.isMember()

@@ -31,13 +31,17 @@ final class QuotaKeeper {
   /** The pause after a measurement, as a multiple of its duration, if the keyspace may be full. */
   private static final int PAUSE_FACTOR = 3;
 
-  /** The same if it is not. These measurements only keep the reported size current. */
+  /** The same if it stays full. */
+  private static final int FULL_PAUSE_FACTOR = 20;
+
+  /** The same if it is not full. These measurements only keep the reported size current. */
   private static final int IDLE_PAUSE_FACTOR = 100;
 
   private static final Duration MIN_IDLE_PAUSE = Duration.ofSeconds(30);
 
   /** A measurement, and the bytes that each node had admitted before it began. */
-  private record Measured(long bytes, Map<String, Long> admitted, long endNanos, long nanos) {
+  private record Measured(
+      long bytes, Map<String, Long> admitted, long endNanos, long nanos, boolean isUnchanged) {
     long upperBound(Map<String, Long> now) {
       long bound = bytes;
       for (Map.Entry<String, Long> node : now.entrySet()) {
@@ -62,7 +66,9 @@ final class QuotaKeeper {
   }
 
   void tick(CatalogState state, boolean leadsCatalog) {
-    measured.keySet().retainAll(leadsCatalog ? state.quotas().keySet() : Set.of());
+    if (!measured.isEmpty()) {
+      measured.keySet().retainAll(leadsCatalog ? state.quotas().keySet() : Set.of());
+    }
     if (!leadsCatalog || state.quotas().isEmpty() || remote.nanos() - nextNanos < 0) {
       return;
     }
@@ -103,9 +109,15 @@ final class QuotaKeeper {
         measure(number, Objects.requireNonNull(state.pools().get(keyspace.pool())).groups())
             .thenCompose(
                 bytes -> {
-                  measured.put(
+                  measured.compute(
                       number,
-                      new Measured(bytes, admitted, remote.nanos(), remote.nanos() - began));
+                      (same, last) ->
+                          new Measured(
+                              bytes,
+                              admitted,
+                              remote.nanos(),
+                              remote.nanos() - began,
+                              last != null && last.bytes() == bytes));
                   boolean isExceeded = bytes >= quota.bytes();
                   return isExceeded == quota.isExceeded()
                       ? CompletableFuture.completedFuture(null)
@@ -118,6 +130,9 @@ final class QuotaKeeper {
       @Nullable Measured last, CatalogState.Quota quota, Map<String, Long> admitted) {
     if (last == null) {
       return true;
+    }
+    if (quota.isExceeded() && last.isUnchanged() && last.bytes() >= quota.bytes()) {
+      return remote.nanos() - last.endNanos() >= FULL_PAUSE_FACTOR * last.nanos();
     }
     boolean mayBeFull = quota.isExceeded() || last.upperBound(admitted) >= quota.bytes();
     return remote.nanos() - last.endNanos()

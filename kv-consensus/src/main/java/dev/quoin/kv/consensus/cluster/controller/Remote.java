@@ -37,6 +37,17 @@ record Remote(
     return nanos() + TIMEOUT.toNanos();
   }
 
+  /** Returns a future that completes at a time. */
+  CompletableFuture<?> at(long timeNanos) {
+    CompletableFuture<Boolean> reached = new CompletableFuture<>();
+    var unused =
+        platform
+            .scheduler()
+            .schedule(
+                () -> reached.complete(true), Duration.ofNanos(Math.max(0, timeNanos - nanos())));
+    return reached;
+  }
+
   CompletableFuture<CatalogResult.Accepted> change(CatalogCommand command) {
     return catalog.change(command, deadline());
   }

@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +48,21 @@ final class SplitAttempt {
   /** Limits the copying that competes with clients. */
   private static final int MAX_SCANS = 2;
 
-  /** Limits the pages in memory while only changes are copied. */
   private static final int MAX_CALLS = 64;
 
-  /** How long requests wait, at most, before the attempt fails and the parents serve again. */
+  /** The size of a page during the scan, which is small so that clients hardly notice it. */
+  private static final int SCAN_BYTES = 512 << 10;
+
+  /** The total size of the pages while changes are copied, which must outrun the writers. */
+  private static final int FOLLOW_BYTES = MAX_CALLS * SCAN_BYTES;
+
+  /** A round of copying that takes less than this leaves little to copy during the cutover. */
+  private static final Duration SHORT_ROUND = Duration.ofMillis(100);
+
+  /**
+   * How long transactions, and then all requests, wait at most before the attempt fails and the
+   * parents serve again.
+   */
   private static final Duration CUTOVER_TIMEOUT = Duration.ofSeconds(2);
 
   private final Remote remote;
@@ -59,7 +70,8 @@ final class SplitAttempt {
   private final long attempt;
   private final List<Copy> copies;
   private final Map<Long, Long> boundaries = new ConcurrentHashMap<>();
-  private volatile boolean hasSealed;
+  private volatile boolean isBlocking;
+  private volatile long lastRoundNanos = Long.MAX_VALUE;
 
   SplitAttempt(Remote remote, Split split, long attempt) {
     this.remote = remote;
@@ -68,21 +80,26 @@ final class SplitAttempt {
     this.copies = IntStream.range(0, split.parents().size()).mapToObj(Copy::new).toList();
   }
 
-  CompletableFuture<?> run() {
+  /** Runs the attempt. Its cutover begins no earlier than {@code notBeforeNanos}. */
+  CompletableFuture<?> run(long notBeforeNanos) {
     return forAll(copy -> copy.setRole(ShardRole.TRACKING, remote.deadline()))
         .thenCompose(done -> forAll(Copy::resume))
-        .thenCompose(
-            done ->
-                AsyncLoops.forEach(
-                    copies, MAX_SCANS, remote.executor(), copy -> copy.catchUp(remote::deadline)))
+        .thenCompose(done -> AsyncLoops.forEach(copies, MAX_SCANS, remote.executor(), Copy::scan))
+        .thenCompose(done -> remote.at(notBeforeNanos))
         .thenCompose(done -> AsyncLoops.until(remote.executor(), this::isCloseBehind))
         .thenCompose(done -> forAll(Copy::keepPreviousValues))
         .thenCompose(done -> cutOver());
   }
 
-  /** Returns whether a failure may have left parents sealed, so that the next attempt is urgent. */
-  boolean hasSealed() {
-    return hasSealed;
+  /**
+   * Returns whether the parents may be holding back requests, so that the next attempt is urgent.
+   */
+  boolean isBlocking() {
+    return isBlocking;
+  }
+
+  boolean hasScanned() {
+    return copies.stream().allMatch(Copy::hasScanned);
   }
 
   long copiedBytes() {
@@ -93,19 +110,28 @@ final class SplitAttempt {
     return AsyncLoops.forEach(copies, MAX_CALLS, remote.executor(), task);
   }
 
-  /** Catches up once more, and returns whether that took each shard only one page. */
+  /**
+   * Copies one page of each parent. Returns whether that was all, and another round gains little.
+   */
   private CompletableFuture<Boolean> isCloseBehind() {
-    long before = pages();
-    return forAll(copy -> copy.catchUp(remote::deadline))
-        .thenApply(done -> pages() - before == copies.size());
-  }
-
-  private long pages() {
-    return copies.stream().mapToLong(copy -> copy.pages.get()).sum();
+    long began = remote.nanos();
+    AtomicBoolean isAll = new AtomicBoolean(true);
+    return forAll(
+            copy ->
+                copy.page(remote.deadline())
+                    .thenAccept(isLast -> isAll.compareAndSet(true, isLast)))
+        .thenApply(
+            done -> {
+              long nanos = remote.nanos() - began;
+              boolean isShort = nanos < SHORT_ROUND.toNanos() || nanos >= lastRoundNanos;
+              lastRoundNanos = isAll.get() ? nanos : Long.MAX_VALUE;
+              return isAll.get() && isShort;
+            });
   }
 
   private CompletableFuture<?> cutOver() {
-    long drainedBy = remote.deadline();
+    isBlocking = true;
+    long drainedBy = remote.nanos() + CUTOVER_TIMEOUT.toNanos();
     return forAll(
             copy ->
                 AsyncLoops.until(
@@ -113,10 +139,9 @@ final class SplitAttempt {
                     () ->
                         copy.setRole(ShardRole.DRAINING, drainedBy)
                             .thenApply(applied -> unfinished(applied) == 0)))
-        .thenCompose(done -> AsyncLoops.until(remote.executor(), this::isCloseBehind))
+        .thenCompose(done -> forAll(copy -> copy.catchUp(drainedBy)))
         .thenCompose(
             done -> {
-              hasSealed = true;
               long end = remote.nanos() + CUTOVER_TIMEOUT.toNanos();
               return forAll(
                   copy ->
@@ -124,7 +149,7 @@ final class SplitAttempt {
                           .thenCompose(
                               seal -> {
                                 boundaries.put(copy.parent, seal.index());
-                                return copy.catchUp(() -> end);
+                                return copy.catchUp(end);
                               }));
             })
         .thenCompose(
@@ -187,24 +212,35 @@ final class SplitAttempt {
               });
     }
 
-    CompletableFuture<?> catchUp(LongSupplier deadline) {
+    boolean hasScanned() {
+      return position.table() == CopyPage.Position.CHANGES;
+    }
+
+    CompletableFuture<?> scan() {
       return AsyncLoops.until(
-          remote.executor(),
-          () ->
-              remote
-                  .read(
-                      parent,
-                      new Query.ReadCopy(position),
-                      Consistency.LINEARIZABLE,
-                      deadline.getAsLong())
-                  .thenComposeAsync(
-                      response ->
-                          store(
-                              CopyPage.read(
-                                  new BinaryReader(
-                                      ((Response.Exported) response).answer(), "page")),
-                              deadline.getAsLong()),
-                      remote.executor()));
+          remote.executor(), () -> page(remote.deadline()).thenApply(isLast -> hasScanned()));
+    }
+
+    CompletableFuture<?> catchUp(long deadlineNanos) {
+      return AsyncLoops.until(remote.executor(), () -> page(deadlineNanos));
+    }
+
+    /** Copies the next page, and returns whether it was the last. */
+    CompletableFuture<Boolean> page(long deadlineNanos) {
+      int bytes =
+          hasScanned()
+              ? Math.min(CopyPage.MAX_BYTES, FOLLOW_BYTES / Math.min(copies.size(), MAX_CALLS))
+              : SCAN_BYTES;
+      return remote
+          .read(
+              parent, new Query.ReadCopy(position, bytes), Consistency.LINEARIZABLE, deadlineNanos)
+          .thenComposeAsync(
+              response ->
+                  store(
+                      CopyPage.read(
+                          new BinaryReader(((Response.Exported) response).answer(), "page")),
+                      deadlineNanos),
+              remote.executor());
     }
 
     private CompletableFuture<Boolean> store(CopyPage page, long deadlineNanos) {

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SplitExecutor {
   private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** Lets the requests through that a failed cutover has held back. */
+  private static final Duration CUTOVER_PAUSE = Duration.ofSeconds(2);
+
   private static final int MAX_CALLS = 64;
   private static final System.Logger LOG = System.getLogger(SplitExecutor.class.getName());
 
@@ -36,6 +40,7 @@ final class SplitExecutor {
   private static final class Progress {
     CompletableFuture<?> step = CompletableFuture.completedFuture(null);
     volatile long nextStepNanos;
+    volatile long nextCutoverNanos;
     volatile @Nullable SplitAttempt attempt;
     volatile boolean isActive;
 
@@ -44,6 +49,7 @@ final class SplitExecutor {
 
     Progress(long nowNanos) {
       this.nextStepNanos = nowNanos;
+      this.nextCutoverNanos = nowNanos;
     }
   }
 
@@ -53,6 +59,9 @@ final class SplitExecutor {
   }
 
   void tick(CatalogState state, boolean leadsCatalog) {
+    if (byFirstChild.isEmpty() && !state.lineage().isChanging()) {
+      return;
+    }
     List<Split> open =
         state.lineage().splits().stream()
             .filter(split -> leadsCatalog && split.stage() != Split.Stage.DONE)
@@ -78,7 +87,7 @@ final class SplitExecutor {
                 progress.attempt = attempt;
                 // Requests are waiting, so activate the children without waiting for a tick.
                 return attempt
-                    .run()
+                    .run(progress.nextCutoverNanos)
                     .thenCompose(done -> activate(split, renewed.number(), progress));
               });
     } else if (split.stage() == Split.Stage.CANCELLING) {
@@ -151,7 +160,8 @@ final class SplitExecutor {
           "a step of the split of pool " + split.pool() + " failed and will be retried",
           failure);
       SplitAttempt attempt = progress.attempt;
-      boolean isUrgent = attempt != null && attempt.hasSealed() && !progress.isActive;
+      boolean isUrgent = attempt != null && attempt.isBlocking() && !progress.isActive;
+      progress.nextCutoverNanos = remote.nanos() + (isUrgent ? CUTOVER_PAUSE.toNanos() : 0);
       progress.nextStepNanos = remote.nanos() + (isUrgent ? 0 : PAUSE.toNanos());
     }
   }
@@ -167,9 +177,13 @@ final class SplitExecutor {
     String stage =
         switch (split.stage()) {
           case COPYING ->
-              "splitting into %s shards: copied %s of about %s MiB"
+              "splitting into %s shards: %s"
                   .formatted(
-                      split.children().size(), copied >> 20, Math.max(copied, split.bytes()) >> 20);
+                      split.children().size(),
+                      attempt != null && attempt.hasScanned()
+                          ? "copying the latest writes"
+                          : "copied %s of about %s MiB"
+                              .formatted(copied >> 20, Math.max(copied, split.bytes()) >> 20));
           case CANCELLING -> "cancelling its split";
           case RETIRING, DONE ->
               "was split into %s shards; groups %s are kept for a few minutes"

@@ -8,8 +8,11 @@ import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.routing.PoolMode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -36,6 +39,11 @@ record SplitPlanner(Remote remote, UsageReports usage) {
                             .formatted(
                                 name,
                                 state.dataPools().stream().map(CatalogState.Pool::name).toList())));
+    if (pool.mode() != PoolMode.RAFT) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "pool " + name + " is eventual; only a pool in raft mode can be split");
+    }
     Split pending = state.lineage().pending(name);
     int count = pool.groups().size();
     if (count == 2 * shards
@@ -80,9 +88,14 @@ record SplitPlanner(Remote remote, UsageReports usage) {
             .map(
                 group ->
                     nodes.values().stream()
-                        .mapToLong(node -> node.liveBytes().getOrDefault(group, 0L))
-                        .max()
-                        .orElse(0))
+                        .map(node -> node.liveBytes().get(group))
+                        .filter(Objects::nonNull)
+                        .max(Comparator.naturalOrder())
+                        .orElseThrow(
+                            () ->
+                                KvException.notApplied(
+                                    ErrorCode.UNAVAILABLE,
+                                    "no node has opened group " + group + " yet; see kv status")))
             .toList();
     nodes.forEach(
         (id, node) -> {

@@ -130,7 +130,7 @@ public final class HostedGroups implements AutoCloseable {
     NodeId stored = RestoredGroup.member(parts.log().group(group));
     CatalogState.Group known = state.groups().get(group);
     FirstState first = new FirstState(parts, self, state);
-    long successor = state.lineage().afterRecoveries(group);
+    long successor = known == null ? state.lineage().afterRecoveries(group) : group;
     if (successor != group && (first.isNeeded(successor) || inFlight.containsKey(successor))) {
       // The recovery still needs this replica's data.
       return;

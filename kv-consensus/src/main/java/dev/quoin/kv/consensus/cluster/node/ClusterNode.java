@@ -248,7 +248,7 @@ public final class ClusterNode implements Cluster {
         || lifecycle.replication() == null
         || !state.isBootstrapped()
         || !state.moves().isEmpty()
-        || state.lineage().splits().stream().anyMatch(split -> split.cutover() == 0)
+        || state.lineage().hasPending()
         || calls.retries().hasPending()
         || clock.problem() != null;
   }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.Catalog;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
@@ -61,7 +62,8 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
    *
    * @param left the number of its replicas that were found on the disks
    * @param replicas the number of replicas it had
-   * @param latestMillis the time of its latest recovered write, or 0
+   * @param latestMillis the time of its latest recovered write, or 0 if earlier writes may be
+   *     missing too
    */
   public record Finding(
       long group, String pool, PoolMode mode, int left, int replicas, long latestMillis) {
@@ -114,7 +116,12 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       storage = new NodeStorage(platform, log, engine.apply(layout.engine()), Map.of());
       for (Layout.Pool pool : layout.pools()) {
         pool.groups()
-            .forEach(group -> read(Objects.requireNonNull(state.groups().get(group)), pool.mode()));
+            .forEach(
+                group ->
+                    read(
+                        Objects.requireNonNull(state.groups().get(group)),
+                        pool.mode(),
+                        state.lineage()));
       }
       machines.values().forEach(this::resolveTransactions);
     } catch (RuntimeException e) {
@@ -178,7 +185,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return log.lastIndex() > metadata.index() ? log.term(log.lastIndex()) : metadata.term();
   }
 
-  private void read(CatalogState.Group group, PoolMode mode) {
+  private void read(CatalogState.Group group, PoolMode mode, Lineage lineage) {
     long number = group.number();
     List<Disk> holders = holders(number);
     long latest = 0;
@@ -194,6 +201,9 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
           mode == PoolMode.RAFT
               ? applyLog(engine, holders.get(0).log().group(number))
               : mergeAll(engine, number, holders);
+      if (lineage.isUnfilled(number, holders.get(0).log().group(number).lastIndex())) {
+        latest = 0;
+      }
     }
     int members =
         (int)

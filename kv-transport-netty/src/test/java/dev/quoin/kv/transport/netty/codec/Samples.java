@@ -69,7 +69,17 @@ final class Samples {
     all.put(
         "welcome-stamps-and-leases",
         new Welcome(0, Hello.VERSION, leases, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-expiring-batches", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-expiring-batches",
+        new Welcome(
+            0,
+            Hello.VERSION,
+            leases | Feature.EXPIRING_BATCHES.bit(),
+            20 << 20,
+            "cluster-7",
+            "",
+            ""));
+    all.put("welcome-elastic-pools", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
