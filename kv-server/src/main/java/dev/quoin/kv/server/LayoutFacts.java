@@ -92,8 +92,8 @@ final class LayoutFacts {
     if (!stuck.isEmpty()) {
       warn(
           "majority",
-          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of docs/guides/operations.md"
-              .formatted(stuck));
+          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry %s of docs/guides/operations.md"
+              .formatted(stuck, stuck.contains(CatalogState.CATALOG_GROUP) ? 3 : 11));
     }
     for (ReplicaStatus replica : stuck.isEmpty() ? List.<ReplicaStatus>of() : cluster.replicas()) {
       if (stuck.contains(replica.group())

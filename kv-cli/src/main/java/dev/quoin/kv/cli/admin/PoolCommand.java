@@ -133,6 +133,13 @@ public final class PoolCommand {
     @Option(names = "--no-wait", description = "Return as soon as the split has started.")
     boolean noWait;
 
+    @Option(
+        names = "--to",
+        paramLabel = "N",
+        description =
+            "The number of shards after the split. Makes the command safe to repeat: it does nothing if the pool has them.")
+    @Nullable Integer to;
+
     Split(Terminal terminal) {
       super(terminal);
     }
@@ -145,6 +152,18 @@ public final class PoolCommand {
         return;
       }
       int before = shards(client);
+      if (to != null && to != before && to != 2 * before) {
+        throw new UsageException(
+            "--to: %s (expected: %s, because a split doubles the pool's %s shards)"
+                .formatted(to, 2 * before, before));
+      }
+      if (to != null && to == before) {
+        printer()
+            .result(
+                "pool %s already has %s shards".formatted(name, before),
+                Map.of("pool", name, "shards", before));
+        return;
+      }
       client.admin().splitPool(name, before);
       if (!noWait) {
         Polling.await(terminal(), () -> progress(client, before));

@@ -78,7 +78,9 @@ public final class ShardCommand {
                           "no replica of group "
                               + number
                               + " responds; start one of its nodes, or restore a backup"));
-      if (group.leader() != null && group.replicas().size() > group.members().size() / 2) {
+      if (status.isServing(group)
+          && group.leader() != null
+          && group.replicas().size() > group.members().size() / 2) {
         throw KvException.notApplied(
             ErrorCode.CONDITION_FAILED,
             "group " + number + " has a majority and needs no recovery");
@@ -100,12 +102,24 @@ public final class ShardCommand {
             ErrorCode.CONDITION_FAILED, "recovery canceled; answer yes or use --yes to proceed");
       }
       client.admin().recoverGroup(number, survivor.getKey());
-      printer().result("OK", Map.of("recovered", number, "from", survivor.getKey()));
+      printer()
+          .result(
+              status.isServing(group)
+                  ? "recovered group %s from %s; see kv status for its new number"
+                      .formatted(number, survivor.getKey())
+                  : "discarded group " + number,
+              Map.of("recovered", number, "from", survivor.getKey()));
     }
 
     private void report(
         ClusterStatus status, ClusterStatus.Group group, String node, ReplicaStatus replica) {
       PrintStream out = terminal().out();
+      if (!status.isServing(group)) {
+        out.printf(
+            "Group %s belongs to a split and holds no current entries. Discarding it cancels a split in progress. After the switch, it loses the group's change history, and transactions of that moment may stay partly applied.%n",
+            group.number());
+        return;
+      }
       List<String> keyspaces =
           status.map().keyspaces().values().stream()
               .filter(keyspace -> keyspace.pool().equals(group.pool()))

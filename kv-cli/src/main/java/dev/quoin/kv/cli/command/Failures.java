@@ -206,7 +206,7 @@ public final class Failures {
     String advice =
         switch (failure.code()) {
           case IN_USE -> "stop that process, or choose another directory or port";
-          case NO_SPACE -> "free some disk space and run the command again";
+          case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
               "restore the data from a backup; run 'kv verify' to find all damaged entries";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";

@@ -52,7 +52,9 @@ final class UpkeepCommandsTest {
     try (LocalNodes nodes = start(5, Map.of("QUOIN_CLUSTER_REPAIR_DELAY", "5s"))) {
       succeed("put a 1");
       assertThat(succeed("status")).contains("kv pool split default");
-      assertThat(succeed("pool split default")).contains("now has 6 shards");
+      assertThat(fail("pool split default --to 12")).contains("expected: 6");
+      assertThat(succeed("pool split default --to 6")).contains("now has 6 shards");
+      assertThat(succeed("pool split default --to 6")).contains("already has 6 shards");
       assertThat(succeed("pool list")).containsPattern("default.*6");
       assertThat(succeed("status"))
           .contains("default (not serving)")

@@ -38,7 +38,7 @@ class FailuresTest {
 
   @Test
   void eachFailureSaysWhatToDo() {
-    assertTold(refusal(ErrorCode.NO_SPACE), 3, "free some disk space");
+    assertTold(refusal(ErrorCode.NO_SPACE), 3, "free some space");
     assertTold(refusal(ErrorCode.DEADLINE_EXCEEDED), 3, "a longer --timeout");
     assertTold(refusal(ErrorCode.SESSION_EXPIRED), 3, "run the command again");
     assertTold(refusal(ErrorCode.DAMAGED), 5, "restore the data");

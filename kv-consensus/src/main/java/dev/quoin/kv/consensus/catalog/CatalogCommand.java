@@ -205,8 +205,11 @@ public sealed interface CatalogCommand {
   /** Cancels a pool's split before its cutover, and removes the children. */
   record CancelSplit(String pool) implements Elastic {}
 
-  /** Removes the parents of a finished split, or forgets a cancelled one. */
-  record EndSplit(long firstChild) implements Elastic {}
+  /**
+   * Takes a split that is cancelled or past its cutover to its next stage, if it is in {@code
+   * stage}.
+   */
+  record EndSplit(long firstChild, Split.Stage stage) implements Elastic {}
 
   /**
    * Replaces a group that has lost its majority with the replica on one node.

@@ -149,7 +149,7 @@ final class CatalogCommandCodec {
     } else if (command instanceof CancelSplit cancel) {
       out.octet(CANCEL_SPLIT).text(cancel.pool());
     } else if (command instanceof EndSplit end) {
-      out.octet(END_SPLIT).number(end.firstChild());
+      end.stage().write(out.octet(END_SPLIT).number(end.firstChild()));
     } else if (command instanceof RecoverGroup recover) {
       CatalogFields.texts(
           recover.lost(),
@@ -212,7 +212,7 @@ final class CatalogCommandCodec {
           case FINISH_SPLIT ->
               new FinishSplit(in.number(), in.number(), CatalogFields.numbers(in, "boundaries"));
           case CANCEL_SPLIT -> new CancelSplit(CatalogFields.text(in, "pool"));
-          case END_SPLIT -> new EndSplit(in.number());
+          case END_SPLIT -> new EndSplit(in.number(), Split.Stage.read(in));
           case RECOVER_GROUP ->
               new RecoverGroup(
                   in.number(), CatalogFields.text(in, "survivor"), CatalogFields.texts(in, "lost"));

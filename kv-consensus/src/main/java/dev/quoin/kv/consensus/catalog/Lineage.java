@@ -94,6 +94,13 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
                     && !split.isChild(group));
   }
 
+  /** Returns whether a group is kept only for its change history, and so needs no majority. */
+  public boolean isRetained(long group) {
+    return splits.stream()
+        .anyMatch(
+            split -> split.stage() == Split.Stage.RETAINED && split.parents().contains(group));
+  }
+
   /** Returns the history position at which the changes of a retired group end. */
   public long end(long retired) {
     return splits.stream()

@@ -40,10 +40,21 @@ public record Split(
     COPYING,
     /** The children are gone, and the parents are being told so. The split is then forgotten. */
     CANCELLING,
-    /** The children serve. The parents are kept for their change history and their decisions. */
+    /** The children serve, and the parents are passing on the outcomes of their transactions. */
     RETIRING,
+    /** The parents are kept only for their change history. */
+    RETAINED,
     /** The parents are gone. */
-    DONE
+    DONE;
+
+    @SuppressWarnings("EnumOrdinal") // The order of the stages is stable.
+    BinaryWriter write(BinaryWriter out) {
+      return out.number(ordinal());
+    }
+
+    static Stage read(BinaryReader in) {
+      return values()[in.number("stage", 0, values().length - 1)];
+    }
   }
 
   public Split {
@@ -73,10 +84,9 @@ public record Split(
         pool, parents, firstChild, baseIndex, bytes, next, nextAttempt, cutover, boundaries);
   }
 
-  @SuppressWarnings("EnumOrdinal") // The order of the stages is stable.
   void write(BinaryWriter out) {
     out.text(pool).list(parents, out::number).number(firstChild).number(baseIndex).number(bytes);
-    CatalogFields.numbers(boundaries, out.number(stage.ordinal()).number(attempt).number(cutover));
+    CatalogFields.numbers(boundaries, stage.write(out).number(attempt).number(cutover));
   }
 
   static Split read(BinaryReader in) {
@@ -86,7 +96,7 @@ public record Split(
         in.number(),
         in.number(),
         in.number(),
-        Stage.values()[in.number("stage", 0, Stage.values().length - 1)],
+        Stage.read(in),
         in.number(),
         in.number(),
         CatalogFields.numbers(in, "boundaries"));

@@ -101,11 +101,17 @@ final class SplitCommands {
 
   static void end(EndSplit end, Draft draft) {
     Split split = draft.splits.get(end.firstChild());
-    if (split != null && split.stage() == Stage.CANCELLING) {
-      draft.splits.remove(split.firstChild());
-    } else if (split != null && split.stage() == Stage.RETIRING) {
-      split.parents().forEach(draft::removeGroup);
-      draft.put(split.in(Stage.DONE, split.attempt()));
+    if (split == null || split.stage() != end.stage()) {
+      return;
+    }
+    switch (split.stage()) {
+      case CANCELLING -> draft.splits.remove(split.firstChild());
+      case RETIRING -> draft.put(split.in(Stage.RETAINED, split.attempt()));
+      case RETAINED -> {
+        split.parents().forEach(draft::removeGroup);
+        draft.put(split.in(Stage.DONE, split.attempt()));
+      }
+      case COPYING, DONE -> {}
     }
   }
 

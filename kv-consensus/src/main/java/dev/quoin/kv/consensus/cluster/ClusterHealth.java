@@ -31,7 +31,7 @@ public record ClusterHealth(
       if (state.isServing(group.number()) && reachable < Math.min(state.copies(group.pool()), up)) {
         degraded.add(group.number());
       }
-      if (reachable <= group.replicas().size() / 2) {
+      if (reachable <= group.replicas().size() / 2 && !state.lineage().isRetained(group.number())) {
         withoutMajority.add(group.number());
       }
     }

@@ -78,7 +78,10 @@ class ElasticCommandsTest {
     assertThat(catalog.state().lineage().isUnfilled(4, 1_003)).isTrue();
     assertThat(catalog.state().lineage().isUnfilled(4, 1_004)).isFalse();
     assertThat(refusal(new CancelSplit("main"))).isEqualTo(Refusal.WRONG_STATE);
-    apply(new EndSplit(3));
+    apply(new EndSplit(3, Split.Stage.RETIRING));
+    apply(new EndSplit(3, Split.Stage.RETIRING));
+    assertThat(catalog.state().lineage().isRetained(1)).isTrue();
+    apply(new EndSplit(3, Split.Stage.RETAINED));
     assertThat(catalog.state().groups()).containsOnlyKeys(0L, 3L, 4L, 5L, 6L);
   }
 
@@ -89,7 +92,7 @@ class ElasticCommandsTest {
     assertThat(refusal(new RecoverGroup(0, "n1", List.of()))).isEqualTo(Refusal.WRONG_STATE);
     apply(new RecoverGroup(1, "n1", List.of("n2")));
     assertThat(refusal(new FinishSplit(3, attempt, BOUNDARIES))).isEqualTo(Refusal.WRONG_STATE);
-    apply(new EndSplit(3));
+    apply(new EndSplit(3, Split.Stage.CANCELLING));
     assertThat(shards())
         .containsExactly(7L, 2L)
         .isSortedAccordingTo(catalog.state().lineage().order());

@@ -42,8 +42,8 @@ final class ParentRows {
   private final long appliedIndex;
   private final List<Row> rows = new ArrayList<>();
 
-  /** The changed keys in this page, as rows without a value. */
-  private final Set<Row> seen = new HashSet<>();
+  /** The changed rows that this page holds, without their values. */
+  private final Set<Row> repeated = new HashSet<>();
 
   private long pageBytes;
   private long totalBytes;
@@ -123,9 +123,17 @@ final class ParentRows {
   }
 
   private boolean addChanged(int table, Bytes key, long index) {
-    return seen.add(new Row(table, key, null))
-        ? add(new Row(table, key, engine.get(tables.copied(table), key)), index)
-        : count(0);
+    Row name = new Row(table, key, null);
+    // A change that was applied while this page is being read may be newer than the copied row.
+    if (index <= appliedIndex && repeated.contains(name)) {
+      return count(0);
+    }
+    int before = rows.size();
+    boolean hasRoom = add(new Row(table, key, engine.get(tables.copied(table), key)), index);
+    if (rows.size() > before) {
+      repeated.add(name);
+    }
+    return hasRoom;
   }
 
   /**

@@ -57,6 +57,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -271,6 +272,32 @@ class SplitTest {
           .isEqualTo(ErrorCode.CONDITION_FAILED);
       split(cluster);
       assertThat(entries(keyspace)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void parentsAreRemovedEvenWithoutAMajority() {
+    try (VirtualCluster cluster = start(7, 2)) {
+      List<String> catalog = Operator.holders(cluster, 0);
+      List<String> victims =
+          Stream.of(1, 2)
+              .map(
+                  parent ->
+                      Operator.holders(cluster, parent).stream()
+                          .filter(node -> !catalog.contains(node))
+                          .toList())
+              .filter(nodes -> nodes.size() >= 2)
+              .findFirst()
+              .orElseThrow();
+      split(cluster);
+      cluster.until("the parents to be settled", () -> cluster.catalog().lineage().isRetained(1));
+      victims.forEach(cluster::kill);
+      cluster.until(
+          "the parents to be removed",
+          () ->
+              !cluster.catalog().groups().containsKey(1L)
+                  && !cluster.catalog().groups().containsKey(2L));
+      assertThat(cluster.catalog().lineage().isChanging()).isFalse();
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
 import dev.quoin.kv.consensus.catalog.CatalogState;
@@ -16,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +42,7 @@ final class SplitExecutor {
     volatile long nextCutoverNanos;
     volatile @Nullable SplitAttempt attempt;
     volatile boolean isActive;
+    boolean isRetained;
 
     /** Why the last step failed, or empty. */
     volatile String failure = "";
@@ -64,13 +64,21 @@ final class SplitExecutor {
     }
     List<Split> open =
         state.lineage().splits().stream()
-            .filter(split -> leadsCatalog && split.stage() != Split.Stage.DONE)
+            .filter(
+                split ->
+                    split.stage() == Split.Stage.RETAINED
+                        || (leadsCatalog && split.stage() != Split.Stage.DONE))
             .toList();
     byFirstChild.keySet().retainAll(open.stream().map(Split::firstChild).toList());
     for (Split split : open) {
       Progress progress =
           byFirstChild.computeIfAbsent(split.firstChild(), number -> new Progress(remote.nanos()));
-      if (progress.step.isDone() && remote.nanos() - progress.nextStepNanos >= 0) {
+      // Every node times the retention, so that a new leader does not start it again.
+      if (split.stage() == Split.Stage.RETAINED && progress.step.isDone() && !progress.isRetained) {
+        progress.isRetained = true;
+        progress.nextStepNanos = remote.nanos() + retention.toNanos();
+      }
+      if (leadsCatalog && progress.step.isDone() && remote.nanos() - progress.nextStepNanos >= 0) {
         progress.step =
             step(split, progress).whenComplete((done, failure) -> ended(split, progress, failure));
       }
@@ -92,9 +100,13 @@ final class SplitExecutor {
               });
     } else if (split.stage() == Split.Stage.CANCELLING) {
       return forAll(split.parents(), parent -> setRole(parent, split.attempt(), ShardRole.SERVING))
-          .thenCompose(done -> remote.change(new EndSplit(split.firstChild())));
+          .thenCompose(done -> remote.change(new EndSplit(split.firstChild(), split.stage())));
+    } else if (split.stage() == Split.Stage.RETAINED) {
+      return remote.change(new EndSplit(split.firstChild(), split.stage()));
     }
-    return progress.isActive ? removeParents(split) : activate(split, split.attempt(), progress);
+    return progress.isActive
+        ? awaitOutcomes(split, progress)
+        : activate(split, split.attempt(), progress);
   }
 
   private CompletableFuture<?> activate(Split split, long attempt, Progress progress) {
@@ -116,26 +128,23 @@ final class SplitExecutor {
                   split.pool(),
                   Integer.toString(split.children().size()));
               progress.isActive = true;
-              progress.nextStepNanos = remote.nanos() + retention.toNanos();
             });
   }
 
-  private CompletableFuture<?> removeParents(Split split) {
+  /** Ends the stage once no parent has the outcome of a transaction left to pass on. */
+  private CompletableFuture<?> awaitOutcomes(Split split, Progress progress) {
+    progress.nextStepNanos = remote.nanos() + PAUSE.toNanos();
+    AtomicLong unfinished = new AtomicLong();
     return forAll(
             split.parents(),
             parent ->
                 setRole(parent, split.attempt(), ShardRole.SEALED)
-                    .thenAccept(
-                        applied -> {
-                          if (SplitAttempt.unfinished(applied) > 0) {
-                            throw KvException.notApplied(
-                                ErrorCode.UNAVAILABLE,
-                                "group "
-                                    + parent
-                                    + " has not passed on the outcome of all its transactions");
-                          }
-                        }))
-        .thenCompose(done -> remote.change(new EndSplit(split.firstChild())));
+                    .thenAccept(applied -> unfinished.addAndGet(SplitAttempt.unfinished(applied))))
+        .thenCompose(
+            done ->
+                unfinished.get() > 0
+                    ? CompletableFuture.completedFuture(null)
+                    : remote.change(new EndSplit(split.firstChild(), split.stage())));
   }
 
   private CompletableFuture<Applied> setRole(long group, long attempt, ShardRole role) {
@@ -166,7 +175,7 @@ final class SplitExecutor {
     }
   }
 
-  /** Returns the progress of a split, or null unless this node executes it. */
+  /** Returns the progress of a split, or null if this node does not know it. */
   @Nullable String describe(Split split) {
     Progress progress = byFirstChild.get(split.firstChild());
     if (progress == null) {
@@ -185,7 +194,7 @@ final class SplitExecutor {
                           : "copied %s of about %s MiB"
                               .formatted(copied >> 20, Math.max(copied, split.bytes()) >> 20));
           case CANCELLING -> "cancelling its split";
-          case RETIRING, DONE ->
+          case RETIRING, RETAINED, DONE ->
               "was split into %s shards; groups %s are kept for a few minutes"
                   .formatted(split.children().size(), split.parents());
         };

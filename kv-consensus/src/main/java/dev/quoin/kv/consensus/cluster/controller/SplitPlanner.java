@@ -35,7 +35,7 @@ record SplitPlanner(Remote remote, UsageReports usage) {
                 () ->
                     KvException.notApplied(
                         ErrorCode.NOT_FOUND,
-                        "pool %s is not one of %s"
+                        "cannot split pool %s; the pools that hold data are %s"
                             .formatted(
                                 name,
                                 state.dataPools().stream().map(CatalogState.Pool::name).toList())));
