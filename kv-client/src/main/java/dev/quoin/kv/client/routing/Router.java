@@ -164,6 +164,7 @@ public final class Router implements Interceptor {
     // Written before the call is sent and read after the node responds, so no lock is needed.
     private @Nullable Node target;
     private int redirects;
+    private boolean isForwarded;
 
     Routed(ReplicaGroup group, RequestContext context, Request request, Reply reply) {
       this.group = group;
@@ -184,21 +185,23 @@ public final class Router implements Interceptor {
     private void send(Node node) {
       target = node;
       int stage = nextStage();
-      attach(
-          stage,
-          node.call(
-              context.withRoute(epochFor(node), tokens.of(request, group.number)), request, this));
+      RoutingTable table = maps.table();
+      // A node that is not the right target gets epoch 0, and forwards the call instead of
+      // redirecting it. It may know of a split, so only its response tells which group has served
+      // the call.
+      isForwarded = table == null || !isTarget(node, table);
+      RequestContext routed =
+          table == null || isForwarded
+              ? context.withRoute(0, tokens.of(request))
+              : context.withRoute(
+                  table.epoch(), tokens.of(request, group.number, table.groups().keySet()));
+      attach(stage, node.call(routed, request, this));
     }
 
-    /**
-     * Returns the map epoch to send. If the node is not the right target, returns 0, which makes
-     * the node forward the call instead of redirecting it.
-     */
-    private long epochFor(Node node) {
-      RoutingTable table = maps.table();
-      boolean isTarget =
-          isForAnyReplica(request) ? group.replicas().contains(node) : group.leader() == node;
-      return table != null && isTarget ? table.epoch() : 0;
+    /** Returns whether a node can serve the call itself, according to the latest map. */
+    private boolean isTarget(Node node, RoutingTable table) {
+      return table.groups().containsKey(group.number)
+          && (isForAnyReplica(request) ? group.replicas().contains(node) : group.leader() == node);
     }
 
     /** Queues the call until the group has a leader, and then routes it again. */
@@ -214,7 +217,7 @@ public final class Router implements Interceptor {
         redirect(moved);
         return;
       }
-      if (response instanceof Response.Written written) {
+      if (!isForwarded && response instanceof Response.Written written) {
         tokens.advance(group.number, written.version().index());
       }
       reply.answered(response);

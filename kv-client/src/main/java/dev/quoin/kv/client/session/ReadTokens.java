@@ -11,7 +11,9 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +40,22 @@ public final class ReadTokens {
     }
   }
 
-  /** Returns the token for a request to one group, or null if it needs none. */
-  public @Nullable Bytes of(Request request, long group) {
+  /**
+   * Returns the token for a request to one group, or null if it needs none.
+   *
+   * @param mapped the groups in the client's shard map. A later group that it lacks may be a child
+   *     of this one, and tells a node that it has missed a split
+   */
+  public @Nullable Bytes of(Request request, long group, Set<Long> mapped) {
     if (isSequential(request)) {
-      Long index = seen.get(group);
-      return index == null ? NOTHING : new ReadToken(Map.of(group, index)).encode();
+      Map<Long, Long> relevant = new HashMap<>(2);
+      seen.forEach(
+          (other, index) -> {
+            if (other == group || (other > group && !mapped.contains(other))) {
+              relevant.put(other, index);
+            }
+          });
+      return relevant.isEmpty() ? NOTHING : new ReadToken(relevant).encode();
     }
     boolean returnsVersion =
         RequestType.of(request) == RequestType.BATCH || RequestType.isPlainPut(request);

@@ -15,10 +15,13 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -116,5 +119,14 @@ class ReadTokensTest {
     assertThat(ReadTokens.join(one, ReadTokens.NOTHING)).isEqualTo(one);
     assertThat(ReadToken.decode(Objects.requireNonNull(ReadTokens.join(one, other))).seen())
         .isEqualTo(Map.of(1L, 5L, 2L, 9L));
+  }
+
+  @Test
+  void aSequentialReadNamesLaterGroupsThatTheMapLacks() {
+    ReadTokens known = new ReadTokens();
+    List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(group, 10 * group));
+    Request read = new Request.Get("k", Bytes.utf8("a"), ReadOptions.of(Consistency.SEQUENTIAL));
+    assertThat(ReadToken.decode(known.of(read, 2, Set.of(1L, 2L, 3L))).seen())
+        .isEqualTo(Map.of(2L, 20L, 7L, 70L));
   }
 }

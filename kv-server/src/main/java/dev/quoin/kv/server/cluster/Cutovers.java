@@ -8,6 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
+import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
@@ -62,6 +63,18 @@ record Cutovers(Cluster cluster) {
     CatalogState state = cluster.catalog();
     return token.seen().keySet().stream()
         .anyMatch(group -> group > state.lastGroup() || state.lineage().isFilling(group));
+  }
+
+  /**
+   * Returns whether a group is a recent child that a client's read token does not name. A client of
+   * an earlier release may have recorded its writes to that child under the parent.
+   */
+  boolean isNewTo(RoutingContext routing, long group) {
+    Split split = lineage().splitOf(group);
+    return split != null
+        && split.stage() != Split.Stage.DONE
+        && routing.context().readToken() != null
+        && routing.seen().index(group) == 0;
   }
 
   /** Makes an attempt, and another with the new map if the parents have rejected it. */

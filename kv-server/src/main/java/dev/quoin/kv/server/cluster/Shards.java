@@ -243,10 +243,16 @@ final class Shards {
             });
   }
 
-  private static CompletableFuture<Answer> read(
+  private CompletableFuture<Answer> read(
       RoutingContext routing, Shard shard, Query query, Consistency consistency) {
+    boolean mayMissWrites =
+        consistency == Consistency.SEQUENTIAL && cutovers.isNewTo(routing, shard.group());
     return shard
-        .read(query, consistency, routing.seen().index(shard.group()), routing.deadlineNanos())
+        .read(
+            query,
+            mayMissWrites ? Consistency.LINEARIZABLE : consistency,
+            routing.seen().index(shard.group()),
+            routing.deadlineNanos())
         .thenApply(
             reading ->
                 new Answer(reading.response(), seen(routing, shard.group(), reading.index())));
