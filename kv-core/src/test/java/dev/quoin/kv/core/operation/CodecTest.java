@@ -278,7 +278,7 @@ class CodecTest {
     Map<String, String> queries =
         Map.of(
             "010007",
-            "query type: 0 (expected: 1 to 6)",
+            "query type: 0 (expected: 1 to 8)",
             "010100016b",
             "keyspace: 0",
             "010207ffffff7f",
