@@ -80,15 +80,23 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
       this.urgent = urgent;
       this.bulk = bulk;
       this.heardAtNanos = nowNanos;
-      this.probedAtNanos = nowNanos;
+      this.probedAtNanos = nowNanos - PROBE_NANOS;
     }
   }
 
   private record Call(
-      Peer peer, long sentAtNanos, long deadlineNanos, CompletableFuture<Bytes> response) {
-    /** Returns how long the node has been silent since this call was sent. */
+      Peer peer,
+      boolean isProcessKnown,
+      long sentAtNanos,
+      long deadlineNanos,
+      CompletableFuture<Bytes> response) {
+    /**
+     * Returns how long the node has been silent since this call was sent. If its process was
+     * unknown then, a restart may have gone unnoticed, so its other messages do not count.
+     */
     long silence(long nowNanos) {
-      return Math.min(nowNanos - peer.heardAtNanos, nowNanos - sentAtNanos);
+      long pending = nowNanos - sentAtNanos;
+      return isProcessKnown ? Math.min(nowNanos - peer.heardAtNanos, pending) : pending;
     }
 
     void fail(ErrorCode code, Outcome outcome, String why) {
@@ -211,7 +219,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
           "too many calls to other nodes are in flight (limit: " + MAX_CALLS + ")");
     }
     long id = ids.incrementAndGet();
-    Call call = new Call(peer, now, deadlineNanos, new CompletableFuture<>());
+    Call call = new Call(peer, peer.processId != 0, now, deadlineNanos, new CompletableFuture<>());
     calls.put(id, call);
     if (closed || !send(peer, new CallMessage(CallMessage.REQUEST, id, kind, request))) {
       calls.remove(id);

@@ -124,6 +124,7 @@ class PeerCallsTest {
 
   @Test
   void aNodeThatIsThereMayTakeItsTimeAndOneThatIsGoneIsNotWaitedFor() {
+    letPass(Duration.ofMillis(50));
     CompletableFuture<Bytes> answer = new CompletableFuture<>();
     pair.b.serve(ECHO, (from, request) -> answer);
     CompletableFuture<Bytes> slow = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
@@ -144,7 +145,19 @@ class PeerCallsTest {
   }
 
   @Test
+  void aCallFailsIfItsNodeRestartsBeforeTheFirstProbe() {
+    pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
+    CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
+    // To the caller, a node that only answers probes looks the same as one that has restarted.
+    letPass(Duration.ofSeconds(1));
+    assertThat(lost).isNotDone();
+    letPass(Duration.ofSeconds(1));
+    assertFailed(lost, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+  }
+
+  @Test
   void whoHasBegunAnewIsNotWaitedForThoughItSpeaks() {
+    letPass(Duration.ofMillis(50));
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
     CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
     letPass(Duration.ofSeconds(2));
