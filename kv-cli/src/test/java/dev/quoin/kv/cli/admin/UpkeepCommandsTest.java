@@ -1,5 +1,6 @@
 package dev.quoin.kv.cli.admin;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
@@ -7,11 +8,13 @@ import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.dev.LocalNodes;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -81,6 +84,43 @@ final class UpkeepCommandsTest {
   }
 
   @Test
+  void aShardIsRecoveredOnlyWithoutAMajorityAndAfterConfirmation() throws Exception {
+    try (LocalNodes nodes = start(5, Map.of())) {
+      for (int i = 0; i < 20; i++) {
+        succeed("put key-" + i + " v");
+      }
+      succeed("upgrade check --wait 60");
+      assertThat(fail("shard recover --yes 1")).contains("has a majority");
+      assertThat(fail("shard recover --yes 99")).contains("not a shard");
+
+      // Stop two replicas of a shard, but at most one of the catalog.
+      ShardMap map = nodes.client.admin().map();
+      List<String> catalog = map.pools().get("catalog").shards().get(0).replicas();
+      List<ShardMap.Shard> shards = map.pools().get("default").shards();
+      List<String> stopped =
+          shards.stream()
+              .filter(shard -> !catalog.containsAll(shard.replicas()))
+              .flatMap(shard -> shard.replicas().stream().sorted(comparing(catalog::contains)))
+              .limit(2)
+              .toList();
+      stopped.forEach(node -> nodes.stop(Integer.parseInt(node.substring(1)) - 1));
+      assertThat(fail("upgrade check")).contains("not safe");
+
+      for (ShardMap.Shard shard : shards) {
+        if (shard.replicas().containsAll(stopped)) {
+          String recover = "shard recover " + shard.group();
+          Awaits.until("the question", () -> run(recover).out().contains("will be lost"));
+          assertThat(fail(recover)).contains("--yes");
+          // The cluster refuses until it has noticed that the nodes are down.
+          Awaits.until(
+              "the recovery", () -> run(recover + " --yes").out().contains("recovered group"));
+        }
+      }
+      Awaits.until("all entries", () -> run("count").out().equals("20\n"));
+    }
+  }
+
+  @Test
   void badArgumentsChangeNothing() throws Exception {
     try (LocalNodes nodes = start(1, Map.of())) {
       assertThat(fail("pool split absent")).contains("does not exist");
@@ -90,6 +130,8 @@ final class UpkeepCommandsTest {
       assertThat(fail("keyspace quota default lots")).contains("500MiB");
       assertThat(fail("keyspace quota absent 1GB")).contains("does not exist");
       assertThat(fail("move cancel 1")).contains("no replica of group 1 is moving");
+      assertThat(succeed("move list")).doesNotContainPattern("\\d");
+      assertThat(succeed("move resume")).contains("OK");
       assertThat(fail("node maintenance n9")).contains("n9");
       assertThat(fail("compact --node n9")).contains("n9");
       assertThat(nodes.client.admin().map().pools()).containsOnlyKeys("catalog", "default");

@@ -42,7 +42,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeKillTest {
   private static final int WORKERS = 8;
   private static final int KILLS = Seeds.rounds("quoin.crash.rounds", 2);
-  private static final Duration HEALING = Duration.ofSeconds(2);
+
+  /** The client's pauses before a retry add up to 2 s, and the node's first requests are slow. */
+  private static final Duration HEALING = Duration.ofSeconds(5);
 
   @TempDir Path directory;
 
