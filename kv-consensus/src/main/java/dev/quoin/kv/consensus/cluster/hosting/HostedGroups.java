@@ -157,10 +157,12 @@ public final class HostedGroups implements AutoCloseable {
   }
 
   private void begin(GroupSpec spec, FirstState first) {
-    Long lost = state.lineage().recoveries().get(spec.number());
-    if (lost != null && inFlight.containsKey(lost)) {
+    // Creating the children of a split all at once would stall the log's syncs. A recovery must
+    // also wait for any task on the replica that it replaces.
+    if (!inFlight.isEmpty()) {
       return;
     }
+    Long lost = state.lineage().recoveries().get(spec.number());
     run(
         spec.number(),
         () -> {
