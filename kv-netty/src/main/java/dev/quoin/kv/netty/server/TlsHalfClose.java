@@ -49,7 +49,7 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
     int alert = alertBytes(in);
     if (alert > 0
         && context.allowsHalfClose()
-        && (in.readableBytes() > alert || context.hasRequests())) {
+        && (in.readableBytes() > alert || context.hasRequests() || !ctx.channel().isWritable())) {
       int start = in.writerIndex() - alert;
       held = ctx.alloc().buffer(alert).writeBytes(in, start, alert);
       in.writerIndex(start);

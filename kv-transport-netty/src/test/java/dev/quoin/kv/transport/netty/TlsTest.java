@@ -484,8 +484,8 @@ final class TlsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aSlowReaderGetsAllRepliesAfterItsHalfClose(boolean isSecure) throws Exception {
+  @CsvSource({"true, 0", "true, 1", "true, 51", "false, 0", "false, 51"})
+  void aSlowReaderGetsAllRepliesAfterItsHalfClose(boolean isSecure, int closesAt) throws Exception {
     Listener listener =
         isSecure
             ? listen(Authority.forAnybody(authority.files("node")))
@@ -499,7 +499,9 @@ final class TlsTest {
         isSecure ? socket(authority.trust(), listener) : new Socket(at.host(), at.port())) {
       socket.setSoTimeout((int) LONG.toMillis());
       socket.getOutputStream().write(commands.getBytes(UTF_8));
-      socket.shutdownOutput();
+      if (closesAt == 0) {
+        socket.shutdownOutput();
+      }
       InputStream replies = socket.getInputStream();
       assertThat(replies.readNBytes(5)).asString().isEqualTo("+OK\r\n");
       byte[] reply = ("$100000\r\n" + value + "\r\n").getBytes(UTF_8);
@@ -508,6 +510,9 @@ final class TlsTest {
         assertThat(Arrays.equals(replies.readNBytes(reply.length), reply))
             .as("reply %s", i)
             .isTrue();
+        if (i + 1 == closesAt) {
+          socket.shutdownOutput();
+        }
       }
       assertThat(replies.read()).isEqualTo(-1);
     }
