@@ -187,7 +187,8 @@ public final class Router implements Interceptor {
       int stage = nextStage();
       RoutingTable table = maps.table();
       // A node that is not the right target gets epoch 0, and forwards the call instead of
-      // redirecting it. It may know of a split, so only its response tells which group has served
+      // redirecting it. It may know of a split, so only its response identifies the group that
+      // served
       // the call.
       isForwarded = table == null || !isTarget(node, table);
       RequestContext routed =

@@ -44,7 +44,7 @@ public final class ReadTokens {
    * Returns the token for a request to one group, or null if it needs none.
    *
    * @param mapped the groups in the client's shard map. A later group that it lacks may be a child
-   *     of this one, and tells a node that it has missed a split
+   *     of this one, and lets a node detect that it has missed a split
    */
   public @Nullable Bytes of(Request request, long group, Set<Long> mapped) {
     if (isSequential(request)) {
