@@ -188,8 +188,7 @@ public final class Router implements Interceptor {
       RoutingTable table = maps.table();
       // A node that is not the right target gets epoch 0, and forwards the call instead of
       // redirecting it. It may know of a split, so only its response identifies the group that
-      // served
-      // the call.
+      // served the call.
       isForwarded = table == null || !isTarget(node, table);
       RequestContext routed =
           table == null || isForwarded
