@@ -26,6 +26,7 @@ import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
@@ -507,6 +508,11 @@ public final class KeyspaceStateMachine {
       fill.page()
           .rows()
           .forEach(row -> overlay.raw(tables.copied(row.table()), row.key(), row.stored()));
+      if (fill.page().isLast()) {
+        // An engine may sort its recent writes only when a cursor opens. Let it do so while the
+        // parent still serves, instead of when the sessions are loaded and requests are waiting.
+        engine.scan(tables.session(), ScanRange.all()).close();
+      }
     }
     if (split.role() == ShardRole.FILLING) {
       return new Result.Filled(split.position());
