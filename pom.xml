@@ -88,6 +88,8 @@
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
     <!-- Further flags for the JVMs of tests, from the command line. -->
     <quoin.test.flags/>
+    <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
+    <surefire.timeout>1200</surefire.timeout>
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
@@ -691,7 +693,6 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
