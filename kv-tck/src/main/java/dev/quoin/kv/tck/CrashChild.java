@@ -67,7 +67,7 @@ final class CrashChild {
   }
 
   /** Halts this process when its parent exits. */
-  private static void watchParent() {
+  static void watchParent() {
     Thread watch =
         new Thread(
             () -> {

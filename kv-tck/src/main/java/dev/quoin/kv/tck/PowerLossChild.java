@@ -34,6 +34,7 @@ final class PowerLossChild {
   /** Takes the directory, a seed, and the result of {@link EngineUnderTest#asArguments}. */
   public static void main(String[] arguments) {
     try {
+      CrashChild.watchParent();
       report("OPENING");
       EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 2);
       StorageEngine engine = subject.open(Path.of(arguments[0]), StorageListener.NONE);
