@@ -32,7 +32,12 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.params.SetParams;
 
-/** What people use with Redis works on a cluster, and goes on when one of its nodes is killed. */
+/**
+ * Jedis and Lettuce work on a cluster, and fail over when a node is killed.
+ *
+ * <p>A Redis client has no session, so an election leaves its writes in flight in doubt. The nodes
+ * use the longest heartbeat interval, so that a pause on a busy machine does not start an election.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RedisClientsTest {
   private static final int NODES = 3;
@@ -55,7 +60,7 @@ final class RedisClientsTest {
           """
           quoin {
             node.name = n%1$d
-            cluster { founders { %2$s }, shards = 3 }
+            cluster { founders { %2$s }, shards = 3, heartbeat = 1s }
             store { engine = mmap, data = "%3$s" }
             listeners.main.endpoint = "localhost:%4$d"
           }
@@ -65,7 +70,7 @@ final class RedisClientsTest {
       Path err = directory.resolve("n" + i + ".err");
       starting.add(new Thread(() -> serve(config, err)));
     }
-    // None listens before it has met the others.
+    // A founder listens only after it has reached the others.
     starting.forEach(Thread::start);
     for (Thread thread : starting) {
       thread.join();
@@ -73,7 +78,7 @@ final class RedisClientsTest {
     assertThat(PROCESSES).hasSize(NODES);
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", PORT)) {
-      countOn(i -> client.incr("founded"));
+      countOn(i -> client.incr("founded" + i));
     }
   }
 
@@ -162,7 +167,7 @@ final class RedisClientsTest {
           assertThat(client.applyAsLong(succeeded)).isPositive();
           succeeded++;
         } catch (RuntimeException e) {
-          // While the node is missed: each client has failures of its own for that.
+          // Each client throws its own exception types until it has failed over.
           if (System.nanoTime() - began > TIMEOUT_NANOS) {
             throw e;
           }
