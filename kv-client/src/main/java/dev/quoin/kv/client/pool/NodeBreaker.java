@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,11 +63,9 @@ final class NodeBreaker {
     this.config =
         CircuitBreakerConfig.custom()
             .clock(new MonotonicClock(clock))
-            .slidingWindow(
-                options.window(),
-                options.minimumCalls(),
-                SlidingWindowType.COUNT_BASED,
-                strategy(options))
+            // Not the lock-free window, which links a new node for each call. Once one node is in
+            // the old generation, every later one survives, and the application's GC pauses grow.
+            .slidingWindow(options.window(), options.minimumCalls(), SlidingWindowType.COUNT_BASED)
             .failureRateThreshold(options.failurePercent())
             .slowCallDurationThreshold(Duration.ofDays(NEVER_SLOW_DAYS))
             // Rounded up to whole milliseconds, because Resilience4j requires at least 1 ms.
@@ -78,13 +75,6 @@ final class NodeBreaker {
             .writableStackTraceEnabled(false)
             .build();
     this.current = CircuitBreaker.of(endpoint.toString(), config);
-  }
-
-  /** Avoids Resilience4j's lock-free window for a size of 1, which it handles incorrectly. */
-  private static SlidingWindowSynchronizationStrategy strategy(BreakerOptions options) {
-    return Math.min(options.window(), options.probes()) > 1
-        ? SlidingWindowSynchronizationStrategy.LOCK_FREE
-        : SlidingWindowSynchronizationStrategy.SYNCHRONIZED;
   }
 
   /** Returns whether a call may proceed. If so, wrap its reply with {@link #recording}. */
