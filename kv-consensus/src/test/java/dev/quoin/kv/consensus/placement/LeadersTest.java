@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.placement.Leaders.Handover;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -54,7 +55,7 @@ class LeadersTest {
 
   @Test
   void fromWhateverLeadersTheNodesComeToLeadEvenly() {
-    long seed = System.nanoTime();
+    long seed = Seeds.next("LeadersTest");
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
       Set<String> nodes = nodes(1 + random.nextInt(9));

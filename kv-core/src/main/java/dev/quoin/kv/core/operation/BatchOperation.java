@@ -39,7 +39,11 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
   }
 
   static BatchOperation decodeExpiring(BinaryReader in) {
-    return decode(in, true);
+    BatchOperation batch = decode(in, true);
+    if (!batch.hasExpiry()) {
+      throw in.malformed("an expiring batch has no write with an expiry");
+    }
+    return batch;
   }
 
   private static BatchOperation decode(BinaryReader in, boolean hasExpiry) {
@@ -52,10 +56,18 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
       writes.add(
           value == null
               ? new Batch.Delete(key)
-              : new Batch.Put(
-                  key, value, hasExpiry ? Lifespan.toExpiry(in.number()) : Expiry.NEVER));
+              : new Batch.Put(key, value, hasExpiry ? expiry(in) : Expiry.NEVER));
     }
     return new BatchOperation(keyspace, writes);
+  }
+
+  private static Expiry expiry(BinaryReader in) {
+    long lifespan = in.number();
+    Expiry expiry = Lifespan.toExpiry(lifespan);
+    if (Lifespan.of(expiry) != lifespan) {
+      throw in.malformed("expiry " + lifespan + " is out of range");
+    }
+    return expiry;
   }
 
   @Override

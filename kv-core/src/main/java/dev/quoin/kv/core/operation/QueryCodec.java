@@ -45,9 +45,7 @@ public final class QueryCodec {
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
-          case READ_COPY ->
-              new Query.ReadCopy(
-                  CopyPage.Position.read(in), in.number("page size", 1, CopyPage.MAX_BYTES));
+          case READ_COPY -> copy(keyspace, in);
           case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
           default -> throw in.malformed("query type: " + kind + " (expected: 1 to 8)");
         };
@@ -75,6 +73,14 @@ public final class QueryCodec {
       throw in.malformed("limit: " + limit + " (expected: >= 0)");
     }
     return scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE));
+  }
+
+  private static Query copy(int keyspace, BinaryReader in) {
+    if (keyspace != Query.ReadChanges.NO_KEYSPACE) {
+      throw in.malformed("keyspace: " + keyspace + " (expected: none, as a copy covers all)");
+    }
+    return new Query.ReadCopy(
+        CopyPage.Position.read(in), in.number("page size", 1, CopyPage.MAX_BYTES));
   }
 
   private static Query changes(int keyspace, BinaryReader in) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -15,6 +16,9 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.tck.Seeds;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +61,9 @@ class CodecTest {
         of(
             new BatchOperation(
                 7, Batch.builder().put(K, V).delete(K).put(K, Bytes.EMPTY).build().writes())));
+    golden.put(
+        "0100" + "1907" + "01" + "016b037676" + "e807",
+        expiring(Expiry.at(Instant.ofEpochSecond(1))));
     golden.put("0100" + "05ffffffffffffffffff01", of(new Command.RegisterSession(-1)));
     golden.put("0100" + "06e807", of(new Command.ExpireSessions(1000)));
     golden.put("0100" + "0707016b" + "ffffffffffffffffff01", of(new IncrementOperation(7, K, -1)));
@@ -100,6 +107,10 @@ class CodecTest {
     golden.put("01001109ffffffffffffffffff0108", of(new Command.Resolve(ID, 8)));
     golden.put("01001209ffffffffffffffffff01", of(new Command.Forget(ID)));
     return golden;
+  }
+
+  private static Submission expiring(Expiry expiry) {
+    return of(new BatchOperation(7, List.of(new Batch.Put(K, V, expiry))));
   }
 
   private static Submission of(Command command) {
@@ -211,6 +222,21 @@ class CodecTest {
   }
 
   @Test
+  void batchesWithExtremeExpiriesDecode() {
+    for (Expiry expiry :
+        List.of(
+            Expiry.KEPT,
+            Expiry.at(Instant.MIN),
+            Expiry.at(Instant.ofEpochMilli(2)),
+            Expiry.at(Instant.MAX),
+            Expiry.after(Duration.ofNanos(1)),
+            Expiry.after(Duration.ofSeconds(Long.MAX_VALUE)))) {
+      Bytes encoded = CommandCodec.encode(expiring(expiry));
+      assertThat(CommandCodec.encode(CommandCodec.decode(encoded))).isEqualTo(encoded);
+    }
+  }
+
+  @Test
   void longMessagesAreCut() {
     Result.Refused refused =
         new Result.Refused(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "x".repeat(10_000));
@@ -251,6 +277,9 @@ class CodecTest {
             Map.entry("0100" + "0307000000", "limit: 0"),
             Map.entry("0100" + "03070000818004", "limit: 65537"),
             Map.entry("0100" + "0407ffffff7f", "writes: 268435455 (expected: 0 to 1)"),
+            Map.entry("0100" + "190700", "no write with an expiry"),
+            Map.entry("0100" + "190701016b0100", "no write with an expiry"),
+            Map.entry("0100" + "190701016b0102", "expiry 2 is out of range"),
             Map.entry("01000500", "session: 0"),
             Map.entry("0101000005016b00", "sequence 0, acknowledged 0"),
             Map.entry("010102ffffffffffffffffff01", "sequence 2, acknowledged -1"),
@@ -279,6 +308,8 @@ class CodecTest {
         Map.of(
             "010007",
             "query type: 0 (expected: 1 to 8)",
+            "0107070000000a03",
+            "keyspace: 7 (expected: none",
             "010100016b",
             "keyspace: 0",
             "010207ffffff7f",
@@ -303,7 +334,7 @@ class CodecTest {
   /** What can be decoded has the form it was decoded from; the rest is refused, never worse. */
   @Test
   void fuzz() {
-    long seed = System.nanoTime();
+    long seed = Seeds.next("fuzzed commands, results and queries");
     SplittableRandom random = new SplittableRandom(seed);
     List<byte[]> samples =
         submissions().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
@@ -311,7 +342,7 @@ class CodecTest {
         results().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
     List<byte[]> questions =
         queries().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = Seeds.rounds(100_000); i > 0; i--) {
       fuzz(seed, mutate(questions, random), in -> QueryCodec.encode(QueryCodec.decode(in)));
       fuzz(seed, mutate(samples, random), in -> CommandCodec.encode(CommandCodec.decode(in)));
       fuzz(seed, mutate(answers, random), in -> ResultCodec.encode(ResultCodec.decode(in)));

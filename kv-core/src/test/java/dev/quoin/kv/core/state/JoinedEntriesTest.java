@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +148,7 @@ class JoinedEntriesTest {
 
   @Test
   void howEntriesComeTogetherMakesNoDifference() {
-    long seed = System.nanoTime();
+    long seed = Seeds.next("JoinedEntriesTest");
     SplittableRandom random = new SplittableRandom(seed);
     List<LogEntry> log = KeyspaceStateMachineTest.randomLog(random, 400);
     try (StorageEngine first = Stores.engine(directory.resolve("e"));

@@ -30,6 +30,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -330,7 +331,7 @@ class KeyspaceStateMachineTest {
   /** One replica is fed the log as it is, the other is stopped and fed again from further back. */
   @Test
   void twoReplicasOfOneLogAreEqual() {
-    long seed = System.nanoTime();
+    long seed = Seeds.next("KeyspaceStateMachineTest");
     SplittableRandom random = new SplittableRandom(seed);
     Path path = directory.resolve("f");
     StorageEngine second = Stores.engine(path);
