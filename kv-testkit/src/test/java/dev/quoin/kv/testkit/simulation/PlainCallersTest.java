@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Callers with neither a map nor a session, as those of RESP: a node does everything for them. */
@@ -106,6 +107,21 @@ class PlainCallersTest {
         assertThat(failures).as("seed %d", seed + run).isEmpty();
         assertThat(done).isGreaterThan(before + 100);
       }
+    }
+  }
+
+  @Test
+  void theFirstForwardedWritesSurviveTheLossOfTheirLeader() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("first forwarded writes"))) {
+      // Lets the leaders spread over the nodes, so that n2 leads a shard.
+      cluster.run(Duration.ofSeconds(20));
+      Connection n1 = connect(cluster, "n1");
+      cluster.pause("n2");
+      List<CompletableFuture<Response>> writes =
+          IntStream.range(0, 32).mapToObj(i -> ask(cluster, n1, true, "k" + i)).toList();
+      assertThat(writes.stream().map(cluster::await)).hasOnlyElementsOfType(Response.Written.class);
+      cluster.resume("n2");
     }
   }
 

@@ -80,6 +80,11 @@ public final class RetryQueue implements AutoCloseable {
     return attempt.future;
   }
 
+  /** Returns whether an attempt failed because the group had no reachable leader. */
+  static boolean isUnavailable(KvException failure) {
+    return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
+  }
+
   long deadlineAfter(Duration time) {
     return clock.nanos() + time.toNanos();
   }
@@ -176,9 +181,7 @@ public final class RetryQueue implements AutoCloseable {
       long now = clock.nanos();
       // A conflict with a prepared transaction clears soon, so skip the check for an obstacle.
       boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
-      boolean isUnavailable =
-          why.code() == ErrorCode.UNAVAILABLE || why.code() == ErrorCode.DEADLINE_EXCEEDED;
-      if (!(isUnavailable || isLocked)
+      if (!(isUnavailable(why) || isLocked)
           || closed
           || (inDoubt && !task.isRepeatable())
           || task.isRetired().getAsBoolean()) {

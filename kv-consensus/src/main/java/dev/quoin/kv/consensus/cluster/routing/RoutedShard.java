@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
@@ -48,9 +49,6 @@ public final class RoutedShard implements Shard {
       RandomSource random,
       Tracer tracer) {}
 
-  /** The timeout for registering this node's session with the group. */
-  private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(5);
-
   /** The maximum wait of a remote poll for changes; short, because it cannot be cancelled. */
   private static final int REMOTE_WAIT_MILLIS = 500;
 
@@ -75,7 +73,7 @@ public final class RoutedShard implements Shard {
     this.replicas = replicas;
     this.context = context;
     this.localOnly = false;
-    this.session = new NodeSession(context.random, this::register);
+    this.session = new NodeSession(context.random);
     this.isRetired = () -> context.quorums.isRetired(group);
   }
 
@@ -114,10 +112,17 @@ public final class RoutedShard implements Shard {
     if (localOnly) {
       return leadsHere() ? submitOnce(submission, false, deadlineNanos) : unavailable();
     }
-    if (isRepeatable(submission) || leadsHere()) {
-      return submitWithRetries(submission, deadlineNanos);
+    if (isRepeatable(submission)) {
+      return retry(() -> submitOnce(submission, true, deadlineNanos), true, deadlineNanos);
     }
-    return forwardInSession(submission, deadlineNanos);
+    // Each attempt chooses again, because this node may hand over its leadership in between.
+    return retry(
+        () ->
+            leadsHere()
+                ? submitOnce(submission, false, deadlineNanos)
+                : openSessionAndForward(submission, deadlineNanos),
+        false,
+        deadlineNanos);
   }
 
   @Override
@@ -130,14 +135,44 @@ public final class RoutedShard implements Shard {
     return true;
   }
 
+  private CompletableFuture<Applied> openSessionAndForward(Submission write, long deadlineNanos) {
+    Command.RegisterSession registration = session.registration();
+    if (registration == null) {
+      return forwardInSession(write, deadlineNanos);
+    }
+    return submitOnce(Submission.of(registration), true, deadlineNanos)
+        .thenAccept(
+            applied -> {
+              if (applied.result() instanceof Result.Done) {
+                session.opened(registration);
+              }
+            })
+        .exceptionally(
+            failure -> {
+              KvException why = Failure.of(failure);
+              if (RetryQueue.isUnavailable(why)) {
+                // Even if the registration is in doubt, the write has not been sent.
+                throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
+              }
+              // A group that has no room for another session may still accept the write.
+              return null;
+            })
+        .thenCompose(done -> forwardInSession(write, deadlineNanos));
+  }
+
   /** Forwards a write that has no session in this node's session, so that it can be retried. */
   private CompletableFuture<Applied> forwardInSession(Submission submission, long deadlineNanos) {
     Submission sequenced = session.assignSequence(submission);
     if (sequenced.session() == Submission.NO_SESSION) {
-      return submitWithRetries(submission, deadlineNanos);
+      return submitOnce(submission, false, deadlineNanos);
     }
     AtomicInteger attempts = new AtomicInteger();
-    return submitWithRetries(sequenced, deadlineNanos, attempts)
+    Supplier<CompletableFuture<Applied>> attempt =
+        () -> {
+          attempts.incrementAndGet();
+          return submitOnce(sequenced, true, deadlineNanos);
+        };
+    return retry(attempt, true, deadlineNanos)
         .whenComplete((applied, failure) -> session.end(sequenced))
         .thenCompose(
             applied -> {
@@ -150,31 +185,16 @@ public final class RoutedShard implements Shard {
               // resend.
               return attempts.get() > 1
                   ? CompletableFuture.completedFuture(applied)
-                  : submitWithRetries(submission, deadlineNanos);
+                  : openSessionAndForward(submission, deadlineNanos);
             });
   }
 
-  private CompletableFuture<?> register(Submission registration) {
-    return submitWithRetries(registration, context.retries.deadlineAfter(REGISTER_TIMEOUT));
-  }
-
-  private CompletableFuture<Applied> submitWithRetries(Submission submission, long deadlineNanos) {
-    return submitWithRetries(submission, deadlineNanos, new AtomicInteger());
-  }
-
-  /** Submits a command, waiting for a leader. Only a repeatable command is retried in doubt. */
-  private CompletableFuture<Applied> submitWithRetries(
-      Submission submission, long deadlineNanos, AtomicInteger attempts) {
-    boolean isRepeatable = isRepeatable(submission);
+  /** Runs an attempt until the group is available. Only a repeatable one is retried in doubt. */
+  private <T> CompletableFuture<T> retry(
+      Supplier<CompletableFuture<T>> attempt, boolean isRepeatable, long deadlineNanos) {
     return context.retries.run(
         new RetryQueue.Task<>(
-            () -> {
-              attempts.incrementAndGet();
-              return submitOnce(submission, isRepeatable, deadlineNanos);
-            },
-            isRepeatable,
-            () -> context.quorums.noQuorumError(group),
-            isRetired),
+            attempt, isRepeatable, () -> context.quorums.noQuorumError(group), isRetired),
         deadlineNanos);
   }
 
@@ -239,13 +259,7 @@ public final class RoutedShard implements Shard {
       // Do not retry: if the local replica lags too far, the caller tries another node.
       return readOnce(query, consistency, seen, deadlineNanos);
     }
-    return context.retries.run(
-        new RetryQueue.Task<>(
-            () -> readOnce(query, consistency, seen, deadlineNanos),
-            true,
-            () -> context.quorums.noQuorumError(group),
-            isRetired),
-        deadlineNanos);
+    return retry(() -> readOnce(query, consistency, seen, deadlineNanos), true, deadlineNanos);
   }
 
   @Override
