@@ -13,6 +13,7 @@ public final class Lifespan {
   /** Keeps the entry's current expiry. */
   public static final long KEPT = Long.MIN_VALUE;
 
+  /** Must never be lowered: a logged batch with a larger lifespan would no longer decode. */
   private static final Duration MAX_DURATION = Duration.ofDays(365_000);
 
   private Lifespan() {}

@@ -11,6 +11,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -112,17 +114,48 @@ class PlainCallersTest {
 
   @Test
   void theFirstForwardedWritesSurviveTheLossOfTheirLeader() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("first forwarded writes"))) {
-      // Lets the leaders spread over the nodes, so that n2 leads a shard.
-      cluster.run(Duration.ofSeconds(20));
-      Connection n1 = connect(cluster, "n1");
-      cluster.pause("n2");
-      List<CompletableFuture<Response>> writes =
-          IntStream.range(0, 32).mapToObj(i -> ask(cluster, n1, true, "k" + i)).toList();
-      assertThat(writes.stream().map(cluster::await)).hasOnlyElementsOfType(Response.Written.class);
-      cluster.resume("n2");
+    try (VirtualCluster cluster = Operator.start(3, 3)) {
+      writeWhileALeaderIsPaused(cluster);
     }
+  }
+
+  @Test
+  void aNodeReopensItsExpiredSession() {
+    try (VirtualCluster cluster = Operator.start(3, 3)) {
+      writeWhileALeaderIsPaused(cluster);
+      for (long group : Operator.groups(cluster, Operator.POOL)) {
+        Submission expireAll = Submission.of(new Command.ExpireSessions(Long.MAX_VALUE));
+        long deadline = cluster.world().time().nanos() + TIME.toNanos();
+        cluster.await(cluster.node("n3").cluster().shard(group).submit(expireAll, deadline));
+      }
+      List<CompletableFuture<Response>> writes = write(cluster, connect(cluster, "n1"));
+      assertThat(writes.stream().map(cluster::await)).hasOnlyElementsOfType(Response.Written.class);
+      writeWhileALeaderIsPaused(cluster);
+    }
+  }
+
+  private static void writeWhileALeaderIsPaused(VirtualCluster cluster) {
+    Connection n1 = connect(cluster, "n1");
+    awaitLeader(cluster, "n2");
+    cluster.pause("n2");
+    assertThat(write(cluster, n1).stream().map(cluster::await))
+        .hasOnlyElementsOfType(Response.Written.class);
+    cluster.resume("n2");
+    awaitLeader(cluster, "n2");
+  }
+
+  private static void awaitLeader(VirtualCluster cluster, String node) {
+    cluster.until(
+        node + " to lead a shard",
+        () ->
+            cluster.node("n1").cluster().replicas().stream()
+                .anyMatch(
+                    replica ->
+                        replica.pool().equals(Operator.POOL) && node.equals(replica.leader())));
+  }
+
+  private static List<CompletableFuture<Response>> write(VirtualCluster cluster, Connection node) {
+    return IntStream.range(0, 32).mapToObj(i -> ask(cluster, node, true, "k" + i)).toList();
   }
 
   @Test

@@ -4,6 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,6 +85,13 @@ public final class RetryQueue implements AutoCloseable {
   /** Returns whether an attempt failed because the group had no reachable leader. */
   static boolean isUnavailable(KvException failure) {
     return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
+  }
+
+  /** Returns whether an attempt's result says that the group no longer has the write's session. */
+  static boolean isSessionExpired(@Nullable Object result) {
+    return result instanceof Applied applied
+        && applied.result() instanceof Result.Refused refused
+        && refused.code() == ErrorCode.SESSION_EXPIRED;
   }
 
   long deadlineAfter(Duration time) {
@@ -172,6 +181,15 @@ public final class RetryQueue implements AutoCloseable {
     }
 
     private void onComplete(@Nullable T result, @Nullable Throwable failure) {
+      if (inDoubt && isSessionExpired(result)) {
+        // The caller knows of one attempt only, and would resend the write in a new session.
+        fail(
+            new KvException(
+                ErrorCode.UNAVAILABLE,
+                Outcome.IN_DOUBT,
+                "the session expired before the leader confirmed the write"));
+        return;
+      }
       if (failure == null) {
         future.complete(result);
         return;

@@ -24,7 +24,6 @@ import dev.quoin.kv.spi.trace.Tracer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +151,8 @@ public final class RoutedShard implements Shard {
               KvException why = Failure.of(failure);
               if (RetryQueue.isUnavailable(why)) {
                 // Even if the registration is in doubt, the write has not been sent.
-                throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
+                throw KvException.notApplied(
+                    ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
               }
               // A group that has no room for another session may still accept the write.
               return null;
@@ -166,26 +166,16 @@ public final class RoutedShard implements Shard {
     if (sequenced.session() == Submission.NO_SESSION) {
       return submitOnce(submission, false, deadlineNanos);
     }
-    AtomicInteger attempts = new AtomicInteger();
-    Supplier<CompletableFuture<Applied>> attempt =
-        () -> {
-          attempts.incrementAndGet();
-          return submitOnce(sequenced, true, deadlineNanos);
-        };
-    return retry(attempt, true, deadlineNanos)
+    return submit(sequenced, deadlineNanos)
         .whenComplete((applied, failure) -> session.end(sequenced))
         .thenCompose(
             applied -> {
-              if (!(applied.result() instanceof Result.Refused refused)
-                  || refused.code() != ErrorCode.SESSION_EXPIRED) {
+              if (!RetryQueue.isSessionExpired(applied)) {
                 return CompletableFuture.completedFuture(applied);
               }
               session.expired(sequenced);
-              // With the session expired, the outcome of an earlier attempt is unknown: do not
-              // resend.
-              return attempts.get() > 1
-                  ? CompletableFuture.completedFuture(applied)
-                  : openSessionAndForward(submission, deadlineNanos);
+              // The write was not applied: after an attempt in doubt, the retry queue fails it.
+              return openSessionAndForward(submission, deadlineNanos);
             });
   }
 

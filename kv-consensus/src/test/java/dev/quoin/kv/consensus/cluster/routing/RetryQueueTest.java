@@ -7,8 +7,11 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Worlds.HandClock;
+import dev.quoin.kv.core.operation.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,6 +57,31 @@ class RetryQueueTest {
     assertThat(call).isCompletedWithValue("done");
     attempts.tick();
     assertThat(tries).isEqualTo(3);
+  }
+
+  @Test
+  void anExpiredSessionIsReportedOnlyIfNoEarlierAttemptMayHaveApplied() {
+    assertThat(expireAfter(Outcome.NOT_APPLIED))
+        .isCompletedWithValueMatching(RetryQueue::isSessionExpired);
+    assertThat(
+            expireAfter(Outcome.IN_DOUBT).handle((applied, failure) -> Failure.of(failure)).join())
+        .returns(ErrorCode.UNAVAILABLE, KvException::code)
+        .returns(Outcome.IN_DOUBT, KvException::outcome);
+  }
+
+  private CompletableFuture<Applied> expireAfter(Outcome first) {
+    Result expired = new Result.Refused(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT, "expired");
+    List<CompletableFuture<Applied>> results =
+        List.of(
+            CompletableFuture.failedFuture(
+                new KvException(ErrorCode.UNAVAILABLE, first, "no leader")),
+            CompletableFuture.completedFuture(new Applied(1, expired)));
+    CompletableFuture<Applied> call =
+        attempts.run(
+            new RetryQueue.Task<>(results.iterator()::next, true, () -> null),
+            attempts.deadlineAfter(Duration.ofSeconds(1)));
+    attempts.tick();
+    return call;
   }
 
   /** An answer has to come before the caller gives up. */
