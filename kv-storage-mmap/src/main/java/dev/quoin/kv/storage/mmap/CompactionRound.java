@@ -214,6 +214,8 @@ final class CompactionRound {
         left -= GROUP;
       }
     }
+    // Otherwise the next scan would have to merge all the entries that the round has switched.
+    context.merger().mergeIfDue();
   }
 
   private void switchGroup(Segment copy) {

@@ -52,10 +52,17 @@ final class Compactor {
   private final DisorderCounter disorder;
 
   private final ReentrantLock stepLock = new ReentrantLock();
+  private final CompactionQueue queue;
+
+  /** Whether background work is queued or running. It takes one thread, however slow a step is. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  /** Whether a round was requested after the latest background step began. */
+  private volatile boolean requested;
+
   private final AtomicBoolean idleCheckScheduled = new AtomicBoolean();
   private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
-  private @Nullable CompactionRound round;
+  private volatile @Nullable CompactionRound round;
   private List<Segment> victims = List.of();
   private long began;
 
@@ -70,7 +77,11 @@ final class Compactor {
   /** Whether there is so much garbage that writers must help to compact. */
   private volatile boolean behind;
 
-  Compactor(MmapOptions options, CompactionContext context, DisorderCounter disorder) {
+  Compactor(
+      MmapOptions options,
+      CompactionContext context,
+      DisorderCounter disorder,
+      CompactionQueue queue) {
     this.context = context;
     this.platform = options.platform();
     this.listener = options.listener();
@@ -80,6 +91,7 @@ final class Compactor {
     this.idleDetector = new IdleDetector(context.log()::appended, context.segmentBytes() / 16);
     this.inBackground = options.compactInBackground();
     this.disorder = disorder;
+    this.queue = queue;
   }
 
   private interface Selector {
@@ -92,7 +104,7 @@ final class Compactor {
       CompactionPlan plan = plan();
       behind = isBehind(plan);
       if (!chooseNow(plan).isEmpty()) {
-        wake(Duration.ZERO);
+        wake();
       }
     }
   }
@@ -149,24 +161,34 @@ final class Compactor {
     return context.segmentBytes() / 4;
   }
 
-  private void wake(Duration pause) {
+  private void wake() {
+    requested = true;
     if (!closed && scheduled.compareAndSet(false, true)) {
-      if (pause.isZero()) {
-        platform.scheduler().execute(this::work);
-      } else {
-        platform.scheduler().schedule(this::work, pause);
-      }
+      queue.add(this::work);
     }
   }
 
+  /** Runs one background step. After each round, the engine goes to the back of the queue. */
   private void work() {
-    scheduled.set(false);
+    requested = false;
+    boolean hasWorked = false;
+    boolean continues = false;
     try {
-      if (step(this::chooseNow)) {
-        wake(PAUSE);
+      hasWorked = step(this::chooseNow);
+      if (hasWorked && round != null) {
+        platform.scheduler().schedule(this::work, PAUSE);
+        continues = true;
       }
     } catch (IOException | RuntimeException e) {
       listener.backgroundFailed(e);
+    } finally {
+      if (!continues) {
+        scheduled.set(false);
+        queue.ended();
+        if (hasWorked || requested) {
+          wake();
+        }
+      }
     }
   }
 
@@ -360,12 +382,7 @@ final class Compactor {
 
   /** Returns the number of bytes that compaction could free. */
   long pendingBytes() {
-    stepLock.lock();
-    try {
-      return plan().garbage();
-    } finally {
-      stepLock.unlock();
-    }
+    return plan().garbage();
   }
 
   /** A task during which no segment file may be deleted. */

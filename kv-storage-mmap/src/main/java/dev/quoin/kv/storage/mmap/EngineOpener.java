@@ -53,6 +53,7 @@ final class EngineOpener {
   private static final int MAX_RESERVE_BYTES = 1 << 20;
 
   private final MmapOptions options;
+  private final CompactionQueue compactions;
   private final EngineDirectory directory;
   private final Platform platform;
   private final FailStopFiles files;
@@ -65,8 +66,10 @@ final class EngineOpener {
   private final SegmentFiles segmentFiles;
   private final SegmentSet segments = new SegmentSet();
 
-  private EngineOpener(MmapOptions options, EngineDirectory directory) {
+  private EngineOpener(
+      MmapOptions options, CompactionQueue compactions, EngineDirectory directory) {
     this.options = options;
+    this.compactions = compactions;
     this.directory = directory;
     this.platform = options.platform();
     this.files = new FailStopFiles(platform.files());
@@ -86,11 +89,11 @@ final class EngineOpener {
       List<Segment> full,
       List<Segment> discarded) {}
 
-  static MmapEngine open(MmapOptions options) {
+  static MmapEngine open(MmapOptions options, CompactionQueue compactions) {
     EngineDirectory directory =
         EngineDirectory.open(
             options.platform().files(), options.directory(), MmapEngine.NAME, Manifest.FORMAT);
-    EngineOpener opening = new EngineOpener(options, directory);
+    EngineOpener opening = new EngineOpener(options, compactions, directory);
     boolean opened = false;
     try {
       MmapEngine engine = new MmapEngine(opening.open());
@@ -307,7 +310,8 @@ final class EngineOpener {
                 overwrites,
                 options.segmentBytes(),
                 manifest.current().seed()),
-            disorder);
+            disorder,
+            compactions);
     Writer writer =
         new Writer(
             writeLock,

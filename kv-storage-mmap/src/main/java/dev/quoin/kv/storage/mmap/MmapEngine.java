@@ -96,8 +96,12 @@ public final class MmapEngine implements StorageEngine {
    *     INVALID_ARGUMENT or IO_ERROR
    */
   public static MmapEngine open(MmapOptions options) {
+    return open(options, new CompactionQueue(options.platform().scheduler()));
+  }
+
+  static MmapEngine open(MmapOptions options, CompactionQueue compactions) {
     try {
-      return EngineOpener.open(options);
+      return EngineOpener.open(options, compactions);
     } catch (OutOfMemoryError e) {
       throw IndexBudget.noHeap(options.directory(), e);
     }

@@ -2,19 +2,27 @@ package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.WeakHashMap;
 
 /**
  * Opens a {@link MmapEngine} from string settings. The settings are {@code segment-bytes}, {@code
  * index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio}, {@code
  * compact-in-background} and {@code mapped-writes}; each corresponds to a method of {@link
  * MmapOptions.Builder}.
+ *
+ * <p>The engines that one factory opens on the same scheduler take turns at background compaction.
  */
 public final class MmapEngineFactory implements StorageEngineFactory {
+  /** The values are weak too, because they refer to their keys. The engines keep them alive. */
+  private final Map<Scheduler, WeakReference<CompactionQueue>> queues = new WeakHashMap<>();
+
   /** Creates a factory. Also called by {@link java.util.ServiceLoader}. */
   public MmapEngineFactory() {}
 
@@ -28,7 +36,17 @@ public final class MmapEngineFactory implements StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     MmapOptions.Builder options =
         MmapOptions.builder(directory).platform(platform).listener(listener);
-    return MmapEngine.open(read(settings, options));
+    return MmapEngine.open(read(settings, options), queue(platform.scheduler()));
+  }
+
+  private synchronized CompactionQueue queue(Scheduler scheduler) {
+    WeakReference<CompactionQueue> known = queues.get(scheduler);
+    CompactionQueue queue = known == null ? null : known.get();
+    if (queue == null) {
+      queue = new CompactionQueue(scheduler);
+      queues.put(scheduler, new WeakReference<>(queue));
+    }
+    return queue;
   }
 
   @Override

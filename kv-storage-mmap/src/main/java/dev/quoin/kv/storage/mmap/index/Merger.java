@@ -88,17 +88,29 @@ public final class Merger {
   public void throttle() {
     if (delta.pending() >= 2 * threshold) {
       long began = platform.clock().nanos();
-      try {
-        current();
-      } catch (RuntimeException | InternalError e) {
-        listener.backgroundFailed(e); // do not fail the caller's write
-      }
+      tryMerge();
       listener.stalled(platform.clock().nanos() - began);
     }
   }
 
+  /** Merges in the calling thread if enough entries are pending. */
+  public void mergeIfDue() {
+    if (delta.pending() >= threshold) {
+      tryMerge();
+    }
+  }
+
   private void work() {
-    scheduled.set(false);
+    try {
+      tryMerge();
+    } finally {
+      // Any earlier, and every write during a slow merge would start a thread that waits for it.
+      scheduled.set(false);
+    }
+  }
+
+  /** Reports a failure to the listener, because the caller's own work is not affected. */
+  private void tryMerge() {
     try {
       if (!closed) {
         current();

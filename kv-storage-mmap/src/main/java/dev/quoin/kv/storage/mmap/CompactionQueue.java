@@ -1,0 +1,41 @@
+package dev.quoin.kv.storage.mmap;
+
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Limits how many engines run a background compaction round at once. The shards of a node get the
+ * same load, so they all need compaction at the same moment. Together, their rounds would take the
+ * CPUs from requests, and need disk space for a second copy of every shard. Thread-safe.
+ */
+final class CompactionQueue {
+  static final int MAX_ROUNDS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+  private final Scheduler scheduler;
+  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private int running;
+
+  CompactionQueue(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Starts a round on the scheduler, in FIFO order. The round must call {@link #ended} once. */
+  synchronized void add(Runnable round) {
+    waiting.add(round);
+    startWaiting();
+  }
+
+  synchronized void ended() {
+    running--;
+    startWaiting();
+  }
+
+  private void startWaiting() {
+    while (running < MAX_ROUNDS && !waiting.isEmpty()) {
+      scheduler.execute(waiting.element());
+      waiting.remove();
+      running++;
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.quoin.kv.storage.mmap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.fault.FaultyFiles;
+import dev.quoin.kv.tck.fault.FileOperation;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Background compaction must leave CPUs and threads to the requests. */
+class BackgroundCompactionTest implements StorageListener {
+  private final MmapEngineFactory factory = new MmapEngineFactory();
+  private final VirtualTime time = new VirtualTime(1);
+  private final List<StorageEngine> engines = new ArrayList<>();
+  private final List<FaultyFiles> disks = new ArrayList<>();
+  private final CompletableFuture<Void> inStep = new CompletableFuture<>();
+  private int running;
+  private int mostRunning;
+
+  @Override
+  public void compactionStarted(long bytes) {
+    mostRunning = Math.max(mostRunning, ++running);
+    inStep.complete(null);
+  }
+
+  @Override
+  public void compactionEnded(long nanos, long readBytes, long writtenBytes) {
+    running--;
+  }
+
+  @AfterEach
+  void closeEngines() {
+    engines.forEach(StorageEngine::close);
+  }
+
+  @Test
+  void theEnginesOfAFactoryTakeTurns() {
+    queueRounds();
+    time.runAll();
+    assertThat(mostRunning).isEqualTo(CompactionQueue.MAX_ROUNDS);
+    assertThat(engines).allMatch(BackgroundCompactionTest::isSorted);
+  }
+
+  @Test
+  void closedEnginesGiveUpTheirTurns() {
+    queueRounds();
+    time.runNext();
+    assertThat(running).isOne();
+    engines.subList(0, engines.size() - 1).forEach(StorageEngine::close);
+    time.runAll();
+    assertThat(engines).last().matches(BackgroundCompactionTest::isSorted);
+  }
+
+  @Test
+  void failedRoundsGiveUpTheirTurns() {
+    queueRounds();
+    disks.subList(0, disks.size() - 1).forEach(disk -> disk.fail(FileOperation.WRITE));
+    time.runAll();
+    disks.forEach(FaultyFiles::heal);
+    assertThat(engines)
+        .filteredOn(BackgroundCompactionTest::isSorted)
+        .containsExactly(engines.get(engines.size() - 1));
+  }
+
+  @Test
+  void aStoppedSchedulerDoesNotDelayTheEnginesOfAnother() {
+    queueRounds();
+    VirtualTime other = new VirtualTime(2);
+    StorageEngine engine = open(other, 2_000);
+    scan(engine);
+    other.runAll();
+    assertThat(engine).matches(BackgroundCompactionTest::isSorted);
+  }
+
+  @Test
+  void aSlowStepNeitherAttractsMoreThreadsNorBlocksStatistics() {
+    StorageEngine engine = open(time, 2_000);
+    // The engine ignores what a listener throws, so a future collects the failures.
+    CompletableFuture<Void> checked =
+        inStep.thenRun(
+            () -> {
+              scan(engine);
+              assertThat(time.waiting()).as("scheduled tasks").isZero();
+              assertThat(CompletableFuture.supplyAsync(engine::statistics))
+                  .succeedsWithin(Duration.ofSeconds(30));
+            });
+    scan(engine);
+    time.runAll();
+    assertThat(checked).isCompleted();
+  }
+
+  @Test
+  void aRoundLeavesLittleForTheNextScanToMerge() {
+    StorageEngine engine = open(time, 100_000);
+    scan(engine);
+    while (time.runNext()) {
+      assertThat(engine.statistics().details().get("deltaEntries")).isLessThan(20_000);
+    }
+    assertThat(engine).matches(BackgroundCompactionTest::isSorted);
+  }
+
+  private void queueRounds() {
+    for (int i = 0; i < CompactionQueue.MAX_ROUNDS + 2; i++) {
+      open(time, 2_000);
+    }
+    engines.forEach(BackgroundCompactionTest::scan);
+  }
+
+  /** Opens an engine with about ten unsorted segments, which one scan makes it compact. */
+  private StorageEngine open(VirtualTime scheduler, int entries) {
+    FaultyFiles disk = new FaultyFiles(new CrashableFiles());
+    disks.add(disk);
+    StorageEngine engine =
+        factory.open(
+            TestWorld.HOME,
+            scheduler.platform().withFiles(disk),
+            this,
+            Map.of("segment-bytes", Integer.toString(5 * entries)));
+    engines.add(engine);
+    Table table = engine.table("t");
+    for (int i = 0; i < entries; i++) {
+      engine.put(table, TestWorld.key(i * 7 % entries), TestWorld.value(i, 8), Durability.BUFFERED);
+    }
+    scheduler.runAll();
+    return engine;
+  }
+
+  private static void scan(StorageEngine engine) {
+    TestWorld.contents(engine, engine.table("t"));
+  }
+
+  private static boolean isSorted(StorageEngine engine) {
+    return engine.statistics().details().get("orderedSegments") > 5;
+  }
+}
