@@ -134,6 +134,21 @@ class PlainCallersTest {
     }
   }
 
+  @Test
+  void aForwardedWriteSucceedsIfCommitsTakeLongerThanItsFirstAttempt() {
+    try (VirtualCluster cluster = Operator.start(3, 3)) {
+      Connection n1 = connect(cluster, "n1");
+      awaitLeader(cluster, "n2");
+      cluster
+          .nodes()
+          .forEach(node -> cluster.node(node).slowSyncs(Duration.ofSeconds(1).toNanos()));
+      for (int i = 0; i < 8; i++) {
+        assertThat(cluster.await(ask(cluster, n1, true, "k" + i)))
+            .isInstanceOf(Response.Written.class);
+      }
+    }
+  }
+
   private static void writeWhileALeaderIsPaused(VirtualCluster cluster) {
     Connection n1 = connect(cluster, "n1");
     awaitLeader(cluster, "n2");

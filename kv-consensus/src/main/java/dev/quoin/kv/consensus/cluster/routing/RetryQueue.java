@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,27 +31,28 @@ public final class RetryQueue implements AutoCloseable {
   /**
    * A request to retry.
    *
-   * @param attempt makes one attempt
-   * @param isRepeatable whether the request may be retried while it is in doubt, as a read or a
-   *     write in a session may
+   * @param attempt makes one attempt, given the nanoseconds since the first one began
+   * @param isRepeatable returns whether the request may be retried while it is in doubt, as a read
+   *     or a write in a session may
    * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
    * @param isRetired returns whether a split has replaced the group, so that the caller must route
    *     the request again
    */
   record Task<T>(
-      Supplier<CompletableFuture<T>> attempt,
-      boolean isRepeatable,
+      LongFunction<CompletableFuture<T>> attempt,
+      BooleanSupplier isRepeatable,
       Supplier<@Nullable KvException> obstacle,
       BooleanSupplier isRetired) {
     Task(
         Supplier<CompletableFuture<T>> attempt,
         boolean isRepeatable,
         Supplier<@Nullable KvException> obstacle) {
-      this(attempt, isRepeatable, obstacle, () -> false);
+      this(waitedNanos -> attempt.get(), () -> isRepeatable, obstacle, () -> false);
     }
   }
 
-  private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> future) {}
+  private record Forwarded(
+      BooleanSupplier isRerouted, Outcome outcome, CompletableFuture<?> future) {}
 
   private final Clock clock;
   private final long timeoutNanos;
@@ -61,9 +63,9 @@ public final class RetryQueue implements AutoCloseable {
   /**
    * Creates an empty queue.
    *
-   * @param timeout how long one attempt of a repeatable request waits for another node; an obstacle
-   *     fails a request after a quarter of this time, since the caller may be able to use other
-   *     nodes
+   * @param timeout how long the first attempt of a repeatable request waits for another node; an
+   *     obstacle fails a request after a quarter of this time, since the caller may be able to use
+   *     other nodes
    */
   public RetryQueue(Clock clock, Duration timeout) {
     this.clock = clock;
@@ -78,7 +80,7 @@ public final class RetryQueue implements AutoCloseable {
    */
   <T> CompletableFuture<T> run(Task<T> task, long deadlineNanos) {
     Attempt<T> attempt = new Attempt<>(task, clock.nanos(), deadlineNanos);
-    attempt.start();
+    attempt.start(0);
     return attempt.future;
   }
 
@@ -100,17 +102,26 @@ public final class RetryQueue implements AutoCloseable {
 
   /** Returns the deadline for one attempt of a repeatable request to another node. */
   long attemptDeadline(long deadlineNanos) {
-    long end = clock.nanos() + timeoutNanos;
+    return attemptDeadline(0, deadlineNanos);
+  }
+
+  /**
+   * Extends an attempt by the time that its request has already waited. With a fixed timeout, a
+   * slow group would fail every attempt, however much time the caller has.
+   */
+  long attemptDeadline(long waitedNanos, long deadlineNanos) {
+    long end = clock.nanos() + timeoutNanos + waitedNanos;
     return end - deadlineNanos < 0 ? end : deadlineNanos;
   }
 
   /**
-   * Returns a copy of a call to a leader that fails IN_DOUBT as soon as the leader is replaced,
-   * because the old leader may never respond.
+   * Returns a copy of a call that fails with {@code outcome} as soon as another node or route
+   * replaces the one that it took, because a response may never come.
    */
-  <T> CompletableFuture<T> abandonIf(BooleanSupplier isLeaderReplaced, CompletableFuture<T> call) {
+  <T> CompletableFuture<T> abandonIf(
+      BooleanSupplier isRerouted, Outcome outcome, CompletableFuture<T> call) {
     CompletableFuture<T> future = call.copy();
-    forwarded.add(new Forwarded(isLeaderReplaced, future));
+    forwarded.add(new Forwarded(isRerouted, outcome, future));
     return future;
   }
 
@@ -123,13 +134,13 @@ public final class RetryQueue implements AutoCloseable {
   public void tick() {
     forwarded.removeIf(call -> call.future().isDone());
     for (Forwarded call : forwarded) {
-      if (call.isLeaderReplaced().getAsBoolean()) {
+      if (call.isRerouted().getAsBoolean()) {
         call.future()
             .completeExceptionally(
                 new KvException(
                     ErrorCode.UNAVAILABLE,
-                    Outcome.IN_DOUBT,
-                    "the leader changed before it responded"));
+                    call.outcome(),
+                    "the leader changed, or the replica became unreachable, before it responded"));
       }
     }
     if (waiting.isEmpty()) {
@@ -139,7 +150,7 @@ public final class RetryQueue implements AutoCloseable {
     for (Attempt<?> next = waiting.poll(); next != null; next = waiting.poll()) {
       now.add(next);
     }
-    now.forEach(Attempt::start);
+    now.forEach(attempt -> attempt.start(clock.nanos() - attempt.beganNanos));
   }
 
   /** Gives the queued requests a last attempt and stops retrying. */
@@ -166,13 +177,13 @@ public final class RetryQueue implements AutoCloseable {
 
     @SuppressWarnings(
         "FutureReturnValueIgnored") // Failures are reported through the attempt's own future.
-    void start() {
+    void start(long waitedNanos) {
       if (future.isDone()) {
         return;
       }
       CompletableFuture<T> result;
       try {
-        result = task.attempt().get();
+        result = task.attempt().apply(waitedNanos);
       } catch (KvException e) {
         onComplete(null, e);
         return;
@@ -201,7 +212,7 @@ public final class RetryQueue implements AutoCloseable {
       boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
       if (!(isUnavailable(why) || isLocked)
           || closed
-          || (inDoubt && !task.isRepeatable())
+          || (inDoubt && !task.isRepeatable().getAsBoolean())
           || task.isRetired().getAsBoolean()) {
         fail(why);
         return;

@@ -1,8 +1,7 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
@@ -14,7 +13,6 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
@@ -25,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,19 +108,18 @@ public final class RoutedShard implements Shard {
   @Override
   public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
     if (localOnly) {
-      return leadsHere() ? submitOnce(submission, false, deadlineNanos) : unavailable();
+      return leadsHere() ? submitOnce(submission, 0, deadlineNanos) : unavailable();
     }
     if (isRepeatable(submission)) {
-      return retry(() -> submitOnce(submission, true, deadlineNanos), true, deadlineNanos);
+      return retry(
+          waited -> submitOnce(submission, waited, deadlineNanos), () -> true, deadlineNanos);
     }
+    SessionlessWrite write =
+        new SessionlessWrite(
+            submission, session, (sent, waited) -> submitOnce(sent, waited, deadlineNanos));
     // Each attempt chooses again, because this node may hand over its leadership in between.
-    return retry(
-        () ->
-            leadsHere()
-                ? submitOnce(submission, false, deadlineNanos)
-                : openSessionAndForward(submission, deadlineNanos),
-        false,
-        deadlineNanos);
+    return retry(waited -> write.attempt(leadsHere(), waited), write::isInSession, deadlineNanos)
+        .whenComplete((applied, failure) -> write.end());
   }
 
   @Override
@@ -134,54 +132,11 @@ public final class RoutedShard implements Shard {
     return true;
   }
 
-  private CompletableFuture<Applied> openSessionAndForward(Submission write, long deadlineNanos) {
-    Command.RegisterSession registration = session.registration();
-    if (registration == null) {
-      return forwardInSession(write, deadlineNanos);
-    }
-    return submitOnce(Submission.of(registration), true, deadlineNanos)
-        .thenAccept(
-            applied -> {
-              if (applied.result() instanceof Result.Done) {
-                session.opened(registration);
-              }
-            })
-        .exceptionally(
-            failure -> {
-              KvException why = Failure.of(failure);
-              if (RetryQueue.isUnavailable(why)) {
-                // Even if the registration is in doubt, the write has not been sent.
-                throw KvException.notApplied(
-                    ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
-              }
-              // A group that has no room for another session may still accept the write.
-              return null;
-            })
-        .thenCompose(done -> forwardInSession(write, deadlineNanos));
-  }
-
-  /** Forwards a write that has no session in this node's session, so that it can be retried. */
-  private CompletableFuture<Applied> forwardInSession(Submission submission, long deadlineNanos) {
-    Submission sequenced = session.assignSequence(submission);
-    if (sequenced.session() == Submission.NO_SESSION) {
-      return submitOnce(submission, false, deadlineNanos);
-    }
-    return submit(sequenced, deadlineNanos)
-        .whenComplete((applied, failure) -> session.end(sequenced))
-        .thenCompose(
-            applied -> {
-              if (!RetryQueue.isSessionExpired(applied)) {
-                return CompletableFuture.completedFuture(applied);
-              }
-              session.expired(sequenced);
-              // The write was not applied: after an attempt in doubt, the retry queue fails it.
-              return openSessionAndForward(submission, deadlineNanos);
-            });
-  }
-
   /** Runs an attempt until the group is available. Only a repeatable one is retried in doubt. */
   private <T> CompletableFuture<T> retry(
-      Supplier<CompletableFuture<T>> attempt, boolean isRepeatable, long deadlineNanos) {
+      LongFunction<CompletableFuture<T>> attempt,
+      BooleanSupplier isRepeatable,
+      long deadlineNanos) {
     return context.retries.run(
         new RetryQueue.Task<>(
             attempt, isRepeatable, () -> context.quorums.noQuorumError(group), isRetired),
@@ -200,7 +155,7 @@ public final class RoutedShard implements Shard {
   }
 
   private CompletableFuture<Applied> submitOnce(
-      Submission submission, boolean isRepeatable, long deadlineNanos) {
+      Submission submission, long waitedNanos, long deadlineNanos) {
     GroupReplica local = context.groups.get(group);
     if (local != null && local.member().leads()) {
       return local.submit(submission, deadlineNanos);
@@ -209,13 +164,13 @@ public final class RoutedShard implements Shard {
     if (leader == null) {
       return unavailable();
     }
-    if (!isRepeatable) {
+    if (!isRepeatable(submission)) {
       return forward(leader, submission, deadlineNanos);
     }
-    boolean wasRelayed = context.leads.isRelayed(leader);
     return context.retries.abandonIf(
-        () -> isReplaced(leader) || (!wasRelayed && context.leads.isRelayed(leader)),
-        forward(leader, submission, context.retries.attemptDeadline(deadlineNanos)));
+        isRerouted(leader),
+        Outcome.IN_DOUBT,
+        forward(leader, submission, context.retries.attemptDeadline(waitedNanos, deadlineNanos)));
   }
 
   /** Returns whether the local replica gets no entries because its leader is behind a relay. */
@@ -223,9 +178,14 @@ public final class RoutedShard implements Shard {
     return !local.member().leads() && context.leads.isRelayed(leader());
   }
 
-  private boolean isReplaced(String leader) {
-    String now = leader();
-    return now != null && !now.equals(leader);
+  /** Returns a test of whether the leader has since been replaced, or needs a relay. */
+  private BooleanSupplier isRerouted(String leader) {
+    boolean wasRelayed = context.leads.isRelayed(leader);
+    return () -> {
+      String now = leader();
+      return (now != null && !now.equals(leader))
+          || (!wasRelayed && context.leads.isRelayed(leader));
+    };
   }
 
   private CompletableFuture<Applied> forward(String leader, Submission submission, long end) {
@@ -242,14 +202,17 @@ public final class RoutedShard implements Shard {
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     if (localOnly && consistency == Consistency.LINEARIZABLE) {
-      return leadsHere() ? readOnce(query, consistency, seen, deadlineNanos) : unavailable();
+      return leadsHere() ? readOnce(query, consistency, seen, 0, deadlineNanos) : unavailable();
     }
     GroupReplica local = consistency == Consistency.SEQUENTIAL ? context.groups.get(group) : null;
     if (local != null && local.machine().isServing()) {
       // Do not retry: if the local replica lags too far, the caller tries another node.
-      return readOnce(query, consistency, seen, deadlineNanos);
+      return readOnce(query, consistency, seen, 0, deadlineNanos);
     }
-    return retry(() -> readOnce(query, consistency, seen, deadlineNanos), true, deadlineNanos);
+    return retry(
+        waited -> readOnce(query, consistency, seen, waited, deadlineNanos),
+        () -> true,
+        deadlineNanos);
   }
 
   @Override
@@ -338,7 +301,7 @@ public final class RoutedShard implements Shard {
   }
 
   private CompletableFuture<ReadResult> readOnce(
-      Query query, Consistency consistency, long seen, long deadlineNanos) {
+      Query query, Consistency consistency, long seen, long waitedNanos, long deadlineNanos) {
     GroupReplica local = context.groups.get(group);
     boolean cannotCatchUp =
         local != null && (isCutOff(local) || (local.isStalledOnDisk() && !local.member().leads()));
@@ -346,10 +309,16 @@ public final class RoutedShard implements Shard {
       return local.read(query, consistency, seen, deadlineNanos);
     }
     String node = consistency == Consistency.LINEARIZABLE ? leader() : anyReplica();
-    return node == null
-        ? unavailable()
-        : context.others.read(
-            node, group, query, consistency, seen, context.retries.attemptDeadline(deadlineNanos));
+    if (node == null) {
+      return unavailable();
+    }
+    long end = context.retries.attemptDeadline(waitedNanos, deadlineNanos);
+    return context.retries.abandonIf(
+        consistency == Consistency.LINEARIZABLE
+            ? isRerouted(node)
+            : () -> !replicas.get().contains(node),
+        Outcome.NOT_APPLIED,
+        context.others.read(node, group, query, consistency, seen, end));
   }
 
   private <T> CompletableFuture<T> unavailable() {

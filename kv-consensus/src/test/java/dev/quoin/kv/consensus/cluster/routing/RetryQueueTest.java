@@ -174,7 +174,8 @@ class RetryQueueTest {
   @Test
   void aLeaderThatWasReplacedIsNotWaitedFor() {
     AtomicBoolean isReplaced = new AtomicBoolean();
-    CompletableFuture<String> call = attempts.abandonIf(isReplaced::get, new CompletableFuture<>());
+    CompletableFuture<String> call =
+        attempts.abandonIf(isReplaced::get, Outcome.IN_DOUBT, new CompletableFuture<>());
     attempts.tick();
     assertThat(call).isNotDone();
     isReplaced.set(true);
