@@ -10,7 +10,8 @@ import java.util.Queue;
  * CPUs from requests, and need disk space for a second copy of every shard. Thread-safe.
  */
 final class CompactionQueue {
-  static final int MAX_ROUNDS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+  /** One round can copy while the other syncs. A constant keeps simulations reproducible. */
+  static final int MAX_ROUNDS = 2;
 
   private final Scheduler scheduler;
   private final Queue<Runnable> waiting = new ArrayDeque<>();

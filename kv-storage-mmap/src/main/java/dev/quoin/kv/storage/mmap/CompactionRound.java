@@ -118,6 +118,10 @@ final class CompactionRound {
       case DONE -> {}
     }
     MapFaults.surface(); // an unreadable record must not be mistaken for garbage
+    if (phase == Phase.SWITCH) {
+      // Otherwise the next scan would have to merge all the entries that the round has switched.
+      context.merger().mergeIfDue();
+    }
     return phase != Phase.DONE;
   }
 
@@ -214,8 +218,6 @@ final class CompactionRound {
         left -= GROUP;
       }
     }
-    // Otherwise the next scan would have to merge all the entries that the round has switched.
-    context.merger().mergeIfDue();
   }
 
   private void switchGroup(Segment copy) {

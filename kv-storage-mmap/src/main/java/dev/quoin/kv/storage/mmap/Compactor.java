@@ -62,7 +62,7 @@ final class Compactor {
 
   private final AtomicBoolean idleCheckScheduled = new AtomicBoolean();
   private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable CompactionRound round;
+  private @Nullable CompactionRound round;
   private List<Segment> victims = List.of();
   private long began;
 
@@ -164,28 +164,36 @@ final class Compactor {
   private void wake() {
     requested = true;
     if (!closed && scheduled.compareAndSet(false, true)) {
-      queue.add(this::work);
+      queue.add(() -> work(null));
     }
   }
 
-  /** Runs one background step. After each round, the engine goes to the back of the queue. */
-  private void work() {
+  /**
+   * Runs one background step. The engine's turn ends with its round, even if a writer has finished
+   * that round and begun another.
+   *
+   * @param turn the round that this turn has worked on, or null in its first step
+   */
+  private void work(@Nullable CompactionRound turn) {
     requested = false;
-    boolean hasWorked = false;
+    boolean hasMore = false;
     boolean continues = false;
+    stepLock.lock();
     try {
-      hasWorked = step(this::chooseNow);
-      if (hasWorked && round != null) {
-        platform.scheduler().schedule(this::work, PAUSE);
+      hasMore = (turn != null && turn != round) || step(this::chooseNow);
+      CompactionRound current = round;
+      if (current != null && (turn == null || turn == current)) {
+        platform.scheduler().schedule(() -> work(current), PAUSE);
         continues = true;
       }
     } catch (IOException | RuntimeException e) {
       listener.backgroundFailed(e);
     } finally {
+      stepLock.unlock();
       if (!continues) {
         scheduled.set(false);
         queue.ended();
-        if (hasWorked || requested) {
+        if (hasMore || requested) {
           wake();
         }
       }

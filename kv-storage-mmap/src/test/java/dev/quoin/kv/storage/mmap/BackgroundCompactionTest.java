@@ -63,6 +63,16 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
+  void aTurnEndsIfAnotherThreadFinishesItsRound() {
+    queueRounds();
+    time.run();
+    assertThat(running).isEqualTo(CompactionQueue.MAX_ROUNDS);
+    engines.subList(0, running).forEach(StorageEngine::compact);
+    time.runAll();
+    assertThat(engines).allMatch(BackgroundCompactionTest::isSorted);
+  }
+
+  @Test
   void failedRoundsGiveUpTheirTurns() {
     queueRounds();
     disks.subList(0, disks.size() - 1).forEach(disk -> disk.fail(FileOperation.WRITE));
