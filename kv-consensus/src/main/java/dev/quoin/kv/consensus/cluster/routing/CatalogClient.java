@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,10 +89,10 @@ public final class CatalogClient {
                   .formatted(Feature.ELASTIC_POOLS.level())));
     }
     Bytes encoded = command.encode();
-    Supplier<CompletableFuture<CatalogResult>> attempt =
+    LongFunction<CompletableFuture<CatalogResult>> attempt =
         command instanceof CatalogCommand.CreateKeyspace create
             ? creationAttempt(create, encoded, deadlineNanos)
-            : () -> attempt(encoded, deadlineNanos);
+            : waitedNanos -> attempt(encoded, deadlineNanos);
     return retries
         .run(
             new RetryQueue.Task<>(
@@ -103,12 +104,12 @@ public final class CatalogClient {
   }
 
   /** Returns a retryable attempt that detects whether an earlier attempt created the keyspace. */
-  private Supplier<CompletableFuture<CatalogResult>> creationAttempt(
+  private LongFunction<CompletableFuture<CatalogResult>> creationAttempt(
       CatalogCommand.CreateKeyspace create, Bytes encoded, long deadlineNanos) {
     int lastBefore = view.state().lastKeyspace();
     AtomicBoolean inDoubt = new AtomicBoolean();
-    return () ->
-        attempt(encoded, retries.attemptDeadline(deadlineNanos))
+    return waitedNanos ->
+        attempt(encoded, retries.attemptDeadline(waitedNanos, deadlineNanos))
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null && Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {

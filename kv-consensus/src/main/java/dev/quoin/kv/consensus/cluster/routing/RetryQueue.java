@@ -31,7 +31,7 @@ public final class RetryQueue implements AutoCloseable {
   /**
    * A request to retry.
    *
-   * @param attempt makes one attempt, given the nanoseconds since the first one began
+   * @param attempt makes one attempt, given how many nanoseconds the previous one took, or 0
    * @param isRepeatable returns whether the request may be retried while it is in doubt, as a read
    *     or a write in a session may
    * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
@@ -44,10 +44,10 @@ public final class RetryQueue implements AutoCloseable {
       Supplier<@Nullable KvException> obstacle,
       BooleanSupplier isRetired) {
     Task(
-        Supplier<CompletableFuture<T>> attempt,
+        LongFunction<CompletableFuture<T>> attempt,
         boolean isRepeatable,
         Supplier<@Nullable KvException> obstacle) {
-      this(waitedNanos -> attempt.get(), () -> isRepeatable, obstacle, () -> false);
+      this(attempt, () -> isRepeatable, obstacle, () -> false);
     }
   }
 
@@ -80,7 +80,7 @@ public final class RetryQueue implements AutoCloseable {
    */
   <T> CompletableFuture<T> run(Task<T> task, long deadlineNanos) {
     Attempt<T> attempt = new Attempt<>(task, clock.nanos(), deadlineNanos);
-    attempt.start(0);
+    attempt.start();
     return attempt.future;
   }
 
@@ -106,8 +106,8 @@ public final class RetryQueue implements AutoCloseable {
   }
 
   /**
-   * Extends an attempt by the time that its request has already waited. With a fixed timeout, a
-   * slow group would fail every attempt, however much time the caller has.
+   * Extends an attempt by the time that the previous one took. With a fixed timeout, a slow group
+   * would fail every attempt, however much time the caller has.
    */
   long attemptDeadline(long waitedNanos, long deadlineNanos) {
     long end = clock.nanos() + timeoutNanos + waitedNanos;
@@ -150,7 +150,7 @@ public final class RetryQueue implements AutoCloseable {
     for (Attempt<?> next = waiting.poll(); next != null; next = waiting.poll()) {
       now.add(next);
     }
-    now.forEach(attempt -> attempt.start(clock.nanos() - attempt.beganNanos));
+    now.forEach(Attempt::start);
   }
 
   /** Gives the queued requests a last attempt and stops retrying. */
@@ -169,6 +169,10 @@ public final class RetryQueue implements AutoCloseable {
     /** Whether any attempt so far may have taken effect. */
     volatile boolean inDoubt;
 
+    // When the latest attempt started, and how long the previous one took.
+    long startedNanos;
+    long waitedNanos;
+
     Attempt(Task<T> task, long now, long deadlineNanos) {
       this.task = task;
       this.beganNanos = now;
@@ -177,10 +181,11 @@ public final class RetryQueue implements AutoCloseable {
 
     @SuppressWarnings(
         "FutureReturnValueIgnored") // Failures are reported through the attempt's own future.
-    void start(long waitedNanos) {
+    void start() {
       if (future.isDone()) {
         return;
       }
+      startedNanos = clock.nanos();
       CompletableFuture<T> result;
       try {
         result = task.attempt().apply(waitedNanos);
@@ -225,6 +230,7 @@ public final class RetryQueue implements AutoCloseable {
       } else if (isExpired) {
         fail(why);
       } else {
+        waitedNanos = now - startedNanos;
         waiting.add(this);
       }
     }

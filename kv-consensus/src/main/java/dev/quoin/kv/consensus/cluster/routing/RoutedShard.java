@@ -118,8 +118,10 @@ public final class RoutedShard implements Shard {
         new SessionlessWrite(
             submission, session, (sent, waited) -> submitOnce(sent, waited, deadlineNanos));
     // Each attempt chooses again, because this node may hand over its leadership in between.
+    // The copy keeps a cancellation from skipping the callback.
     return retry(waited -> write.attempt(leadsHere(), waited), write::isInSession, deadlineNanos)
-        .whenComplete((applied, failure) -> write.end());
+        .whenComplete((applied, failure) -> write.end())
+        .copy();
   }
 
   @Override

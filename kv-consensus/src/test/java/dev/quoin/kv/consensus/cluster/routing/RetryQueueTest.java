@@ -25,11 +25,17 @@ class RetryQueueTest {
   private @Nullable KvException obstacle;
   private boolean isRepeatable;
   private int tries;
+  private Duration timeout = Duration.ZERO;
 
   private CompletableFuture<String> run(int deadlineMillis) {
     return attempts.run(
         new RetryQueue.Task<>(
-            () -> {
+            waitedNanos -> {
+              timeout =
+                  Duration.ofNanos(
+                      attempts.attemptDeadline(
+                              waitedNanos, attempts.deadlineAfter(Duration.ofHours(1)))
+                          - clock.nanos());
               tries++;
               return answer;
             },
@@ -45,6 +51,20 @@ class RetryQueueTest {
         .isInstanceOf(KvException.class)
         .extracting(e -> ((KvException) e).code())
         .isEqualTo(code);
+  }
+
+  @Test
+  void aSlowAttemptExtendsTheNextButWaitingForALeaderDoesNot() {
+    CompletableFuture<String> call = run(10_000);
+    answer = new CompletableFuture<>();
+    clock.forwardMillis(2_000);
+    attempts.tick();
+    assertThat(timeout).hasMillis(500);
+    clock.forwardMillis(500);
+    answer.completeExceptionally(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "timed out"));
+    attempts.tick();
+    assertThat(timeout).hasMillis(1_000);
+    assertThat(call).isNotDone();
   }
 
   @Test
@@ -70,6 +90,7 @@ class RetryQueueTest {
   }
 
   private CompletableFuture<Applied> expireAfter(Outcome first) {
+    tries = 0;
     Result expired = new Result.Refused(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT, "expired");
     List<CompletableFuture<Applied>> results =
         List.of(
@@ -78,7 +99,7 @@ class RetryQueueTest {
             CompletableFuture.completedFuture(new Applied(1, expired)));
     CompletableFuture<Applied> call =
         attempts.run(
-            new RetryQueue.Task<>(results.iterator()::next, true, () -> null),
+            new RetryQueue.Task<>(waitedNanos -> results.get(tries++), true, () -> null),
             attempts.deadlineAfter(Duration.ofSeconds(1)));
     attempts.tick();
     return call;
