@@ -13,6 +13,14 @@ public interface StorageListener {
   StorageListener NONE = new StorageListener() {};
 
   /**
+   * Returns a listener that logs failures, damage and hints to the {@link System.Logger} named
+   * {@code dev.quoin.kv.storage}. It is the default listener of every engine.
+   */
+  static StorageListener logging() {
+    return guarded(new LoggingStorageListener());
+  }
+
+  /**
    * Returns a listener that passes each event to {@code first} and then to {@code second}, even if
    * the first one throws.
    */

@@ -81,6 +81,18 @@ public interface FileStore {
    */
   AutoCloseable lock(Path file) throws IOException;
 
+  /**
+   * Locks {@code file} against callers of {@link #lock}, without creating or changing any file.
+   * Other processes may hold such a lock at the same time. The default implementation locks
+   * exclusively.
+   *
+   * @return the lock, which excludes nothing if the file does not exist
+   * @throws FileInUseException if the file is locked exclusively, or by this process
+   */
+  default AutoCloseable lockShared(Path file) throws IOException {
+    return lock(file);
+  }
+
   /** Reads a small file into memory. */
   default byte[] readAll(Path file) throws IOException {
     try (StorageFile opened = open(file, OpenMode.READ)) {

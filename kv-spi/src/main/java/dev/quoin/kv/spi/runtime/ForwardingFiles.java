@@ -81,4 +81,9 @@ public class ForwardingFiles implements FileStore {
   public AutoCloseable lock(Path file) throws IOException {
     return files.lock(file);
   }
+
+  @Override
+  public AutoCloseable lockShared(Path file) throws IOException {
+    return files.lockShared(file);
+  }
 }

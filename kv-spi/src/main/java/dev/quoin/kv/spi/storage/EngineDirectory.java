@@ -61,9 +61,15 @@ public final class EngineDirectory implements AutoCloseable {
    *     marker, {@code NO_SPACE} or {@code IO_ERROR}; the outcome is always {@code NOT_APPLIED}
    */
   public static EngineDirectory open(FileStore files, Path path, String engine, int format) {
+    return open(files, path, engine, format, false);
+  }
+
+  private static EngineDirectory open(
+      FileStore files, Path path, String engine, int format, boolean readOnly) {
     try {
       files.createDirectories(path);
-      AutoCloseable lock = files.lock(path.resolve(LOCK));
+      AutoCloseable lock =
+          readOnly ? files.lockShared(path.resolve(LOCK)) : files.lock(path.resolve(LOCK));
       boolean opened = false;
       try {
         boolean fresh = !checkMark(files, path, engine, format);
@@ -84,6 +90,28 @@ public final class EngineDirectory implements AutoCloseable {
       throw KvException.notApplied(
           DiskFullException.codeOf(e), "directory " + path + " cannot be opened: " + e, e);
     }
+  }
+
+  /**
+   * Locks an existing store against writers, without changing any file. Works on a read-only mount.
+   *
+   * @throws KvException as {@link #open} does, and {@code NOT_FOUND} if there is no store
+   */
+  public static EngineDirectory openReadOnly(
+      FileStore files, Path path, String engine, int format) {
+    if (engineAt(files, path) == null) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND,
+          "there is no store in " + path + ", and a read-only open cannot create one");
+    }
+    return open(files, path, engine, format, true);
+  }
+
+  /** Returns the {@code UNSUPPORTED} exception with which a read-only engine rejects a write. */
+  public KvException readOnlyFailure() {
+    return KvException.notApplied(
+        ErrorCode.UNSUPPORTED,
+        "the store at " + path + " is open read-only; reopen it for writing");
   }
 
   /** Durably writes the marker file with the given engine name and format version. */

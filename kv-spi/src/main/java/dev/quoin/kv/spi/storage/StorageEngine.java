@@ -55,6 +55,20 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
    */
   default void keepRoomFor(Table table) {}
 
+  /**
+   * Turns off the background sync of buffered writes, until the engine is closed. Use this if
+   * another log already makes the writes durable.
+   */
+  default void disableBackgroundSync() {}
+
+  /**
+   * Returns whether the engine was opened read-only. It then changes no file, and every call that
+   * would write, including {@link #table} for a new name, fails with {@code UNSUPPORTED}.
+   */
+  default boolean isReadOnly() {
+    return false;
+  }
+
   /** Returns a new, empty batch for this engine. The caller must close it. */
   WriteBatch newBatch();
 
