@@ -83,7 +83,7 @@ final class Expiries {
     this.feed = feed;
     this.time = time;
     if (engine.tableNames().contains(StoreLayout.table(ExpiryIndex.KEYSPACE))) {
-      index();
+      index = engine.isReadOnly() ? engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE)) : index();
     }
   }
 
