@@ -11,6 +11,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -61,18 +62,25 @@ public final class EngineDirectory implements AutoCloseable {
    *     marker, {@code NO_SPACE} or {@code IO_ERROR}; the outcome is always {@code NOT_APPLIED}
    */
   public static EngineDirectory open(FileStore files, Path path, String engine, int format) {
-    return open(files, path, engine, format, false);
+    return open(files, path, false, () -> checkMark(files, path, engine, format));
+  }
+
+  /** Inspects the marker of a locked directory. */
+  private interface MarkCheck {
+    boolean holdsStore() throws IOException;
   }
 
   private static EngineDirectory open(
-      FileStore files, Path path, String engine, int format, boolean readOnly) {
+      FileStore files, Path path, boolean readOnly, MarkCheck check) {
     try {
-      files.createDirectories(path);
+      if (!readOnly) {
+        files.createDirectories(path);
+      }
       AutoCloseable lock =
           readOnly ? files.lockShared(path.resolve(LOCK)) : files.lock(path.resolve(LOCK));
       boolean opened = false;
       try {
-        boolean fresh = !checkMark(files, path, engine, format);
+        boolean fresh = !check.holdsStore();
         opened = true;
         return new EngineDirectory(path, fresh, lock);
       } finally {
@@ -104,7 +112,31 @@ public final class EngineDirectory implements AutoCloseable {
           ErrorCode.NOT_FOUND,
           "there is no store in " + path + ", and a read-only open cannot create one");
     }
-    return open(files, path, engine, format, true);
+    return open(files, path, true, () -> checkMark(files, path, engine, format));
+  }
+
+  /**
+   * Like {@link #openReadOnly}, but if the factory {@linkplain StorageEngineFactory#recognizes
+   * recognizes} the files, a corrupt or missing marker is reported instead of thrown.
+   */
+  public static EngineDirectory openDamaged(
+      FileStore files,
+      Path path,
+      StorageEngineFactory factory,
+      int format,
+      Consumer<Damage> findings) {
+    try {
+      return openReadOnly(files, path, factory.name(), format);
+    } catch (KvException e) {
+      boolean missing =
+          e.code() == ErrorCode.NOT_FOUND && !files.exists(path.resolve(INITIALIZING));
+      if (!(missing || e.code() == ErrorCode.DAMAGED) || !factory.recognizes(files, path)) {
+        throw e;
+      }
+      findings.accept(
+          Damage.harmless(path.resolve(MARK) + (missing ? " is missing" : " is corrupt")));
+      return open(files, path, true, () -> true);
+    }
   }
 
   /** Returns the {@code UNSUPPORTED} exception with which a read-only engine rejects a write. */

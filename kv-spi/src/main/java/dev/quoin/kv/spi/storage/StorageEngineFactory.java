@@ -1,9 +1,13 @@
 package dev.quoin.kv.spi.storage;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Opens engines of one type, for programs that select the engine by name at run time. Discovered
@@ -32,4 +36,31 @@ public interface StorageEngineFactory {
    *     value
    */
   default void checkSettings(Map<String, String> settings) {}
+
+  /**
+   * Opens an existing store for verification or salvage. The engine is {@linkplain
+   * StorageEngine#isReadOnly read-only}, and skips what it cannot read instead of failing. The
+   * caller must close it.
+   *
+   * <p>The caller uses one thread to scan each table once with {@link ScanRange#all}, and then
+   * calls {@link StorageEngine#verify}. By the time that returns, the engine must have reported all
+   * damage, including everything that it skipped. It reports on the calling thread, during any of
+   * these calls or this one. Other reads may fail with {@code DAMAGED}.
+   *
+   * @throws KvException as {@link #open} does; {@code NOT_FOUND} if there is no store, {@code
+   *     DAMAGED} if nothing can be read, or {@code UNSUPPORTED}, which is the default
+   */
+  default StorageEngine openDamaged(
+      Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
+    throw KvException.notApplied(
+        ErrorCode.UNSUPPORTED, "engine " + name() + " cannot read a damaged store");
+  }
+
+  /**
+   * Returns whether a directory contains this engine's data files. This identifies the engine of a
+   * store whose marker file is corrupt or missing.
+   */
+  default boolean recognizes(FileStore files, Path directory) {
+    return false;
+  }
 }
