@@ -45,13 +45,13 @@ final class EmbeddedStore {
         new KeyspaceDirectory(engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(engine, meta, options.platform());
     this.feed = new WriteFeed(options.platform(), locks, revisions, this::expiryTime);
-    this.expiries =
-        new Expiries(engine, options.platform(), directory, locks, feed, revisions.time());
+    this.expiries = new Expiries(this);
     this.batches = new BatchPool(engine);
     this.executor =
         new BoundedExecutor(options.platform().scheduler()::execute, options.asyncParallelism());
     this.maxAsyncCalls = (long) options.asyncParallelism() + options.asyncQueue();
     this.callbacks = new Callbacks(options.platform());
+    expiries.start();
   }
 
   /** Submits an asynchronous call, which must not throw. Returns false if the queue is full. */
@@ -82,8 +82,8 @@ final class EmbeddedStore {
   }
 
   void close() {
-    closed = true;
     expiries.close();
+    closed = true;
     feed.close();
     batches.close();
     if (options.closesEngine()) {

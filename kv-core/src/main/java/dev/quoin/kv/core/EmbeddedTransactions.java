@@ -53,6 +53,9 @@ final class EmbeddedTransactions implements TransactionalStore {
     private final WriteBatch batch;
     private final BitSet stripes = new BitSet();
 
+    /** The view that publishes the changes of all. */
+    private @Nullable LockedView first;
+
     Plan(Durability durability, WriteBatch batch) {
       this.durability = durability;
       this.batch = batch;
@@ -64,10 +67,13 @@ final class EmbeddedTransactions implements TransactionalStore {
           each -> {
             Arguments.checkKeyspace(each);
             KeyspaceTable table = store.directory.findOrCreate(each);
-            LockedView created =
-                byNumber.isEmpty()
-                    ? new LockedView(store, table, durability, batch)
-                    : byNumber.values().iterator().next().sibling(table);
+            LockedView created;
+            if (first == null) {
+              created = new LockedView(store, table, durability, batch);
+              first = created;
+            } else {
+              created = first.sibling(table);
+            }
             byNumber.put(created.keyspace().number(), created);
             return created;
           });
@@ -116,35 +122,48 @@ final class EmbeddedTransactions implements TransactionalStore {
       Deadline deadline) {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
+    store.expiries.keepUp(deadline);
     WriteBatch batch = store.batches.acquire();
     try {
       Plan plan = new Plan(durability, batch);
       Operation command = plan.command(request);
+      IndexView index = new IndexView(store, batch, store.revisions::stamp);
       store.locks.lock(plan.stripes, deadline);
       boolean written = false;
       try {
-        Result result =
-            command.execute(
-                new TransactionView(
-                    plan.byNumber,
-                    new IndexView(
-                        store.engine, store.expiries::index, batch, store.revisions::stamp)));
-        if (receipt != null) {
-          receipt.addTo(batch, result);
-        }
+        Result result = command.execute(new TransactionView(plan.byNumber, index));
+        boolean isRecorded = receipt == null || record(receipt, command, result, batch);
         if (batch.count() > 0) {
           store.engine.write(batch, durability);
+        }
+        if (receipt != null && !isRecorded) {
+          receipt.keep(result);
         }
         written = true;
         return result;
       } finally {
-        for (LockedView view : plan.views.values()) {
-          view.end(written);
+        index.end();
+        if (plan.first != null) {
+          plan.first.end(written);
         }
         store.locks.unlock(plan.stripes);
       }
     } finally {
       store.batches.release(batch);
+    }
+  }
+
+  /** Returns false if the disk has no room for the session table and the command adds no data. */
+  private static boolean record(
+      Receipt receipt, Operation command, Result result, WriteBatch batch) {
+    try {
+      receipt.addTo(batch, result);
+      return true;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE || command.addsData()) {
+        throw e;
+      }
+      return false;
     }
   }
 

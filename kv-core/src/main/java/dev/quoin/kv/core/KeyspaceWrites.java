@@ -122,6 +122,7 @@ final class KeyspaceWrites {
       return execute(
           operation, new LockedView(store, keyspace, durability, null), null, null, deadline);
     }
+    store.expiries.keepUp(deadline);
     WriteBatch batch = store.batches.acquire();
     try {
       if (keyspace == null || operation == null) {

@@ -34,6 +34,7 @@ final class LockedView implements WriteView {
   private final @Nullable WriteBatch batch;
   private final List<Bytes> removed = new ArrayList<>(0);
   private @Nullable Bytes missing;
+  private @Nullable IndexView index;
   private WriteFeed.@Nullable Write feedWrite;
 
   /** The view that publishes this view's changes, if both belong to one transaction. */
@@ -77,8 +78,11 @@ final class LockedView implements WriteView {
     removed.forEach(key -> target.delete(keyspace.table(), key));
   }
 
-  /** Publishes the changes to watches. Must be called before the keys are unlocked. */
+  /** Reports the changes to watches and sweeps. Call before unlocking the keys. Never throws. */
   void end(boolean written) {
+    if (index != null) {
+      index.end();
+    }
     WriteFeed.Write changes = feedWrite;
     if (changes != null) {
       feedWrite = null;
@@ -147,12 +151,19 @@ final class LockedView implements WriteView {
 
   @Override
   public void put(int number, Bytes key, Bytes value, ValueHeader header) {
+    if (number == ExpiryIndex.KEYSPACE) {
+      if (index == null) {
+        index = new IndexView(store, Objects.requireNonNull(batch), this::stamp);
+      }
+      index.put(number, key, value, header);
+      return;
+    }
     Bytes head = header.encode(key, value);
-    WriteFeed.Write changes = number == ExpiryIndex.KEYSPACE ? null : feedWrite();
+    WriteFeed.Write changes = feedWrite();
     if (changes != null) {
       changes.put(keyspace, key, value, header);
     }
-    Table table = number == ExpiryIndex.KEYSPACE ? store.expiries.index() : keyspace.table();
+    Table table = keyspace.table();
     if (batch == null) {
       store.engine.put(table, key, head, value, durability);
     } else {

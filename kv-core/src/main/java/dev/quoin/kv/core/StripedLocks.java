@@ -77,7 +77,7 @@ final class StripedLocks {
         }
         stripe = stripes.nextSetBit(stripe + 1);
       }
-    } catch (KvException e) {
+    } catch (RuntimeException | Error e) {
       for (int taken = stripes.nextSetBit(0);
           taken < stripe;
           taken = stripes.nextSetBit(taken + 1)) {

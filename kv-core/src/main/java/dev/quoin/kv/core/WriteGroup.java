@@ -100,10 +100,11 @@ final class WriteGroup {
   /** Writes the batch. The caller must then finish or abandon every member. */
   void write() {
     try {
+      Deadline deadline = new Deadline(store.clock, earliestNanos);
+      store.expiries.keepUp(deadline);
       WriteBatch batch = store.batches.acquire();
       try {
-        store.locks.lock(stripes, new Deadline(store.clock, earliestNanos));
-        writeAndUnlock(batch);
+        write(batch, deadline);
       } finally {
         store.batches.release(batch);
       }
@@ -113,8 +114,9 @@ final class WriteGroup {
     }
   }
 
-  private void writeAndUnlock(WriteBatch batch) {
+  private void write(WriteBatch batch, Deadline deadline) {
     LockedView view = new LockedView(store, keyspace, writes.durability(), batch);
+    store.locks.lock(stripes, deadline);
     boolean written = false;
     try {
       results = stage(view, batch);

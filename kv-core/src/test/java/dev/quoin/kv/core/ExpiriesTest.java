@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
@@ -16,6 +18,8 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The space of expired entries of an embedded store. */
 class ExpiriesTest {
+  private static final Bytes VALUE = utf8("x");
+  private static final PutOptions HOUR = PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1));
   private static final Bytes LONG_KEY = utf8("k".repeat(480));
 
   private final VirtualTime time = new VirtualTime(1);
@@ -102,6 +108,81 @@ class ExpiriesTest {
       time.advance(Duration.ofMillis(100));
     }
     assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(70);
+  }
+
+  @Test
+  void recordsDoNotOutliveTheirEntries() {
+    Keyspace users = kv.keyspace("users");
+    for (String key : List.of("deleted", "range", "plain", "longer", "shorter", "appended")) {
+      users.put(utf8(key), VALUE, HOUR);
+    }
+    Bytes otherLongKey = utf8("k".repeat(479) + "2");
+    users.put(LONG_KEY, VALUE, HOUR);
+    users.put(otherLongKey, VALUE, HOUR);
+    kv.keyspace("dropped").put(utf8("a"), VALUE, HOUR);
+    time.advance(Duration.ofMinutes(40));
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(9);
+
+    users.delete(utf8("deleted"));
+    users.delete(otherLongKey);
+    users.deleteRange(KeyRange.prefix(utf8("r")));
+    users.put(utf8("plain"), VALUE);
+    users.put(utf8("longer"), VALUE, HOUR);
+    users.expire(utf8("shorter"), Expiry.after(Duration.ofMinutes(1)));
+    users.append(utf8("appended"), VALUE);
+    kv.dropKeyspace("dropped");
+    time.advance(Duration.ofSeconds(2));
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(4);
+
+    time.advance(Duration.ofMinutes(65));
+    assertThat(stored(1)).as("the remaining records removed their entries").isOne();
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isZero();
+  }
+
+  @Test
+  void leasesKeepRecordsOnlyForWhatTheyOwn() {
+    try (Lease lease = kv.lease(Duration.ofHours(1))) {
+      lease.put("users", LONG_KEY, VALUE);
+      for (int i = 0; i < 200; i++) {
+        lease.put("users", utf8("k" + i), VALUE);
+        kv.keyspace("users").delete(utf8("k" + i));
+        try (Lease brief = kv.lease(Duration.ofHours(1))) {
+          brief.lock("lock" + i).tryLock().orElseThrow().close();
+        }
+      }
+      time.advance(Duration.ofSeconds(3));
+      assertThat(stored(ExpiryIndex.KEYSPACE))
+          .as("the lease, its end, its member and the last fencing token")
+          .isEqualTo(4);
+    }
+  }
+
+  @Test
+  void writersBoundTheIndexWhenTheBackgroundNeverRuns() {
+    Keyspace users = kv.keyspace("users");
+    PutOptions past = PutOptions.ALWAYS.expiresAt(Instant.ofEpochSecond(1));
+    for (int i = 0; i < 100_000; i++) {
+      users.put(utf8("deleted" + i), VALUE, HOUR);
+      users.delete(utf8("deleted" + i));
+      users.put(utf8("expired" + i), VALUE, past);
+    }
+    assertThat(stored(1)).isLessThan(5_000);
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(30_000);
+  }
+
+  @Test
+  void aReopenedStoreRemovesStaleRecordsBehindLiveOnes() {
+    Keyspace users = kv.keyspace("users");
+    for (int i = 0; i < 10_000; i++) {
+      users.put(utf8("live" + i), VALUE, HOUR);
+      users.put(utf8("stale" + i), VALUE, HOUR);
+    }
+    users.deleteRange(KeyRange.prefix(utf8("stale")));
+    kv.close();
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(20_000);
+    kv = open();
+    time.advance(Duration.ofSeconds(3));
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(10_000);
   }
 
   /**

@@ -20,10 +20,12 @@ import java.nio.ByteBuffer;
  *
  * <p>Numbers are big-endian. "Not before" is the expiry, rounded up to a multiple of a power of two
  * milliseconds that is at most 1/32 of the time to live. An entry that is rewritten constantly thus
- * leaves about sixty records, not one per write. No record is due before it is written.
+ * adds about sixty records per time to live, not one per write. No record is due before it is
+ * written.
  *
- * <p>A due record is only a hint: the entry may have been deleted or rewritten since. A record that
- * names the index's own keyspace refers to a lease; see {@code LeaseIndex}.
+ * <p>A record is only a hint: the entry may have been deleted or rewritten since, in which case
+ * {@code StaleRecords} finds it. A record that names the index's own keyspace refers to a lease;
+ * see {@code LeaseIndex}.
  */
 public final class ExpiryIndex {
   /** The keyspace number that is reserved for the index. */
@@ -70,7 +72,20 @@ public final class ExpiryIndex {
     return KeyRange.of(bound(from), bound(Math.max(from, now + 1)));
   }
 
-  private static Bytes bound(long millis) {
+  /** Returns whether a key of the index has the form above, unlike those of {@code LeaseIndex}. */
+  public static boolean isTimed(Bytes record) {
+    return record.byteAt(0) >= 0;
+  }
+
+  /** Returns whether a record's time is an expiry rounded up to a multiple of any power of two. */
+  public static boolean isRoundedFrom(Bytes record, long expiresAtMillis) {
+    long notBefore = notBefore(record);
+    return notBefore >= expiresAtMillis
+        && notBefore - expiresAtMillis < Long.lowestOneBit(notBefore);
+  }
+
+  /** Returns the key that precedes all records that are due at {@code millis} or later. */
+  public static Bytes bound(long millis) {
     return Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(millis).flip());
   }
 

@@ -51,6 +51,12 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     return stored == null ? null : unexpired(key, stored, now);
   }
 
+  /** Returns an entry even if it has expired, or null if it is absent. */
+  public @Nullable StoredEntry stored(Bytes key) {
+    Bytes stored = engine.get(table, key);
+    return stored == null ? null : StoredEntry.decode(name, key, stored);
+  }
+
   /** Like {@link #get}, but also returns the entry's expiry. */
   public Response.Found found(Bytes key, long now) {
     Bytes stored = engine.get(table, key);

@@ -143,6 +143,11 @@ public final class LeaseIndex {
     return key.byteAt(0) == LEASE && key.length() == LEASE_KEY_BYTES;
   }
 
+  /** Returns the id of the lease that a member belongs to. */
+  static long ownerOf(Bytes member) {
+    return member.asByteBuffer().getLong(1 + Integer.BYTES);
+  }
+
   static int keyspaceOf(Bytes lease) {
     return lease.asByteBuffer().getInt(1);
   }

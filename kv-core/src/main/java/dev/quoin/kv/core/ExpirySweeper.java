@@ -1,0 +1,214 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.ExpirySweep;
+import dev.quoin.kv.core.operation.ExpirySweep.Due;
+import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.StaleRecords;
+import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the expired entries and stale index records of an embedded store, one step at a time.
+ * Only {@link #revisit} is thread-safe.
+ */
+final class ExpirySweeper {
+  /** The maximum number of records per scan; large, because opening a scan is costly. */
+  static final int RECORDS_PER_STEP = 8_192;
+
+  /** The number of records to delete in one write, while the locks of their entries are held. */
+  private static final int RECORDS_PER_WRITE = 32;
+
+  private static final System.Logger LOG = System.getLogger(Expiries.class.getName());
+
+  private final EmbeddedStore store;
+  private final HybridLogicalClock time;
+  private final StaleRecords stale = new StaleRecords();
+  private final StaleRecords.Entries entries = this::stored;
+
+  /** The earliest time of the records that were added since the last scan for due ones began. */
+  private final AtomicLong earliestAdded = new AtomicLong(Long.MAX_VALUE);
+
+  /** Where the next scan for due records starts, or null for the start of the index. */
+  private @Nullable Bytes position;
+
+  private boolean hasMoreDue;
+
+  ExpirySweeper(EmbeddedStore store) {
+    this.store = store;
+    this.time = store.revisions.time();
+  }
+
+  /** Makes the next step find a new record that is due at {@code millis}. Allocates nothing. */
+  void revisit(long millis) {
+    long earliest = earliestAdded.get();
+    while (millis < earliest && !earliestAdded.compareAndSet(earliest, millis)) {
+      earliest = earliestAdded.get();
+    }
+  }
+
+  /** Reports that an {@link ExpirySweep#PERIOD} has passed. */
+  void tick() {
+    stale.tick();
+  }
+
+  /**
+   * Performs one step, and returns whether more work is waiting.
+   *
+   * @param added the number of added records that this step accounts for
+   */
+  boolean step(long added, Deadline deadline) {
+    stale.added(added);
+    removeDue(deadline);
+    List<Bytes> records =
+        stale.next(store.engine, store.expiries.index(), entries, nowMillis(), RECORDS_PER_STEP);
+    inLockedBatches(records, deadline, this::removeIfStale);
+    return hasMoreDue || stale.hasWork();
+  }
+
+  private long nowMillis() {
+    return HybridLogicalClock.millis(time.now());
+  }
+
+  private void removeDue(Deadline deadline) {
+    Bytes from = position;
+    // After a failure, the next scan starts over.
+    position = null;
+    Bytes added = ExpiryIndex.bound(earliestAdded.getAndSet(Long.MAX_VALUE));
+    Bytes to = ExpiryIndex.bound(nowMillis() + 1);
+    KeyRange range = new KeyRange(from == null || from.compareTo(added) < 0 ? from : added, to);
+    List<Bytes> due = new ArrayList<>();
+    try (Cursor cursor =
+        store.engine.scan(store.expiries.index(), ScanRange.forward(range).withoutValues())) {
+      while (due.size() < RECORDS_PER_STEP && cursor.next()) {
+        due.add(cursor.key());
+      }
+    }
+    boolean isFull = due.size() == RECORDS_PER_STEP;
+    hasMoreDue = isFull;
+    inLockedBatches(due, deadline, this::removeExpired);
+    position = isFull ? due.get(due.size() - 1) : to;
+  }
+
+  /** Passes a few records at a time to {@code write}, with their entries locked. */
+  private void inLockedBatches(
+      List<Bytes> records, Deadline deadline, BiConsumer<List<Due>, WriteBatch> write) {
+    if (records.isEmpty()) {
+      return;
+    }
+    try (WriteBatch batch = store.engine.newBatch()) {
+      for (int next = 0; next < records.size(); ) {
+        List<Due> some = new ArrayList<>(RECORDS_PER_WRITE);
+        BitSet stripes = StripedLocks.none();
+        while (some.size() < RECORDS_PER_WRITE && next < records.size()) {
+          Bytes record = records.get(next++);
+          ExpiryIndex.Place place = Objects.requireNonNull(StaleRecords.target(record, entries));
+          some.add(new Due(record, place));
+          stripes.set(StripedLocks.stripe(place.keyspace(), place.key()));
+        }
+        batch.clear();
+        store.locks.lock(stripes, deadline);
+        try {
+          store.checkOpen();
+          write.accept(some, batch);
+        } finally {
+          store.locks.unlock(stripes);
+        }
+      }
+    }
+  }
+
+  private void removeIfStale(List<Due> records, WriteBatch batch) {
+    long now = nowMillis();
+    for (Due each : records) {
+      if (StaleRecords.isStale(each.record(), entries, now)) {
+        batch.delete(store.expiries.index(), each.record());
+      }
+    }
+    store.engine.write(batch, Durability.BUFFERED);
+  }
+
+  private @Nullable StoredEntry stored(int number, Bytes key) {
+    if (number == ExpiryIndex.KEYSPACE) {
+      Table index = store.expiries.index();
+      return new KeyspaceReader(index.name(), number, store.engine, index).stored(key);
+    }
+    KeyspaceTable keyspace = store.directory.find(number);
+    if (keyspace == null) {
+      return null;
+    }
+    try {
+      return keyspace.reader().stored(key);
+    } catch (KvException e) {
+      if (!keyspace.isDropped()) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private void removeExpired(List<Due> records, WriteBatch batch) {
+    ValueHeader stamp = new ValueHeader(0, 0, time.now(), ValueHeader.NEVER);
+    IndexView index = new IndexView(store, batch, () -> stamp);
+    WriteFeed.Write feedWrite = store.feed.begin();
+    boolean written = false;
+    try {
+      hasMoreDue |=
+          ExpirySweep.remove(records, index, place -> removeIfExpired(place, batch, feedWrite))
+              .more();
+      store.engine.write(batch, Durability.BUFFERED);
+      written = true;
+    } finally {
+      index.end();
+      if (feedWrite != null) {
+        feedWrite.end(written);
+      }
+    }
+  }
+
+  private boolean removeIfExpired(
+      ExpiryIndex.Place place, WriteBatch batch, WriteFeed.@Nullable Write feedWrite) {
+    KeyspaceTable keyspace = store.directory.find(place.keyspace());
+    if (keyspace == null || !hasExpired(keyspace, place.key())) {
+      return false;
+    }
+    if (feedWrite != null) {
+      feedWrite.expire(keyspace, place.key());
+    }
+    batch.delete(keyspace.table(), place.key());
+    return true;
+  }
+
+  /** Returns false for a damaged entry, so that the sweep skips it and verification finds it. */
+  private boolean hasExpired(KeyspaceTable keyspace, Bytes key) {
+    try {
+      return keyspace.reader().hasExpired(key, time.now());
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot check whether a damaged entry has expired; skipping it",
+          e);
+      return false;
+    }
+  }
+}
