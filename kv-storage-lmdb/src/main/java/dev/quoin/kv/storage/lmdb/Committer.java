@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.FailureLatch;
 import java.nio.file.Path;
@@ -31,19 +32,35 @@ final class Committer {
   private final AtomicLong commits = new AtomicLong();
   private final AtomicLong writes = new AtomicLong();
   private final FailureLatch latch;
+  private final BackgroundTask backgroundSync;
 
-  Committer(
-      Environment environment,
-      Path directory,
-      DiskSpaceGuard space,
-      Clock clock,
-      StorageListener listener) {
+  Committer(Environment environment, LmdbOptions options, DiskSpaceGuard space) {
+    Path directory = options.directory;
     this.environment = environment;
     this.space = space;
-    this.clock = clock;
-    this.listener = listener;
+    this.clock = options.platform.clock();
+    this.listener = options.listener;
     this.latch = new FailureLatch("engine lmdb at " + directory);
     latch.onFailure(failure -> listener.deviceFailed(directory, failure));
+    this.backgroundSync =
+        new BackgroundTask(
+            options.platform.scheduler(),
+            options.syncInterval,
+            this::syncInBackground,
+            listener::backgroundFailed);
+    if (options.syncInterval.isZero() || options.crashSafety == CrashSafety.PROCESS_END) {
+      backgroundSync.close();
+    }
+  }
+
+  void disableBackgroundSync() {
+    backgroundSync.close();
+  }
+
+  private void syncInBackground() {
+    if (!isBroken()) {
+      sync(0);
+    }
   }
 
   /** Returns the number of committed transactions. */
@@ -183,6 +200,8 @@ final class Committer {
       writes.setPlain(writes.getPlain() + written);
       if (synced > 0) {
         syncFor(group, synced);
+      } else {
+        backgroundSync.request();
       }
     } finally {
       environment.leave(ticket);

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 final class DataFile {
   static final String NAME = "data.mdb";
 
-  private static final int CHUNK_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 256 << 10;
 
   private final FileStore files;
   private final Path path;
@@ -31,20 +31,22 @@ final class DataFile {
    * reading a mapped page beyond the end of a file raises SIGBUS.
    *
    * <p>A valid file can end before LMDB's last page if a transaction allocated and then freed the
-   * final pages. Only in that case does this method walk the trees and then extend the file.
+   * final pages. Only in that case does this method walk the trees and then extend a writable file.
    *
    * @throws KvException DAMAGED if the file is missing, truncated or corrupt
    */
-  void check() throws IOException {
+  void check(boolean readOnly) throws IOException {
     if (!files.exists(path)) {
       throw KvException.notApplied(ErrorCode.DAMAGED, path + " is missing");
     }
-    try (StorageFile file = files.open(path, OpenMode.WRITE)) {
+    try (StorageFile file = files.open(path, readOnly ? OpenMode.READ : OpenMode.WRITE)) {
       MetaPage meta = MetaPage.newest(file);
       if (file.size() < meta.fileBytes()) {
         new TreeCheck(file, meta, () -> {}).run();
-        file.resize(meta.fileBytes());
-        file.sync();
+        if (!readOnly) {
+          file.resize(meta.fileBytes());
+          file.sync();
+        }
       }
     }
   }
@@ -75,7 +77,7 @@ final class DataFile {
     try (StorageFile from = files.open(path, OpenMode.READ);
         StorageFile to = files.open(target.resolve(NAME), OpenMode.CREATE)) {
       to.write(metaPages, 0);
-      ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+      ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
       long at = metaPages.limit();
       while (at < meta.fileBytes()) {
         view.checkOpen();

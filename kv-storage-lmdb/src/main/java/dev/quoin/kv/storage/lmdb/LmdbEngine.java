@@ -81,6 +81,7 @@ public final class LmdbEngine implements StorageEngine {
     environment.checkOpen();
     LmdbTable known = tables.find(name);
     if (known == null) {
+      store.checkWritable();
       queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.create(name))));
       known = tables.find(name);
     }
@@ -99,9 +100,19 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public void dropTable(Table table) {
-    environment.checkOpen();
+    store.checkWritable();
     LmdbTable known = tables.of(table);
     queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.drop(known))));
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return store.isReadOnly();
+  }
+
+  @Override
+  public void disableBackgroundSync() {
+    store.committer().disableBackgroundSync();
   }
 
   @Override
@@ -118,7 +129,7 @@ public final class LmdbEngine implements StorageEngine {
    */
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    environment.checkOpen();
+    store.checkWritable();
     if (!(batch instanceof LmdbBatch known) || !known.belongsTo(tables)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "the batch was created by a different engine");
@@ -134,7 +145,7 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-    environment.checkOpen();
+    store.checkWritable();
     LmdbTable known = tables.of(table);
     Limits.ALL.checkKey(key);
     Limits.ALL.checkValue(head, body);
@@ -148,7 +159,7 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public void delete(Table table, Bytes key, Durability durability) {
-    environment.checkOpen();
+    store.checkWritable();
     LmdbTable known = tables.of(table);
     Limits.ALL.checkKey(key);
     checkDurability(durability);
@@ -177,6 +188,9 @@ public final class LmdbEngine implements StorageEngine {
   @Override
   public void sync() {
     environment.checkOpen();
+    if (isReadOnly()) {
+      return;
+    }
     if (!syncs) {
       throw unsupportedSync();
     }
@@ -255,7 +269,7 @@ public final class LmdbEngine implements StorageEngine {
    */
   @Override
   public void compact() {
-    environment.checkOpen();
+    store.checkWritable();
   }
 
   @Override

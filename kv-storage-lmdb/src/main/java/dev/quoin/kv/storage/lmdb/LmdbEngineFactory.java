@@ -11,9 +11,9 @@ import java.util.Map;
 
 /**
  * Opens an {@link LmdbEngine} from named settings, which correspond to the methods of {@link
- * LmdbOptions.Builder}: {@code crash-safety} (power-loss, process-end), {@code write-map} and
- * {@code read-ahead} (true, false), {@code map-bytes}, {@code max-readers}, {@code max-tables},
- * {@code reader-wait-millis} and {@code long-read-millis}.
+ * LmdbOptions.Builder}: {@code crash-safety} (power-loss, process-end), {@code write-map}, {@code
+ * read-ahead} and {@code read-only} (true, false), {@code sync-interval-millis}, {@code map-bytes},
+ * {@code max-readers}, {@code max-tables}, {@code reader-wait-millis} and {@code long-read-millis}.
  */
 public final class LmdbEngineFactory implements StorageEngineFactory {
   private static final Map<String, CrashSafety> CRASH_SAFETY =
@@ -47,6 +47,8 @@ public final class LmdbEngineFactory implements StorageEngineFactory {
         .smallNumber("max-tables", options::maxTables)
         .number("reader-wait-millis", value -> options.readerWait(Duration.ofMillis(value)))
         .number("long-read-millis", value -> options.longRead(Duration.ofMillis(value)))
+        .flag("read-only", options::readOnly)
+        .number("sync-interval-millis", value -> options.syncInterval(Duration.ofMillis(value)))
         .end();
     return options.build();
   }

@@ -31,13 +31,15 @@ public final class LmdbOptions {
   final int maxTables;
   final Duration readerWait;
   final Duration longRead;
+  final boolean readOnly;
+  final Duration syncInterval;
 
   private LmdbOptions(Builder builder) {
     directory = builder.directory;
     platform = builder.platform;
     listener = builder.listener;
     crashSafety = builder.crashSafety;
-    writeMap = builder.writeMap;
+    writeMap = builder.writeMap && !builder.readOnly;
     readAhead = builder.readAhead;
     mapBytes =
         builder.mapBytes != 0
@@ -47,6 +49,8 @@ public final class LmdbOptions {
     maxTables = builder.maxTables;
     readerWait = builder.readerWait;
     longRead = builder.longRead;
+    readOnly = builder.readOnly;
+    syncInterval = builder.syncInterval;
   }
 
   /** Returns default options for an engine in {@code directory}, which is created if missing. */
@@ -63,7 +67,9 @@ public final class LmdbOptions {
   public static final class Builder {
     private final Path directory;
     private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.NONE;
+    private StorageListener listener = StorageListener.logging();
+    private boolean readOnly;
+    private Duration syncInterval = Duration.ofSeconds(1);
     private CrashSafety crashSafety = CrashSafety.POWER_LOSS;
     private boolean writeMap;
     private boolean readAhead = true;
@@ -83,7 +89,10 @@ public final class LmdbOptions {
       return this;
     }
 
-    /** Sets the listener for syncs, stalls, damage, failures and long reads. Default: none. */
+    /**
+     * Sets the listener for syncs, stalls, damage, failures and long reads. Default: {@link
+     * StorageListener#logging()}.
+     */
     public Builder listener(StorageListener value) {
       listener = StorageListener.guarded(value);
       return this;
@@ -150,6 +159,25 @@ public final class LmdbOptions {
     public Builder longRead(Duration value) {
       SettingsReader.inRange("longRead (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
       longRead = value;
+      return this;
+    }
+
+    /**
+     * Sets whether to open an existing store without changing any file, which also works on a
+     * read-only mount. Writes then fail with UNSUPPORTED. Default: false.
+     */
+    public Builder readOnly(boolean value) {
+      readOnly = value;
+      return this;
+    }
+
+    /**
+     * Sets the time after which a background task syncs buffered writes, up to one day. Zero turns
+     * the task off, as does {@link CrashSafety#PROCESS_END}. Default: 1 s.
+     */
+    public Builder syncInterval(Duration value) {
+      SettingsReader.inRange("syncInterval (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
+      syncInterval = value;
       return this;
     }
 

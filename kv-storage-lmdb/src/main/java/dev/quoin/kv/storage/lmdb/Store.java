@@ -61,26 +61,23 @@ final class Store {
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
     this.committer =
-        new Committer(
-            env,
-            directory.path(),
-            new DiskSpaceGuard(files, directory.path(), options.writeMap),
-            options.platform.clock(),
-            options.listener);
+        new Committer(env, options, new DiskSpaceGuard(files, directory.path(), options.writeMap));
     this.queue = new WriteQueue(options.platform.scheduler(), committer::execute);
   }
 
   static Store open(LmdbOptions options) {
     FileStore files = options.platform.files();
     EngineDirectory directory =
-        EngineDirectory.open(files, options.directory, LmdbEngine.NAME, FORMAT);
+        options.readOnly
+            ? EngineDirectory.openReadOnly(files, options.directory, LmdbEngine.NAME, FORMAT)
+            : EngineDirectory.open(files, options.directory, LmdbEngine.NAME, FORMAT);
     Environment environment = null;
     boolean opened = false;
     try {
       BootMarker bootMarker = new BootMarker(files, options.directory);
       boolean leftUnsynced = bootMarker.check();
       if (!directory.isFresh()) {
-        new DataFile(files, options.directory).check();
+        new DataFile(files, options.directory).check(options.readOnly);
         new OpenMarker(options.directory).check();
       }
       environment = openEnvironment(options);
@@ -117,6 +114,11 @@ final class Store {
         options.crashSafety == CrashSafety.POWER_LOSS
             ? EnvFlags.MDB_NOMETASYNC
             : EnvFlags.MDB_NOSYNC);
+    if (options.readOnly) {
+      // The directory lock excludes writers, so LMDB need not register readers in its lock file.
+      flags.add(EnvFlags.MDB_RDONLY_ENV);
+      flags.add(EnvFlags.MDB_NOLOCK);
+    }
     if (options.writeMap) {
       flags.add(EnvFlags.MDB_WRITEMAP);
     }
@@ -137,6 +139,9 @@ final class Store {
     Env<NativeBytes> env = environment.env();
     env.readerCheck();
     tables.openAll();
+    if (options.readOnly) {
+      return;
+    }
     if (directory.isFresh() || leftUnsynced) {
       env.sync(true);
       files.syncDirectory(directory.path());
@@ -174,6 +179,17 @@ final class Store {
 
   WriteQueue queue() {
     return queue;
+  }
+
+  boolean isReadOnly() {
+    return options.readOnly;
+  }
+
+  void checkWritable() {
+    environment.checkOpen();
+    if (options.readOnly) {
+      throw directory.readOnlyFailure();
+    }
   }
 
   /** Returns whether commits are synced, which SYNC durability requires. */
@@ -327,6 +343,7 @@ final class Store {
       environment.close(() -> {}); // Waits until the first caller has finished closing.
       return;
     }
+    committer.disableBackgroundSync();
     try {
       environment.close(this::shutDown);
     } finally {
@@ -338,7 +355,7 @@ final class Store {
   private void shutDown() {
     views.abandon();
     readers.close();
-    if (committer.isBroken()) {
+    if (options.readOnly || committer.isBroken()) {
       return;
     }
     committer.syncInGate(0);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -47,7 +48,7 @@ final class DiskSpaceGuard {
   private final FileStore files;
   private final Path directory;
   private final Clock clock;
-  private final SpaceReserve reserve;
+  private final @Nullable SpaceReserve reserve;
 
   /** Supplies the number of memtable bytes that are not yet flushed. */
   private final LongSupplier unflushed;
@@ -57,14 +58,14 @@ final class DiskSpaceGuard {
 
   private volatile long nextCheckNanos;
 
-  DiskSpaceGuard(FileStore files, Path directory, Clock clock, LongSupplier unflushed) {
-    this.files = files;
-    this.directory = directory;
-    this.clock = clock;
+  DiskSpaceGuard(RocksOptions options, LongSupplier unflushed) {
+    this.files = options.platform().files();
+    this.directory = options.directory();
+    this.clock = options.platform().clock();
     this.unflushed = unflushed;
     this.nextCheckNanos = clock.nanos();
     try {
-      this.reserve = new SpaceReserve(files, directory, RESERVE_BYTES);
+      this.reserve = options.readOnly() ? null : new SpaceReserve(files, directory, RESERVE_BYTES);
     } catch (IOException e) {
       throw failed(e);
     }
@@ -118,7 +119,7 @@ final class DiskSpaceGuard {
     long start = clock.nanos();
     try {
       while (usableBytes() < MIN_FREE_BYTES) {
-        if (!reserve.giveWay()) {
+        if (reserve == null || !reserve.giveWay()) {
           if (clock.nanos() - start > TIMEOUT_NANOS) {
             throw noSpace(MIN_FREE_BYTES);
           }
@@ -162,7 +163,9 @@ final class DiskSpaceGuard {
 
   private void restoreReserve() {
     try {
-      reserve.restore();
+      if (reserve != null) {
+        reserve.restore();
+      }
     } catch (IOException e) {
       throw failed(e);
     }

@@ -17,7 +17,7 @@ record InitialDiskState(long usableBytes, long logBytes) {
 
   static InitialDiskState of(FileStore files, Path directory) throws IOException {
     long logs = 0;
-    for (Path log : LogRepair.logs(files, directory)) {
+    for (Path log : WriteAheadLogs.list(files, directory)) {
       logs += files.size(log);
     }
     return new InitialDiskState(files.usableBytes(directory), logs);

@@ -70,11 +70,15 @@ record LogExtent(long first, long next, long end) {
   }
 
   /**
-   * Returns whether a record that starts after offset {@code from} has a sequence number of at most
-   * {@code sequence}. Record boundaries are unknown after corruption, so every offset is tried.
+   * Returns whether a record that starts at or after offset {@code from} has a sequence number of
+   * at most {@code sequence}. Record boundaries are unknown after corruption, so every offset is
+   * tried.
    */
-  static boolean hasRecordAfter(StorageFile log, long from, long sequence) throws IOException {
+  static boolean hasRecordFrom(StorageFile log, long from, long sequence) throws IOException {
     ByteBuffer block = newBlock();
+    if (fill(block, log, from) && startsWithDamagedRecord(block, sequence)) {
+      return true;
+    }
     int offset = (int) (from % BLOCK_BYTES) + 1;
     for (long blockStart = from - from % BLOCK_BYTES;
         fill(block, log, blockStart);
@@ -92,6 +96,21 @@ record LogExtent(long first, long next, long end) {
       offset = 0;
     }
     return false;
+  }
+
+  /** Returns whether an invalid record is recognizable as one of those up to {@code sequence}. */
+  private static boolean startsWithDamagedRecord(ByteBuffer block, long sequence) {
+    if (block.limit() < HEADER_BYTES + BATCH_HEADER_BYTES) {
+      return false;
+    }
+    long recorded = block.getLong(HEADER_BYTES);
+    // If the number itself is damaged, the checksum matches again once the number is restored.
+    block.putLong(HEADER_BYTES, sequence + 1 - block.getInt(HEADER_BYTES + Long.BYTES));
+    return (recorded > 0 && recorded <= sequence) || fragmentLength(block, 0) >= 0;
+  }
+
+  boolean hasRecords() {
+    return first != NONE;
   }
 
   private LogExtent with(ByteBuffer batch, long newEnd) {

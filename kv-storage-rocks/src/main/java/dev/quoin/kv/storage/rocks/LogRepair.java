@@ -1,7 +1,7 @@
 package dev.quoin.kv.storage.rocks;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -9,10 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
 
 /**
  * Repairs the write-ahead logs after a crash, before RocksDB replays them.
@@ -25,109 +23,76 @@ import org.jspecify.annotations.Nullable;
  * point-in-time recovery stop there. Only RocksDB knows which logs are obsolete; it ignores those,
  * so truncating them is harmless.
  *
- * <p>If a missing write had been synced according to the {@link SyncMarker}, the store is reported
- * as damaged instead of being repaired.
+ * <p>Everything that is cut is first copied to a file, and reported to the listener.
  */
 final class LogRepair {
-  private static final Pattern LOG = Pattern.compile("\\d+\\.log");
+  private static final String CUT_PREFIX = "quoin.cut-";
+  private static final int MAX_CUT_FILES = 4;
 
   /** Enough 0xff bytes to form an invalid record header at any position in a block. */
   private static final int INVALID_RECORD_BYTES = 16;
 
   private final FileStore files;
-  private final SyncMarker.Content mark;
+  private final Path directory;
+  private final StorageListener listener;
 
-  /** The previously repaired log, its end offset, and whether it was truncated. */
-  private @Nullable Path previous;
-
-  private long end;
-  private boolean truncated;
-
-  /** The next expected sequence number, or {@link LogExtent#NONE} if unknown. */
-  private long next = LogExtent.NONE;
-
-  private LogRepair(FileStore files, SyncMarker.Content mark) {
-    this.files = files;
-    this.mark = mark;
+  LogRepair(RocksOptions options) {
+    this.files = options.platform().files();
+    this.directory = options.directory();
+    this.listener = options.listener();
   }
 
-  /**
-   * Repairs and syncs the logs in a directory.
-   *
-   * @return the sequence number that RocksDB must reach when it replays the logs, or 0 if unknown
-   * @throws KvException DAMAGED if a synced write is missing
-   */
-  static long run(FileStore files, Path directory, SyncMarker.Content mark) throws IOException {
-    LogRepair repair = new LogRepair(files, mark);
-    boolean endKnown = false;
-    Path newest = directory;
-    for (Path log : logs(files, directory)) {
-      if (number(log) >= mark.log()) {
-        endKnown = repair.add(log);
-        newest = log;
+  /** Repairs and syncs logs that contain every synced write. */
+  void run(WriteAheadLogs found) throws IOException {
+    WriteAheadLogs.Log previous = null;
+    boolean abandoned = false;
+    for (WriteAheadLogs.Log log : found.logs()) {
+      if (previous != null && log.afterGap()) {
+        stopReplayAt(previous.path(), previous.intact().end());
+        abandoned |= log.intact().first() > Math.max(previous.intact().next(), found.synced() + 1);
       }
-    }
-    if (endKnown && repair.next <= mark.synced()) {
-      throw damaged(newest, repair.end, mark);
-    }
-    return endKnown ? mark.synced() : 0;
-  }
-
-  /** Returns the logs in a directory, oldest first. */
-  static List<Path> logs(FileStore files, Path directory) throws IOException {
-    return files.list(directory).stream()
-        .filter(file -> LOG.matcher(String.valueOf(file.getFileName())).matches())
-        .sorted(Comparator.comparingLong(LogRepair::number))
-        .toList();
-  }
-
-  static long number(Path log) {
-    String name = String.valueOf(log.getFileName());
-    return Long.parseLong(name.substring(0, name.indexOf('.')));
-  }
-
-  /** Repairs one log and returns whether its last sequence number is known. */
-  private boolean add(Path log) throws IOException {
-    if (number(log) == mark.log()) {
-      next = mark.start();
-    }
-    try (StorageFile file = files.open(log, OpenMode.WRITE)) {
-      LogExtent found = LogExtent.of(file);
-      boolean hasRecords = found.first() != LogExtent.NONE;
-      boolean intact = found.end() == file.size();
-      if (!intact && hasSyncedWriteAfter(log, file, found)) {
-        throw damaged(log, found.end(), mark);
-      }
-      if (hasRecords && previous != null && (truncated || found.first() != next)) {
-        stopReplayAt(previous, end);
-      }
-      if (!intact) {
-        file.resize(found.end());
-      }
-      if (file.size() > 0 || !intact) {
-        file.sync();
+      try (StorageFile file = files.open(log.path(), OpenMode.WRITE)) {
+        long cut = abandoned ? 0 : log.intact().end();
+        if (cut < log.size()) {
+          keepTail(file, cut);
+          file.resize(log.intact().end());
+          listener.tailCut(log.path().toString(), log.size() - cut);
+        }
+        if (log.size() > 0) {
+          file.sync();
+        }
       }
       previous = log;
-      end = found.end();
-      truncated = !intact;
-      next = hasRecords ? found.next() : next;
-      return hasRecords || (number(log) == mark.log() && next != LogExtent.NONE);
     }
   }
 
-  /**
-   * Returns whether a synced write lies beyond the intact prefix of the log. If the prefix gives no
-   * sequence number, searches the records after the corruption.
-   */
-  private boolean hasSyncedWriteAfter(Path log, StorageFile file, LogExtent found)
-      throws IOException {
-    long missing = found.next();
-    if (missing == LogExtent.NONE && number(log) == mark.log()) {
-      missing = mark.start();
+  private void keepTail(StorageFile log, long from) throws IOException {
+    Path copy =
+        directory.resolve(
+            CUT_PREFIX
+                + String.format(Locale.ROOT, "%012d-%d", WriteAheadLogs.number(log.path()), from));
+    if (files.exists(copy) && files.size(copy) >= log.size() - from) {
+      return; // An interrupted recovery already made the copy.
     }
-    return missing != LogExtent.NONE
-        ? missing <= mark.synced()
-        : LogExtent.hasRecordAfter(file, found.end(), mark.synced());
+    files.delete(copy);
+    List<Path> older =
+        files.list(directory).stream()
+            .filter(file -> String.valueOf(file.getFileName()).startsWith(CUT_PREFIX))
+            .toList();
+    for (int i = 0; i <= older.size() - MAX_CUT_FILES; i++) {
+      files.delete(older.get(i));
+    }
+    try (StorageFile target = files.open(copy, OpenMode.CREATE)) {
+      ByteBuffer chunk = ByteBuffer.allocate(LogExtent.BLOCK_BYTES);
+      for (long at = from; log.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+        target.write(chunk.flip(), at - from);
+      }
+      target.sync();
+    } catch (DiskFullException e) {
+      files.delete(copy);
+      listener.hint("the disk is too full to keep a copy of the unsynced tail of " + log.path());
+    }
+    files.syncDirectory(directory);
   }
 
   private void stopReplayAt(Path log, long position) throws IOException {
@@ -137,12 +102,5 @@ final class LogRepair {
       file.write(ByteBuffer.wrap(invalidRecord), position);
       file.sync();
     }
-  }
-
-  private static KvException damaged(Path log, long position, SyncMarker.Content mark) {
-    return KvException.notApplied(
-        ErrorCode.DAMAGED,
-        "write-ahead log %s is damaged or truncated at offset %s, although it was synced up to sequence number %s; restore the store from a checkpoint"
-            .formatted(log, position, mark.synced()));
   }
 }

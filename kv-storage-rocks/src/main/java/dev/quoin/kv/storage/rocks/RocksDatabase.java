@@ -45,20 +45,31 @@ record RocksDatabase(
 
   /** Opens the database, or creates it if {@code fresh}. */
   static RocksDatabase open(
-      RocksOptions options, boolean fresh, RocksResources resources, InitialDiskState disk)
+      RocksOptions options,
+      boolean fresh,
+      RocksResources resources,
+      InitialDiskState disk,
+      WriteAheadLogs logs)
       throws RocksDBException {
     NativeObjects natives = new NativeObjects();
     boolean opened = false;
     try {
       ColumnFamilyOptions tables = tableOptions(options, resources, disk, natives);
       DBOptions database = databaseOptions(options, fresh, resources, disk, natives);
+      if (options.readOnly() && logs.needRepair()) {
+        database.setWalFilter(natives.own(new ReplayFilter(logs)));
+      }
       String path = options.directory().toString();
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (byte[] name : fresh ? List.of(RocksDB.DEFAULT_COLUMN_FAMILY) : families(path)) {
         families.add(new ColumnFamilyDescriptor(name, tables));
       }
       List<ColumnFamilyHandle> handles = new ArrayList<>();
-      RocksDB db = natives.own(RocksDB.open(database, path, families, handles));
+      RocksDB db =
+          natives.own(
+              options.readOnly()
+                  ? RocksDB.openReadOnly(database, path, families, handles)
+                  : RocksDB.open(database, path, families, handles));
       opened = true;
       return new RocksDatabase(db, handles, tables, natives);
     } finally {

@@ -58,6 +58,7 @@ public final class RocksEngine implements StorageEngine {
   private final RocksMaintenance maintenance;
   private final TombstoneSweeper sweeper;
   private final RocksWriter writer;
+  private final RocksSync syncs;
   private final ReadOptions readLatest;
   private final CloseGate gate;
   private final OpenResources openResources;
@@ -70,7 +71,7 @@ public final class RocksEngine implements StorageEngine {
       EngineDirectory directory,
       RocksResources resources,
       RocksDatabase database,
-      SyncMarker mark,
+      @Nullable SyncMarker mark,
       WriteHealth health)
       throws RocksDBException {
     this.options = options;
@@ -81,12 +82,9 @@ public final class RocksEngine implements StorageEngine {
     this.db = database.db();
     this.gate = new CloseGate(toString());
     this.openResources = new OpenResources(gate);
-    RocksSync syncs =
-        new RocksSync(db, mark, health, options.platform().clock(), options.listener());
+    this.syncs = new RocksSync(this, options, db, mark, health);
     this.clock = options.platform().clock();
-    this.space =
-        new DiskSpaceGuard(
-            options.platform().files(), options.directory(), clock, this::unflushedBytes);
+    this.space = new DiskSpaceGuard(options, this::unflushedBytes);
     this.writer = new RocksWriter(database, options.externalLog(), health, syncs, space);
     this.readLatest = database.natives().own(new ReadOptions());
     this.tables = new RocksTables(this, database, health, space);
@@ -146,6 +144,16 @@ public final class RocksEngine implements StorageEngine {
   @Override
   public void keepRoomFor(Table table) {
     checkOwned(table).allowReservedSpace();
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return options.readOnly();
+  }
+
+  @Override
+  public void disableBackgroundSync() {
+    syncs.disableBackgroundSync();
   }
 
   @Override
@@ -331,6 +339,7 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void close() {
+    syncs.disableBackgroundSync();
     maintenance.cancelCompaction();
     synchronized (closeLock) {
       if (gate.close()) {
@@ -375,7 +384,9 @@ public final class RocksEngine implements StorageEngine {
   }
 
   void onSlowScan(RocksTable table) {
-    sweeper.sweepSoon(table);
+    if (health.isWritable()) {
+      sweeper.sweepSoon(table);
+    }
   }
 
   boolean isClosed() {

@@ -7,13 +7,15 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /**
  * Opens a {@link RocksEngine} from named settings: {@code compression} (none, lz4), {@code
- * external-log} (true, false), {@code table-buffer-bytes}, {@code block-bytes}, {@code
- * bloom-bits-per-key}, {@code max-open-files} and {@code background-jobs}. Each setting corresponds
- * to the {@link RocksOptions.Builder} method of the same name.
+ * external-log} and {@code read-only} (true, false), {@code sync-interval-millis}, {@code
+ * table-buffer-bytes}, {@code block-bytes}, {@code bloom-bits-per-key}, {@code max-open-files} and
+ * {@code background-jobs}. Each setting corresponds to the {@link RocksOptions.Builder} method of
+ * the same name.
  */
 public final class RocksEngineFactory implements StorageEngineFactory {
   private static final Map<String, Compression> COMPRESSION =
@@ -49,6 +51,8 @@ public final class RocksEngineFactory implements StorageEngineFactory {
         .smallNumber("bloom-bits-per-key", options::bloomBitsPerKey)
         .smallNumber("max-open-files", options::maxOpenFiles)
         .smallNumber("background-jobs", options::backgroundJobs)
+        .flag("read-only", options::readOnly)
+        .number("sync-interval-millis", value -> options.syncInterval(Duration.ofMillis(value)))
         .end();
     return options.build();
   }

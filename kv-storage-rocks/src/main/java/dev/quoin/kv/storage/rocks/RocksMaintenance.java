@@ -59,6 +59,9 @@ final class RocksMaintenance {
   }
 
   void sync() {
+    if (options.readOnly()) {
+      return;
+    }
     health.check();
     if (!options.externalLog()) {
       syncs.sync();
@@ -82,7 +85,7 @@ final class RocksMaintenance {
    * otherwise gain a small file each time, because background compaction never gets to finish.
    */
   void flushOnClose() {
-    if (!health.isHealthy()) {
+    if (!health.isWritable()) {
       return;
     }
     if (!space.hasSpaceToFlush()) {
@@ -118,7 +121,7 @@ final class RocksMaintenance {
    */
   void verify() {
     try {
-      if (health.isHealthy() && space.hasSpaceToFlush()) {
+      if (health.isWritable() && space.hasSpaceToFlush()) {
         tables.flush();
       }
       db.verifyChecksum();

@@ -21,11 +21,16 @@ final class RocksOpener {
   static RocksEngine open(RocksOptions options, String name, int format) {
     FileStore files = options.platform().files();
     try {
-      DiskSpaceGuard.beforeOpening(files, options.directory());
+      if (!options.readOnly()) {
+        DiskSpaceGuard.beforeOpening(files, options.directory());
+      }
     } catch (IOException e) {
       throw openFailed(options, e);
     }
-    EngineDirectory directory = EngineDirectory.open(files, options.directory(), name, format);
+    EngineDirectory directory =
+        options.readOnly()
+            ? EngineDirectory.openReadOnly(files, options.directory(), name, format)
+            : EngineDirectory.open(files, options.directory(), name, format);
     boolean opened = false;
     try {
       RocksEngine engine = open(options, directory);
@@ -58,19 +63,30 @@ final class RocksOpener {
   }
 
   private static RocksEngine open(RocksOptions options, EngineDirectory directory) {
-    WriteHealth health = new WriteHealth(options.directory(), options.listener());
+    WriteHealth health = new WriteHealth(directory, options.readOnly(), options.listener());
     RocksResources resources = RocksResources.acquire(options.resources());
     RocksDatabase database = null;
     boolean opened = false;
     try {
       FileStore files = options.platform().files();
       SyncMarker.Content previous = SyncMarker.read(files, options.directory());
-      long expected = LogRepair.run(files, options.directory(), previous);
+      WriteAheadLogs logs = WriteAheadLogs.read(files, options.directory(), previous);
+      logs.damage().forEach(RocksOpener::rejectDamaged);
+      if (!options.readOnly()) {
+        new LogRepair(options).run(logs);
+      }
       InitialDiskState disk = InitialDiskState.of(files, options.directory());
-      database = RocksDatabase.open(options, directory.isFresh(), resources, disk);
+      database = RocksDatabase.open(options, directory.isFresh(), resources, disk, logs);
+      long latest = database.db().getLatestSequenceNumber();
+      if (latest < logs.expected()) {
+        rejectDamaged(
+            "the store in %s was recovered only up to sequence number %s, although it was synced up to %s"
+                .formatted(options.directory(), latest, logs.expected()));
+      }
       SyncMarker mark =
-          openSyncMarker(
-              options, database, expected, disk.isTooFullToFlushLogs() ? previous : null);
+          options.readOnly()
+              ? null
+              : openSyncMarker(options, database, disk.isTooFullToFlushLogs() ? previous : null);
       RocksEngine engine = new RocksEngine(options, directory, resources, database, mark, health);
       opened = true;
       return engine;
@@ -92,31 +108,21 @@ final class RocksOpener {
   }
 
   /**
-   * Checks that recovery reached sequence number {@code expected}, and records that all recovered
-   * writes are durable.
+   * Records that all recovered writes are durable.
    *
    * @param kept the marker's previous content if recovery kept the old logs, or null if it flushed
    *     them to table files
    */
   private static SyncMarker openSyncMarker(
-      RocksOptions options,
-      RocksDatabase database,
-      long expected,
-      SyncMarker.@Nullable Content kept)
+      RocksOptions options, RocksDatabase database, SyncMarker.@Nullable Content kept)
       throws IOException {
     FileStore files = options.platform().files();
     long latest = database.db().getLatestSequenceNumber();
-    if (latest < expected) {
-      throw KvException.notApplied(
-          ErrorCode.DAMAGED,
-          "the store in %s was recovered only up to sequence number %s, although it was synced up to %s; restore it from a checkpoint"
-              .formatted(options.directory(), latest, expected));
-    }
-    List<Path> logs = LogRepair.logs(files, options.directory());
+    List<Path> logs = WriteAheadLogs.list(files, options.directory());
     SyncMarker.Content content =
         kept == null
             ? new SyncMarker.Content(
-                LogRepair.number(logs.get(logs.size() - 1)), latest + 1, latest)
+                WriteAheadLogs.number(logs.get(logs.size() - 1)), latest + 1, latest)
             : new SyncMarker.Content(kept.log(), kept.start(), latest);
     return database
         .natives()
@@ -128,5 +134,10 @@ final class RocksOpener {
       options.listener().damaged(String.valueOf(failure.getMessage()));
     }
     return failure;
+  }
+
+  private static void rejectDamaged(String damage) {
+    throw KvException.notApplied(
+        ErrorCode.DAMAGED, damage + "; restore the store from a backup, or run kv salvage");
   }
 }

@@ -4,6 +4,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ public final class RocksOptions {
     LZ4
   }
 
+  private static final long MAX_DURATION_MILLIS = 86_400_000;
+
   private final Path directory;
   private final Platform platform;
   private final StorageListener listener;
@@ -31,6 +34,8 @@ public final class RocksOptions {
   private final int bloomBitsPerKey;
   private final int maxOpenFiles;
   private final int backgroundJobs;
+  private final boolean readOnly;
+  private final Duration syncInterval;
 
   private RocksOptions(Builder from) {
     directory = from.directory;
@@ -44,6 +49,8 @@ public final class RocksOptions {
     bloomBitsPerKey = from.bloomBitsPerKey;
     maxOpenFiles = from.maxOpenFiles;
     backgroundJobs = from.backgroundJobs;
+    readOnly = from.readOnly;
+    syncInterval = from.syncInterval;
   }
 
   /** Returns default options for an engine in {@code directory}, which is created if missing. */
@@ -100,11 +107,21 @@ public final class RocksOptions {
     return backgroundJobs;
   }
 
+  boolean readOnly() {
+    return readOnly;
+  }
+
+  Duration syncInterval() {
+    return syncInterval;
+  }
+
   /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
     private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.NONE;
+    private StorageListener listener = StorageListener.logging();
+    private boolean readOnly;
+    private Duration syncInterval = Duration.ofSeconds(1);
     private @Nullable RocksResources resources;
     private Compression compression = Compression.LZ4;
     private boolean externalLog;
@@ -129,7 +146,7 @@ public final class RocksOptions {
 
     /**
      * Sets the listener for syncs, manual compactions, damage and failures. Background compactions
-     * and write stalls appear only in the statistics. Default: none.
+     * and write stalls appear only in the statistics. Default: {@link StorageListener#logging()}.
      */
     public Builder listener(StorageListener value) {
       listener = StorageListener.guarded(Objects.requireNonNull(value, "listener"));
@@ -193,6 +210,25 @@ public final class RocksOptions {
      */
     public Builder backgroundJobs(int value) {
       backgroundJobs = (int) SettingsReader.inRange("backgroundJobs", value, 2, 256);
+      return this;
+    }
+
+    /**
+     * Sets whether to open an existing store without changing any file, which also works on a
+     * read-only mount. Writes then fail with UNSUPPORTED. Default: false.
+     */
+    public Builder readOnly(boolean value) {
+      readOnly = value;
+      return this;
+    }
+
+    /**
+     * Sets the time after which a background task syncs buffered writes, up to one day. Zero turns
+     * the task off, as does {@link #externalLog}. Default: 1 s.
+     */
+    public Builder syncInterval(Duration value) {
+      SettingsReader.inRange("syncInterval (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
+      syncInterval = value;
       return this;
     }
 

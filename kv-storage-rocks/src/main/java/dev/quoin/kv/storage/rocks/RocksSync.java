@@ -3,21 +3,24 @@ package dev.quoin.kv.storage.rocks;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.GroupSync;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
  * Group commit for the write-ahead log. Writes go to RocksDB unsynced, and one sync of the log then
  * covers all waiting writers. RocksDB's built-in group commit forms smaller groups and needs more
- * hand-offs between threads.
+ * hand-offs between threads. A background task syncs the writes that nobody waits for.
  */
 final class RocksSync {
   private final RocksDB db;
-  private final SyncMarker mark;
+  private final @Nullable SyncMarker mark;
+  private final BackgroundTask background;
   private final WriteHealth health;
   private final Clock clock;
   private final StorageListener listener;
@@ -26,13 +29,50 @@ final class RocksSync {
   /** Replaced after a disk-full error, because a {@link GroupSync} never retries a failure. */
   private volatile GroupSync group = new GroupSync(written::get, this::syncNow, 0);
 
+  /** Creates the group commit. A read-only engine has no {@code mark}. */
   RocksSync(
-      RocksDB db, SyncMarker mark, WriteHealth health, Clock clock, StorageListener listener) {
+      RocksEngine engine,
+      RocksOptions options,
+      RocksDB db,
+      @Nullable SyncMarker mark,
+      WriteHealth health) {
     this.db = db;
     this.mark = mark;
     this.health = health;
-    this.clock = clock;
-    this.listener = listener;
+    this.clock = options.platform().clock();
+    this.listener = options.listener();
+    this.background =
+        new BackgroundTask(
+            options.platform().scheduler(),
+            options.syncInterval(),
+            () -> engine.runInGate(this::syncInBackground),
+            listener::backgroundFailed);
+    if (options.syncInterval().isZero() || options.externalLog()) {
+      background.close();
+    }
+  }
+
+  /** Schedules a sync of the log and the marker, unless one is pending. */
+  void syncLater() {
+    background.request();
+  }
+
+  void disableBackgroundSync() {
+    background.close();
+  }
+
+  private void syncInBackground() {
+    if (mark == null || !health.isWritable()) {
+      return;
+    }
+    if (mark.synced() < db.getLatestSequenceNumber()) {
+      sync();
+    }
+    try {
+      mark.sync();
+    } catch (IOException e) {
+      markerFailed(e);
+    }
   }
 
   /** Blocks until every write that completed before this call is durable. */
@@ -65,9 +105,15 @@ final class RocksSync {
    */
   private void updateMarker(long sequence) {
     try {
-      mark.advance(sequence);
+      if (mark != null) {
+        mark.advance(sequence);
+      }
     } catch (IOException e) {
-      listener.hint("cannot record the synced position of the write-ahead log: " + e);
+      markerFailed(e);
     }
+  }
+
+  private void markerFailed(IOException e) {
+    listener.hint("cannot record the synced position of the write-ahead log: " + e);
   }
 }

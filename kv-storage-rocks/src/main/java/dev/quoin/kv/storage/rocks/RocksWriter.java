@@ -100,6 +100,7 @@ final class RocksWriter {
 
   private void syncIfRequested(Durability durability) {
     health.writeSucceeded();
+    syncs.syncLater();
     if (durability == Durability.SYNC) {
       syncs.sync();
     }

@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
  * damage from writes that never reached the disk, which look the same in the log.
  *
  * <p>The file is written after each sync of the log, so it never overstates the synced position.
- * The file itself is synced at most once a second, because that costs as much as syncing the log;
- * after a power loss it may therefore be a second behind. It fits in one sector and is overwritten
- * in place.
+ * The file itself is synced only once a second and by the background sync, because that costs as
+ * much as syncing the log; after a power loss it may therefore be a second behind. It fits in one
+ * sector and is overwritten in place.
  */
 final class SyncMarker implements AutoCloseable {
   private static final String NAME = "quoin.synced";
@@ -86,13 +86,22 @@ final class SyncMarker implements AutoCloseable {
     }
   }
 
-  /** Records that all writes up to sequence number {@code synced} are durable. Not thread-safe. */
-  void advance(long synced) throws IOException {
+  /** Records that all writes up to sequence number {@code synced} are durable. */
+  synchronized void advance(long synced) throws IOException {
     write(new Content(content.log, content.start, synced));
     if (clock.nanos() - syncedAt >= SYNC_EVERY_NANOS) {
-      file.sync();
-      syncedAt = clock.nanos();
+      sync();
     }
+  }
+
+  synchronized long synced() {
+    return content.synced;
+  }
+
+  /** Makes the marker itself durable. */
+  synchronized void sync() throws IOException {
+    file.sync();
+    syncedAt = clock.nanos();
   }
 
   @Override

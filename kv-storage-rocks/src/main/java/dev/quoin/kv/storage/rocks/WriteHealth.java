@@ -5,7 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FailureLatch;
-import java.nio.file.Path;
+import dev.quoin.kv.spi.storage.EngineDirectory;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -19,7 +19,8 @@ import org.rocksdb.RocksDBException;
  * resumes.
  */
 final class WriteHealth {
-  private final Path directory;
+  private final EngineDirectory directory;
+  private final boolean readOnly;
   private final String description;
   private final StorageListener listener;
   private final FailureLatch latch;
@@ -30,21 +31,25 @@ final class WriteHealth {
    */
   private volatile boolean diskFull;
 
-  WriteHealth(Path directory, StorageListener listener) {
+  WriteHealth(EngineDirectory directory, boolean readOnly, StorageListener listener) {
+    this.readOnly = readOnly;
     this.directory = directory;
-    this.description = "engine rocks at " + directory;
+    this.description = "engine rocks at " + directory.path();
     this.listener = listener;
     this.latch = new FailureLatch(description);
     latch.onFailure(this::notifyListener);
   }
 
-  /** If an earlier write failed, throws a NOT_APPLIED exception with that failure's code. */
+  /** Throws a NOT_APPLIED exception if the engine is read-only or an earlier write failed. */
   void check() {
+    if (readOnly) {
+      throw directory.readOnlyFailure();
+    }
     latch.check(Outcome.NOT_APPLIED);
   }
 
-  boolean isHealthy() {
-    return latch.failure() == null;
+  boolean isWritable() {
+    return !readOnly && latch.failure() == null;
   }
 
   /** Records a failed write and returns the exception to throw. */
@@ -103,7 +108,7 @@ final class WriteHealth {
     if (failure.code() == ErrorCode.DAMAGED) {
       listener.damaged(String.valueOf(failure.getMessage()));
     } else if (failure.code() == ErrorCode.IO_ERROR) {
-      listener.deviceFailed(directory, failure);
+      listener.deviceFailed(directory.path(), failure);
     }
   }
 }

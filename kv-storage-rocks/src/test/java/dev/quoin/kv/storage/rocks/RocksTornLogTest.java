@@ -4,11 +4,15 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +20,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +44,7 @@ class RocksTornLogTest {
 
   @BeforeEach
   void writeAndStayOpen() throws IOException {
-    running = RocksEngine.open(RocksOptions.at(dir.resolve("running")));
+    running = RocksEngine.open(RocksOptions.builder(running()).syncInterval(Duration.ZERO).build());
     Table table = running.table("t");
     for (int i = 0; i < ALL; i++) {
       boolean synced = i < SYNCED;
@@ -100,13 +108,78 @@ class RocksTornLogTest {
     assertThat(found(copy)).isBetween(SYNCED, ALL - 1);
   }
 
+  @Test
+  void aReadOnlyOpenSeesWhatRecoveryKeepsAndChangesNoFile() throws IOException {
+    for (long at : new long[] {syncedBytes, 32_768, 40_000}) {
+      Path copy = copy();
+      overwrite(log(copy), at, new byte[4096]);
+      Map<Path, Bytes> before = contents(copy);
+      RocksOptions readOnly = RocksOptions.builder(copy).readOnly(true).build();
+      int seen = found(readOnly);
+      try (RocksEngine engine = RocksEngine.open(readOnly);
+          Snapshot snapshot = engine.snapshot()) {
+        Table table = engine.table("t");
+        engine.verify();
+        assertThat(snapshot.get(table, utf8("00000001"))).isEqualTo(utf8("x"));
+        assertThat(engine.statistics().diskBytes()).isPositive();
+        for (Runnable write :
+            List.<Runnable>of(
+                () -> engine.delete(table, utf8("k"), Durability.BUFFERED),
+                () -> engine.table("new"),
+                () -> engine.dropTable(table),
+                engine::compact)) {
+          assertThatThrownBy(write::run)
+              .isInstanceOfSatisfying(
+                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+        }
+      }
+      assertThat(contents(copy)).isEqualTo(before);
+      assertThat(found(copy)).isEqualTo(seen);
+    }
+  }
+
+  @Test
+  void theLastFourCutTailsAreKeptAndAllAreReported() throws IOException {
+    Path copy = copy();
+    List<Long> cuts = new ArrayList<>();
+    StorageListener listener =
+        new StorageListener() {
+          @Override
+          public void tailCut(String file, long bytes) {
+            cuts.add(bytes);
+          }
+        };
+    for (int i = 0; i < 6; i++) {
+      Files.writeString(log(copy), "tail " + i, StandardOpenOption.APPEND);
+      assertThat(found(RocksOptions.builder(copy).listener(listener).build())).isEqualTo(ALL);
+    }
+    Map<Path, Bytes> kept = contents(copy);
+    kept.keySet().removeIf(file -> !file.toString().contains("quoin.cut-"));
+    assertThat(kept.values())
+        .map(Bytes::toUtf8)
+        .containsExactly("tail 2", "tail 3", "tail 4", "tail 5");
+    assertThat(cuts).hasSize(6).containsOnly(6L);
+  }
+
+  private static Map<Path, Bytes> contents(Path directory) throws IOException {
+    Map<Path, Bytes> contents = new TreeMap<>();
+    for (Path file : Platform.system().files().list(directory)) {
+      contents.put(file, Bytes.copyOf(Files.readAllBytes(file)));
+    }
+    return contents;
+  }
+
   private Path running() {
     return dir.resolve("running");
   }
 
   /** Opens a store, and returns how many writes it holds: the first ones, without a gap. */
   private static int found(Path directory) {
-    try (RocksEngine engine = RocksEngine.open(RocksOptions.at(directory));
+    return found(RocksOptions.at(directory));
+  }
+
+  private static int found(RocksOptions options) {
+    try (RocksEngine engine = RocksEngine.open(options);
         Cursor cursor = engine.scan(engine.table("t"), ScanRange.all())) {
       int count = 0;
       for (; cursor.next(); count++) {
