@@ -203,8 +203,7 @@ final class Compactor {
   private List<Segment> chooseNow(CompactionPlan plan) {
     List<Segment> chosen =
         plan.byGarbage(idle ? garbageRatio : busyGarbageRatio, minGarbageBytes());
-    boolean disorderly =
-        disorder.count() > Math.max(1000, EngineParts.entries(context.tables()) / 2);
+    boolean disorderly = disorder.count() > Math.max(1000, context.tables().entries() / 2);
     if (chosen.isEmpty() && disorderly) {
       chosen = plan.byDisorder();
       if (chosen.isEmpty()) {

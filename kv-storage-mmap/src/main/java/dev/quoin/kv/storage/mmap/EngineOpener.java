@@ -280,7 +280,7 @@ final class EngineOpener {
         new IndexBudget(
             options.indexMemoryBytes(),
             () -> EngineParts.indexBytes(tables, merger, delta) + merger.latest().bytes(),
-            () -> EngineParts.entries(tables),
+            tables::entries,
             listener);
     Overwrites overwrites =
         new Overwrites(

@@ -66,7 +66,7 @@ record EngineParts(
 
   EngineStatistics statistics() {
     overwrites.trySettle();
-    long entries = entries(tables);
+    long entries = tables.entries();
     long disk = 0;
     long live = 0;
     int count = 0;
@@ -111,13 +111,5 @@ record EngineParts(
       bytes += table.index.bytes();
     }
     return bytes;
-  }
-
-  static long entries(TableCatalog tables) {
-    long entries = 0;
-    for (MmapTable table : tables.all()) {
-      entries += table.index.entries();
-    }
-    return entries;
   }
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * independently, which keeps the pause to a few microseconds. A matching tag is confirmed by
  * comparing the key in the segment, which a put may leave for later.
  *
- * <p>Writers must hold the write lock; readers take no lock. Until its partition grows, an entry is
- * updated or marked as deleted in place and never shifted, so a concurrent probe cannot miss it. A
- * replaced array is never modified again. A reader that still uses it sees stale addresses, and
- * retries if one points to a retired segment.
+ * <p>Writers must hold the write lock; readers take no lock. Until its partition is resized, an
+ * entry is updated or marked as deleted in place and never shifted, so a concurrent probe cannot
+ * miss it. A replaced array is never modified again. A reader that still uses it sees stale
+ * addresses, and retries if one points to a retired segment.
  */
 public final class HashIndex {
   private static final int PARTITIONS = 1 << KeyHash.PARTITION_BITS;
@@ -42,6 +42,7 @@ public final class HashIndex {
   private final long[] @Nullable [] partitions = new long[PARTITIONS][];
   private final int[] used = new int[PARTITIONS];
   private final int[] live = new int[PARTITIONS];
+  private final int[] announced = new int[PARTITIONS];
   private volatile long entries;
   private volatile long slotsTotal;
 
@@ -258,10 +259,41 @@ public final class HashIndex {
     count(entries.length);
   }
 
-  private void insert(long hash, long address) {
+  /** Announces an insert to {@link #makeRoom}. Requires the write lock. */
+  public void announce(long hash) {
+    announced[partition(hash)]++;
+  }
+
+  /**
+   * Grows the partition of a hash so that its announced inserts allocate nothing. Requires the
+   * write lock.
+   */
+  public void makeRoom(long hash) {
+    int p = partition(hash);
+    int inserts = announced[p];
+    announced[p] = 0;
+    if (inserts > 0 && !hasRoom(p, inserts)) {
+      resize(p, live[p] + inserts);
+    }
+  }
+
+  /** Shrinks the partition of a hash if it is mostly empty. Requires the write lock. */
+  public void shrink(long hash) {
     int p = partition(hash);
     long[] slots = slots(p);
-    if (slots == null || (used[p] + 1) * 4L > slots.length * 3L) {
+    if (slots != null && slots.length > Math.max(2 * MIN_SLOTS, 4L * live[p])) {
+      resize(p, live[p]);
+    }
+  }
+
+  private boolean hasRoom(int p, int inserts) {
+    long[] slots = slots(p);
+    return slots != null && (used[p] + inserts) * 4L <= slots.length * 3L;
+  }
+
+  private void insert(long hash, long address) {
+    int p = partition(hash);
+    if (!hasRoom(p, 1)) {
       resize(p, live[p] + 1);
     }
     place(p, entry(hash, address));

@@ -9,15 +9,15 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.util.Arrays;
 
 /**
- * Rebuilds the hash indexes from records in any order. For each key, the record with the highest
- * sequence number wins. Tombstones stay in the index until all records have been added.
+ * Rebuilds the hash indexes from records in {@link ReplayOrder}. For each key, the record with the
+ * highest sequence number wins. A tombstone removes its key at once, so deleted keys take no
+ * memory.
  */
 public final class RecoveredIndex {
   private final TableCatalog tables;
   private final SegmentSet segments;
   private final long seed;
-  private long[] tombstones = new long[64];
-  private int tombstoneCount;
+
   private long lastSequence;
 
   public RecoveredIndex(TableCatalog tables, SegmentSet segments, long seed) {
@@ -42,34 +42,56 @@ public final class RecoveredIndex {
   private void add(
       Segment segment, int offset, long sequence, byte[] array, int keyAt, int keyLength) {
     observeSequence(sequence);
-    segment.observeSequence(sequence);
-    long shape = segment.shapeAt(offset);
-    boolean tombstone = segment.isTombstone(offset);
-    if (tombstone) {
-      segment.addTombstone(RecordFormat.size(shape));
+    if (!segment.header.ordered() && segment.lastSequence() == 0) {
+      segment.setBirthSequence(sequence - 1); // the header was written before this was known
     }
+    segment.observeSequence(sequence);
+    if (segment.isTombstone(offset)) {
+      segment.addTombstone(RecordFormat.size(segment.shapeAt(offset)));
+    }
+    apply(segment, offset, sequence, array, keyAt, keyLength);
+  }
+
+  /** Applies a tombstone ahead of its turn. It must still be added when its turn comes. */
+  void applyEarly(Segment segment, SegmentScanner tombstone) {
+    int keyLength = RecordFormat.keyLength(tombstone.shape());
+    apply(
+        segment,
+        tombstone.offset(),
+        tombstone.sequence(),
+        tombstone.array(),
+        tombstone.keyAt(),
+        keyLength);
+  }
+
+  long entries() {
+    return tables.entries();
+  }
+
+  private void apply(
+      Segment segment, int offset, long sequence, byte[] array, int keyAt, int keyLength) {
+    long shape = segment.shapeAt(offset);
     MmapTable table = tables.byId(RecordFormat.table(shape));
     if (table == null) {
       return; // the table was dropped
     }
     long hash = KeyHash.of(array, keyAt, keyLength, seed);
     long previous = table.index.find(hash, array, keyAt, keyLength);
-    long address = segment.address(offset);
+
     if (previous != 0) {
       Segment old = segmentOf(previous);
       int oldOffset = Address.offset(previous);
       if (old.sequenceAt(oldOffset) > sequence) {
         return;
       }
-      if (!old.isTombstone(oldOffset)) {
-        old.addLive(-RecordFormat.size(old.shapeAt(oldOffset)));
-      }
+      old.addLive(-RecordFormat.size(old.shapeAt(oldOffset)));
     }
-    table.index.put(hash, address, previous);
-    if (tombstone) {
-      remember(address);
-    } else {
+    if (!segment.isTombstone(offset)) {
+      table.index.put(hash, segment.address(offset), previous);
       segment.addLive(RecordFormat.size(shape));
+    } else if (previous != 0) {
+      table.index.remove(hash, previous);
+      table.index.shrink(hash);
     }
   }
 
@@ -79,36 +101,9 @@ public final class RecoveredIndex {
     add(segment, offset, segment.sequenceAt(offset), key, 0, key.length);
   }
 
-  private void remember(long tombstone) {
-    if (tombstoneCount == tombstones.length) {
-      tombstones = Arrays.copyOf(tombstones, tombstoneCount * 2);
-    }
-    tombstones[tombstoneCount++] = tombstone;
-  }
-
-  /** Removes the tombstones from the indexes. Call after all records have been added. */
-  void finish() {
-    for (int i = 0; i < tombstoneCount; i++) {
-      long address = tombstones[i];
-      Segment segment = segmentOf(address);
-      int offset = Address.offset(address);
-      MmapTable table = tables.byId(RecordFormat.table(segment.shapeAt(offset)));
-      byte[] key = segment.keyAt(offset);
-      long hash = KeyHash.of(key, 0, key.length, seed);
-      if (table != null && table.index.pointsTo(hash, address)) {
-        table.index.remove(hash, address);
-      }
-    }
-    tombstoneCount = 0;
-  }
-
   /** Returns the addresses of all entries, sorted by segment slot and offset. */
   public long[] addresses() {
-    long count = 0;
-    for (MmapTable table : tables.all()) {
-      count += table.index.entries();
-    }
-    long[] addresses = new long[Math.toIntExact(count)];
+    long[] addresses = new long[Math.toIntExact(entries())];
     int[] at = new int[1];
     for (MmapTable table : tables.all()) {
       table.index.forEach((partition, entry) -> addresses[at[0]++] = entry & Address.MASK);

@@ -34,6 +34,7 @@ public final class Recovery {
   private final FileStore files;
   private final SegmentSet segments;
   private final RecoveredIndex index;
+  private final ReplayOrder order;
   private final DamageReports damages;
   private final StorageListener listener;
 
@@ -58,6 +59,8 @@ public final class Recovery {
     this.index = index;
     this.damages = damages;
     this.listener = listener;
+    this.order =
+        new ReplayOrder(files, segments.all(), index, output -> scanSealed(output, output.limit()));
   }
 
   public List<Segment> full() {
@@ -83,11 +86,11 @@ public final class Recovery {
     List<Integer> durable = new ArrayList<>();
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       Segment segment = segments.byId(entry.id());
-      if (entry.sealed()) {
-        scanSealed(segment, entry.length());
-      } else {
+      if (!entry.sealed()) {
         chain.add(segment);
         durable.add(entry.length());
+      } else if (!segment.header.ordered()) {
+        scanSealed(segment, entry.length()); // the manifest lists the log in order
       }
     }
     for (int i = 0; i < chain.size(); i++) {
@@ -97,7 +100,7 @@ public final class Recovery {
         active = chain.get(i);
       }
     }
-    index.finish();
+    order.advanceTo(Long.MAX_VALUE);
   }
 
   private void scanSealed(Segment segment, int length) throws IOException {
@@ -107,6 +110,9 @@ public final class Recovery {
         if (scanner.is(RecordFormat.WATERMARK | RecordFormat.END)) {
           index.observeSequence(scanner.sequence());
         } else {
+          if (!segment.header.ordered()) {
+            order.advanceTo(scanner.sequence());
+          }
           index.add(segment, scanner);
         }
       }
@@ -127,6 +133,7 @@ public final class Recovery {
       while (scanner.next() && scanner.sequence() > chainSequence) {
         chainSequence = scanner.sequence();
         index.observeSequence(chainSequence);
+        order.advanceTo(chainSequence);
         if (scanner.is(RecordFormat.END) && batch.isEmpty()) {
           segment.limitTo(scanner.end());
           full.add(segment);

@@ -60,6 +60,11 @@ public final class TableCatalog {
       if (known != null) {
         return known;
       }
+      for (Manifest.TableEntry entry : manifest.current().tables()) {
+        if (entry.name().equals(name)) {
+          return add(entry); // an Error interrupted an earlier attempt
+        }
+      }
       int id = manifest.current().nextTable();
       if (id > MAX_ID) {
         throw KvException.notApplied(
@@ -110,5 +115,14 @@ public final class TableCatalog {
 
   public Set<String> names() {
     return new TreeSet<>(byName.keySet());
+  }
+
+  /** Returns the number of keys in all tables. */
+  public long entries() {
+    long entries = 0;
+    for (MmapTable table : byId.values()) {
+      entries += table.index.entries();
+    }
+    return entries;
   }
 }

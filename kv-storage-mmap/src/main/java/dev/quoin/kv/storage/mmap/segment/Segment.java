@@ -379,8 +379,8 @@ public final class Segment {
     return birthSequence;
   }
 
-  /** Records that all of this segment's sequence numbers are greater than {@code sequence}. */
-  void setBirthSequence(long sequence) {
+  /** Records that no tombstone up to {@code sequence} hides a record of this segment. */
+  public void setBirthSequence(long sequence) {
     birthSequence = sequence;
   }
 
