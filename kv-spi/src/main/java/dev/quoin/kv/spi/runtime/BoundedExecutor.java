@@ -25,18 +25,30 @@ public final class BoundedExecutor implements Executor {
     this.maxThreads = maxThreads;
   }
 
-  /** Queues a task, which must handle its own exceptions. */
+  /** Queues a task, which must handle its own exceptions. If this throws, the task never runs. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    start();
+    try {
+      start();
+    } catch (RuntimeException | Error e) {
+      if (tasks.remove(task)) {
+        throw e;
+      }
+      // A running thread has taken the task.
+    }
   }
 
   private void start() {
     int now = running.get();
     while (now < maxThreads && !tasks.isEmpty()) {
       if (running.compareAndSet(now, now + 1)) {
-        threads.execute(this::work);
+        try {
+          threads.execute(this::work);
+        } catch (RuntimeException | Error e) {
+          running.decrementAndGet();
+          throw e;
+        }
         return;
       }
       now = running.get();

@@ -56,8 +56,18 @@ public final class Callbacks implements Executor {
 
   private void wake() {
     if (workers.compareAndSet(0, 1)) {
-      scheduler.execute(this::work);
+      startWorker();
     } else {
+      scheduleCheck();
+    }
+  }
+
+  /** Starts a worker that is already counted. If that fails, the stall check tries again. */
+  private void startWorker() {
+    try {
+      scheduler.execute(this::work);
+    } catch (OutOfMemoryError | StackOverflowError e) {
+      workers.decrementAndGet();
       scheduleCheck();
     }
   }
@@ -65,7 +75,13 @@ public final class Callbacks implements Executor {
   private void work() {
     do {
       for (QueuedTask queued = queue.poll(); queued != null; queued = queue.poll()) {
-        queued.task.run();
+        try {
+          queued.task.run();
+        } catch (RuntimeException | Error e) {
+          workers.decrementAndGet();
+          scheduleCheck();
+          throw e;
+        }
         // Do not let one task's interrupt status leak into the next.
         Thread.interrupted();
       }
@@ -75,7 +91,12 @@ public final class Callbacks implements Executor {
 
   private void scheduleCheck() {
     if (isCheckScheduled.compareAndSet(false, true)) {
-      scheduler.schedule(this::checkForStall, STALL_INTERVAL);
+      try {
+        scheduler.schedule(this::checkForStall, STALL_INTERVAL);
+      } catch (RuntimeException | Error e) {
+        isCheckScheduled.set(false);
+        throw e;
+      }
     }
   }
 
@@ -87,7 +108,7 @@ public final class Callbacks implements Executor {
     if (stalledChecks > workers.get() / WORKERS_PER_INTERVAL) {
       stalledChecks = 0;
       workers.incrementAndGet();
-      scheduler.execute(this::work);
+      startWorker();
     }
     isCheckScheduled.set(false);
     if (!queue.isEmpty()) {

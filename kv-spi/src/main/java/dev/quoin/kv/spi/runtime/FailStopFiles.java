@@ -84,5 +84,10 @@ public final class FailStopFiles extends ForwardingFiles {
     public @Nullable WritableMap mapWritable(int size) throws IOException {
       return file.mapWritable(size);
     }
+
+    @Override
+    public MappedRegion mapRegion(int size, boolean forWriting) throws IOException {
+      return file.mapRegion(size, forWriting);
+    }
   }
 }

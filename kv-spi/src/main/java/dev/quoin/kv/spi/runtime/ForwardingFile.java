@@ -7,8 +7,8 @@ import java.nio.file.Path;
 /**
  * A file that forwards every call to another file. Subclasses override selected methods.
  *
- * <p>{@link #mapWritable} is not forwarded, because a mapping would bypass an overridden {@link
- * #write}.
+ * <p>{@link #mapWritable} and {@link #mapRegion} are not forwarded, because a mapping would bypass
+ * an overridden {@link #write}.
  */
 public class ForwardingFile implements StorageFile {
   /** The delegate. */

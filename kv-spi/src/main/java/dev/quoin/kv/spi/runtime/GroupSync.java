@@ -26,6 +26,9 @@ public final class GroupSync {
    */
   private static final int YIELDS_BEFORE_PARK = 256;
 
+  /** A leader that runs out of memory may fail to wake the waiters, so they check again. */
+  private static final long MAX_PARK_NANOS = 100_000_000;
+
   /** The device or file to sync. */
   @FunctionalInterface
   public interface Device {
@@ -92,7 +95,7 @@ public final class GroupSync {
           yieldsLeft--;
           Thread.yield();
         } else if (leading.get()) {
-          LockSupport.park(this);
+          LockSupport.parkNanos(this, MAX_PARK_NANOS);
           interrupted |= Thread.interrupted();
         }
       }
@@ -117,14 +120,19 @@ public final class GroupSync {
         gathering.await(() -> waiting.get() + 1, written);
         synced = device.sync(waiting.get() + 1);
       }
+    } catch (OutOfMemoryError | StackOverflowError e) {
+      throw e; // the calling thread failed, not the device
     } catch (RuntimeException | Error e) {
       failure =
           e instanceof KvException known
               ? known
               : KvException.inDoubt(ErrorCode.INTERNAL, "sync failed: " + e, e);
     } finally {
-      gathering.served(1 + release(failure == null ? synced : Long.MAX_VALUE));
-      leading.set(false);
+      try {
+        gathering.served(1 + release(failure == null ? synced : Long.MAX_VALUE));
+      } finally {
+        leading.set(false);
+      }
       wakeNext();
     }
   }

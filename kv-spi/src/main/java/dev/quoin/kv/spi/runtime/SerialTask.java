@@ -32,8 +32,17 @@ public final class SerialTask {
       if (executor == null) {
         while (runOnce()) {}
       } else {
-        executor.execute(() -> runOn(executor));
+        submit(executor);
       }
+    }
+  }
+
+  private void submit(Executor threads) {
+    try {
+      threads.execute(() -> runOn(threads));
+    } catch (RuntimeException | Error e) {
+      pendingRequests.set(0); // the next request submits again
+      throw e;
     }
   }
 
@@ -43,7 +52,7 @@ public final class SerialTask {
       task.run();
     } finally {
       if (pendingRequests.addAndGet(-served) > 0) {
-        threads.execute(() -> runOn(threads));
+        submit(threads);
       }
     }
   }
@@ -51,7 +60,12 @@ public final class SerialTask {
   /** Runs the task, and returns whether another execution was requested in the meantime. */
   private boolean runOnce() {
     int served = pendingRequests.get();
-    task.run();
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      pendingRequests.set(0); // the next request runs the task again
+      throw e;
+    }
     return pendingRequests.addAndGet(-served) > 0;
   }
 }

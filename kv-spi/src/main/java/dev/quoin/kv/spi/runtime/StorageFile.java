@@ -51,6 +51,16 @@ public interface StorageFile extends AutoCloseable {
     return null;
   }
 
+  /**
+   * Maps the first {@code size} bytes of the file, for writing too if that is wanted and
+   * {@linkplain #mapWritable safe}. The caller must release the region. The default implementation
+   * leaves the mapping to the garbage collector.
+   */
+  default MappedRegion mapRegion(int size, boolean forWriting) throws IOException {
+    WritableMap writable = forWriting ? mapWritable(size) : null;
+    return new MappedRegion(writable == null ? map(0, size) : writable.view(), writable, () -> {});
+  }
+
   /** Closes the file without syncing it. Idempotent. */
   @Override
   void close() throws IOException;

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Syncs therefore use a separate {@code AsynchronousFileChannel}, which interrupts do not close.
  */
 final class SystemFile implements StorageFile {
+  /** The JDK copies a heap buffer through a direct one of equal size, which each thread keeps. */
+  private static final int MAX_HEAP_TRANSFER_BYTES = 128 << 10;
+
   private final Path path;
   private final boolean writable;
   private final AsynchronousFileChannel syncs;
@@ -69,11 +72,12 @@ final class SystemFile implements StorageFile {
               target.position(start);
               long at = position;
               while (target.hasRemaining()) {
-                int count = current.read(target, at);
+                int count = current.read(nextPart(target), at);
                 if (count < 0) {
                   break;
                 }
                 at += count;
+                target.position(start + (int) (at - position));
               }
               return at - position;
             });
@@ -96,10 +100,17 @@ final class SystemFile implements StorageFile {
           source.position(start);
           long at = position;
           while (source.hasRemaining()) {
-            at += current.write(source, at);
+            at += current.write(nextPart(source), at);
+            source.position(start + (int) (at - position));
           }
           return at;
         });
+  }
+
+  private static ByteBuffer nextPart(ByteBuffer buffer) {
+    return buffer.isDirect() || buffer.remaining() <= MAX_HEAP_TRANSFER_BYTES
+        ? buffer
+        : buffer.slice(buffer.position(), MAX_HEAP_TRANSFER_BYTES);
   }
 
   @Override
@@ -143,6 +154,18 @@ final class SystemFile implements StorageFile {
   @Override
   public @Nullable WritableMap mapWritable(int size) throws IOException {
     return SystemMap.isSafeFor(path) ? new SystemMap(map(MapMode.READ_WRITE, 0, size)) : null;
+  }
+
+  @Override
+  public MappedRegion mapRegion(int size, boolean forWriting) throws IOException {
+    MapMode mode = forWriting && SystemMap.isSafeFor(path) ? MapMode.READ_WRITE : MapMode.READ_ONLY;
+    MappedRegion[] mapped = new MappedRegion[1];
+    withChannel(
+        current -> {
+          mapped[0] = SystemRegions.map(current, mode, size);
+          return 0;
+        });
+    return mapped[0];
   }
 
   private ByteBuffer map(MapMode mode, long position, int size) throws IOException {
