@@ -32,7 +32,7 @@ public final class NodeModule extends AbstractModule {
         .toInstance(Platform.system());
     OptionalBinder.newOptionalBinder(binder(), StorageListener.class)
         .setDefault()
-        .toInstance(StorageListener.NONE);
+        .toInstance(StorageListener.logging());
   }
 
   @Provides

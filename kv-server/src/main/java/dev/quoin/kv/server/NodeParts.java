@@ -109,7 +109,8 @@ public record NodeParts(
 
   /** Returns the components that {@link ServiceLoader} finds, on the system platform. */
   public static NodeParts discovered() {
-    return discovered(Platform.system(), List.of(), List.of(), List.of(), StorageListener.NONE);
+    return discovered(
+        Platform.system(), List.of(), List.of(), List.of(), StorageListener.logging());
   }
 
   StorageEngineFactory engine(String name) {

@@ -41,7 +41,7 @@ public record ClusterParts(
         log,
         engine,
         Map.of(),
-        StorageListener.NONE,
+        StorageListener.logging(),
         peers,
         ClusterListener.NONE);
   }

@@ -39,6 +39,7 @@ import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import io.microraft.RaftRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,10 +123,15 @@ public final class Replication implements AutoCloseable {
               context.rounds(),
               context.router(),
               context.shards(),
-              at ->
-                  given
-                      .engine()
-                      .open(at, given.platform(), given.storage(), given.engineSettings()),
+              at -> {
+                StorageEngine engine =
+                    given
+                        .engine()
+                        .open(at, given.platform(), given.storage(), given.engineSettings());
+                // The node's log makes the writes durable.
+                engine.disableBackgroundSync();
+                return engine;
+              },
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),
               options.groups(),
               options.replica(),

@@ -16,6 +16,6 @@ public record NodeStorage(
     Map<String, String> settings) {
   /** Opens or creates an engine, which the caller must close. */
   public StorageEngine open(Path directory) {
-    return engine.open(directory, platform, StorageListener.NONE, settings);
+    return engine.open(directory, platform, StorageListener.logging(), settings);
   }
 }
