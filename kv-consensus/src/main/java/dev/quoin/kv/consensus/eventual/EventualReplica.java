@@ -316,7 +316,7 @@ public final class EventualReplica implements AutoCloseable {
       isDigestSuspect = false;
       store.rebuildDigest();
     }
-    if (now - sweptNanos >= SWEEP_INTERVAL.toNanos()) {
+    if (now - sweptNanos >= SWEEP_INTERVAL.toNanos() || store.needsSweep()) {
       sweptNanos = now;
       store.drop(dropped);
       if (store.sweep(HybridLogicalClock.at(parts.platform().clock().wallMillis()), purgeBefore)) {

@@ -70,7 +70,7 @@ public final class Replica implements AutoCloseable {
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
     this.batcher = new ReadBatcher(parts.readIndex(), waiters, clock, options.reads(), listener);
     this.sessions = new SessionKeeper(proposals, hybridClock, clock, options);
-    this.expiries = new ExpiryKeeper(proposals, hybridClock, clock);
+    this.expiries = new ExpiryKeeper(proposals, hybridClock, parts, this::leaderState);
     this.jumps = new TimeJumps(proposals, hybridClock, clock);
     this.history =
         new ChangeHistory(

@@ -3,13 +3,18 @@ package dev.quoin.kv.consensus.replica;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,45 @@ class ExpiryKeeperTest {
       }
     }
     return count;
+  }
+
+  @Test
+  void staleRecordsAreRemovedOnceAllNodesKnowTheCommand() {
+    group.featureLevel = Feature.STALE_RECORDS.level() - 1;
+    group.replica.leading(true);
+    for (int i = 0; i < 2_500; i++) {
+      put("k" + i, 200_000);
+    }
+    group.write(new DeleteRangeOperation(1, KeyRange.all(), 2_500));
+    put("live", 200_000);
+    group.run();
+    int entries = group.log.size();
+    pass(3);
+    assertThat(group.log).hasSize(entries);
+    assertThat(stored("d0")).isEqualTo(2_501);
+
+    group.featureLevel = Feature.STALE_RECORDS.level();
+    pass(2);
+    assertThat(stored("d0")).isOne();
+    pass(210);
+    assertThat(stored("d1")).isZero();
+  }
+
+  @Test
+  void aRecordThatIsNeededAgainSurvivesItsProposedRemoval() {
+    group.replica.leading(true);
+    put("k", 200_000);
+    group.write(TestGroup.put("k", "without expiry"));
+    group.run();
+    put("k", 200_000);
+    group.run();
+    try (Cursor cursor = engine.scan(engine.table("d0"), ScanRange.all())) {
+      assertThat(cursor.next()).isTrue();
+      group.write(new Command.RemoveStale(List.of(cursor.key(), utf8("?"))));
+    }
+    group.run();
+    assertThat(group.failures).isEmpty();
+    assertThat(stored("d0")).isOne();
   }
 
   @Test

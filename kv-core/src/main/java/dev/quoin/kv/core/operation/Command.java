@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.operation;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Feature;
@@ -96,6 +97,31 @@ public interface Command {
     @Override
     public void encode(BinaryWriter out) {
       out.octet(CommandCodec.REMOVE_EXPIRED).number(from);
+    }
+
+    @Override
+    public int rewrittenBytes() {
+      return 2 * ExpirySweep.RECORDS_PER_COMMAND * ExpirySweep.MAX_REMOVAL_BYTES;
+    }
+  }
+
+  /**
+   * Removes those of the given expiry index records that are still {@link StaleRecords stale}.
+   * Needs {@link Feature#STALE_RECORDS}.
+   */
+  record RemoveStale(List<Bytes> records) implements Command {
+    public RemoveStale {
+      records = List.copyOf(records);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.REMOVE_STALE).list(records, out::bytes);
+    }
+
+    @Override
+    public int rewrittenBytes() {
+      return records.size() * ExpirySweep.MAX_REMOVAL_BYTES;
     }
   }
 

@@ -45,6 +45,7 @@ public final class CommandCodec {
   static final int SET_ROLE = 26;
   static final int RESUME_FILL = 27;
   static final int FILL = 28;
+  static final int REMOVE_STALE = 29;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -100,6 +101,7 @@ public final class CommandCodec {
       case REGISTER_SESSION -> register(in);
       case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number());
       case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
+      case REMOVE_STALE -> new Command.RemoveStale(in.list("records", CommandCodec::key));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case ADVANCE -> new Command.Advance(in.number());
       case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);

@@ -18,6 +18,12 @@ public final class ExpirySweep {
    */
   public static final long LOOKBACK_MILLIS = 60_000;
 
+  /** The maximum number of records per log command, so that other commands are not delayed. */
+  public static final int RECORDS_PER_COMMAND = 1_000;
+
+  /** An upper bound on what the removal of one key counts toward the size of a log entry. */
+  static final int MAX_REMOVAL_BYTES = 1_024;
+
   /** A record of the {@link ExpiryIndex} that is due, and the entry or lease that it points to. */
   public record Due(Bytes record, ExpiryIndex.Place place) {}
 

@@ -20,6 +20,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
+import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.session.ReplicaSessions;
@@ -34,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +81,7 @@ public final class KeyspaceStateMachine {
   private final Tables tables;
   private final ReplicaSessions sessions;
   private final PreparedTransactions transactions;
+  private final AtomicLong addedRecords = new AtomicLong();
   private volatile long appliedIndex;
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
@@ -99,7 +102,7 @@ public final class KeyspaceStateMachine {
   private long executedIndex;
   private long executedTimestamp;
 
-  private @Nullable RuntimeException failure;
+  private @Nullable Throwable failure;
 
   private KeyspaceStateMachine(StorageEngine engine, Durability durability) {
     this.engine = engine;
@@ -232,6 +235,16 @@ public final class KeyspaceStateMachine {
     return first == null ? NOTHING_EXPIRED : ExpiryIndex.notBefore(first);
   }
 
+  /** Returns the number of records that were added to the expiry index since the last call. */
+  public long takeAddedRecords() {
+    return addedRecords.getAndSet(0);
+  }
+
+  /** Continues a search of the expiry index, for {@link Command.RemoveStale}. May block on disk. */
+  public List<Bytes> findStale(StaleRecords search, long nowMillis, int limit) {
+    return search.next(engine, tables.of(ExpiryIndex.KEYSPACE), tables::stored, nowMillis, limit);
+  }
+
   /**
    * Applies log entries, given in index order, in as few engine batches as possible. Entries at or
    * below {@link #appliedIndex} are skipped.
@@ -258,7 +271,7 @@ public final class KeyspaceStateMachine {
         results.add(entry.index() <= executedIndex ? List.of() : execute(entry));
       }
       return results;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       failure = e;
       throw e;
     }
@@ -312,11 +325,12 @@ public final class KeyspaceStateMachine {
       overlay.writeTo(batch);
       batch.put(tables.meta(), APPLIED, applied(executedIndex, executedTimestamp));
       engine.write(batch, durability);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       failure = e;
       throw e;
     }
     unwritten = null;
+    addedRecords.addAndGet(overlay.addedRecords());
     appliedTimestamp = executedTimestamp;
     appliedIndex = executedIndex;
     visibleRole = split.role();
@@ -478,6 +492,8 @@ public final class KeyspaceStateMachine {
       return sessions.expire(expire.idleSince(), overlay::session);
     } else if (command instanceof Command.RemoveExpired expired) {
       return overlay.removeExpired(expired.from(), transactions);
+    } else if (command instanceof Command.RemoveStale stale) {
+      return overlay.removeStale(stale.records());
     } else if (command instanceof Command.Advance) {
       return new Result.Done();
     } else if (command instanceof Command.Purge purge) {

@@ -9,7 +9,9 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.state.RecentWrites.LastWrite;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -42,7 +44,7 @@ public final class LastWriteWinsStore {
   /** The size at which a batch is written; below the batch limit of every engine. */
   private static final long BATCH_BYTES = 8L << 20;
 
-  private static final int RECORDS_PER_SWEEP = 1_000;
+  private static final int RECORDS_PER_STEP = 1_000;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -55,6 +57,12 @@ public final class LastWriteWinsStore {
   /** The digest changes of the current batch. */
   private final ContentDigest.Changes changes = new ContentDigest.Changes();
 
+  private final StaleRecords stale = new StaleRecords();
+
+  /** The number of index records that merges have added since the last sweep. */
+  private long addedRecords;
+
+  private long tickedMillis;
   private long batchNumber = 1;
 
   private volatile long latest;
@@ -153,6 +161,7 @@ public final class LastWriteWinsStore {
             }
             batch.put(table, cell.key(), cell.stored());
             index(batch, cell, header, header.timestamp());
+            addedRecords += header.expiresAtMillis() == ValueHeader.NEVER ? 0 : 1;
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
             recent.put(hash, LastWrite.of(cell, header, weight, batchNumber));
             merged++;
@@ -252,7 +261,8 @@ public final class LastWriteWinsStore {
 
   /**
    * Reclaims space. Replaces each expired entry with a tombstone of the same version, and purges
-   * tombstones that are past the grace period and that all replicas have received.
+   * tombstones that are past the grace period and that all replicas have received. Removes stale
+   * index records. Does enough work to outpace the merges since the last call.
    *
    * @param now the current hybrid time
    * @param known the hybrid time up to which all replicas have received every deletion
@@ -264,7 +274,39 @@ public final class LastWriteWinsStore {
     }
     long millis = HybridLogicalClock.millis(now);
     Table records = tables.of(ExpiryIndex.KEYSPACE);
-    List<Entry> all = due(records, millis);
+    if (Math.abs(millis - tickedMillis) >= ExpirySweep.PERIOD.toMillis() / 2) {
+      tickedMillis = millis;
+      stale.tick();
+    }
+    stale.added(addedRecords);
+    // An expiring entry is visited twice, the second time as a tombstone.
+    long steps = 1 + 3 * addedRecords / RECORDS_PER_STEP;
+    addedRecords = 0;
+    boolean hasMoreDue = true;
+    for (; steps > 0 && (hasMoreDue || stale.hasWork()); steps--) {
+      hasMoreDue = hasMoreDue && sweepDue(records, now, known);
+      removeStale(records, millis);
+    }
+    return hasMoreDue || stale.hasWork();
+  }
+
+  /** Returns whether so many index records were added that {@link #sweep} should run early. */
+  public boolean needsSweep() {
+    return addedRecords >= 8 * RECORDS_PER_STEP;
+  }
+
+  private void removeStale(Table records, long millis) {
+    List<Bytes> found = stale.next(engine, records, tables::stored, millis, RECORDS_PER_STEP);
+    if (!found.isEmpty()) {
+      try (WriteBatch batch = engine.newBatch()) {
+        found.forEach(record -> batch.delete(records, record));
+        engine.write(batch, durability);
+      }
+    }
+  }
+
+  private boolean sweepDue(Table records, long now, long known) {
+    List<Entry> all = due(records, HybridLogicalClock.millis(now));
     if (all.isEmpty()) {
       return false;
     }
@@ -275,13 +317,13 @@ public final class LastWriteWinsStore {
       for (Entry due : all) {
         batch.delete(records, due.key());
         ExpiryIndex.Place place = ExpiryIndex.place(due.key(), due.value());
-        if (visited.add(place)) {
+        if (visited.add(place) && tables.has(place.keyspace())) {
           sweep(place, now, known, batch);
         }
       }
       write(batch);
     }
-    return all.size() == RECORDS_PER_SWEEP;
+    return all.size() == RECORDS_PER_STEP;
   }
 
   private void sweep(ExpiryIndex.Place place, long now, long known, WriteBatch batch) {
@@ -307,7 +349,7 @@ public final class LastWriteWinsStore {
   private List<Entry> due(Table records, long millis) {
     List<Entry> due = new ArrayList<>();
     try (Cursor cursor = engine.scan(records, ScanRange.forward(ExpiryIndex.due(0, millis)))) {
-      while (due.size() < RECORDS_PER_SWEEP && cursor.next()) {
+      while (due.size() < RECORDS_PER_STEP && cursor.next()) {
         due.add(ValueHeader.read(records.name(), cursor.key(), cursor.value()));
       }
     }

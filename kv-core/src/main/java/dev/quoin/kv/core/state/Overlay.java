@@ -15,6 +15,7 @@ import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -54,9 +55,6 @@ final class Overlay implements WriteView {
   /** The overhead of a change, in addition to its key and value. */
   private static final int CHANGE_BYTES = 64;
 
-  /** The maximum number of index records per sweep, so that other commands are not delayed. */
-  private static final int EXPIRED_PER_STEP = 1_000;
-
   /** The size at which a record of changed keys is full. */
   private static final int CHANGED_BYTES = 64 << 10;
 
@@ -80,6 +78,7 @@ final class Overlay implements WriteView {
   private @Nullable BinaryWriter changedKeys;
 
   private int changedParts;
+  private int addedRecords;
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
   private long expiryTime;
   private boolean isMuted;
@@ -183,10 +182,7 @@ final class Overlay implements WriteView {
     if (change != null) {
       return change.header() == null ? null : new StoredEntry(change.header(), change.value());
     }
-    // Avoid recreating the table of a dropped keyspace.
-    Table table = tables.has(keyspace) ? tables.of(keyspace) : null;
-    Bytes stored = table == null ? null : engine.get(table, key);
-    return table == null || stored == null ? null : StoredEntry.decode(table.name(), key, stored);
+    return tables.stored(keyspace, key);
   }
 
   /**
@@ -214,7 +210,9 @@ final class Overlay implements WriteView {
                 && LeaseIndex.endMillis(stored(ExpiryIndex.KEYSPACE, place.key())) <= now;
         bytes +=
             record.length() + place.key().length() + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
-        more = records.size() == EXPIRED_PER_STEP || !hasRoom(2 * records.size() + 2, bytes);
+        more =
+            records.size() == ExpirySweep.RECORDS_PER_COMMAND
+                || !hasRoom(2 * records.size() + 2, bytes);
         if (!more) {
           records.add(new ExpirySweep.Due(record, place));
         }
@@ -222,6 +220,26 @@ final class Overlay implements WriteView {
     }
     Result.Deleted swept = ExpirySweep.remove(records, this, this::removeIfExpired);
     return new Result.Deleted(swept.count(), more || swept.more());
+  }
+
+  /** Deletes those of the given index records that exist and are stale. */
+  Result removeStale(List<Bytes> records) {
+    long now = HybridLogicalClock.millis(stamp.timestamp());
+    int count = 0;
+    for (Bytes record : records) {
+      if (hasRoom(1, record.length())
+          && exists(ExpiryIndex.KEYSPACE, record)
+          && StaleRecords.isStale(record, this::stored, now)) {
+        remove(ExpiryIndex.KEYSPACE, record);
+        count++;
+      }
+    }
+    return new Result.Deleted(count, false);
+  }
+
+  /** Returns the number of puts to the expiry index. */
+  int addedRecords() {
+    return addedRecords;
   }
 
   private boolean removeIfExpired(ExpiryIndex.Place place) {
@@ -253,6 +271,7 @@ final class Overlay implements WriteView {
 
   @Override
   public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
+    addedRecords += keyspace == ExpiryIndex.KEYSPACE ? 1 : 0;
     change(new Change(keyspace, key, header, value));
   }
 

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.List;
@@ -87,6 +88,13 @@ final class Tables {
     }
     Table table = of(keyspace);
     return new KeyspaceReader(table.name(), keyspace, engine, table);
+  }
+
+  /** Returns an entry even if it has expired, or null if it is absent. Creates no table. */
+  @Nullable StoredEntry stored(int keyspace, Bytes key) {
+    Table table = has(keyspace) ? of(keyspace) : null;
+    Bytes stored = table == null ? null : engine.get(table, key);
+    return table == null || stored == null ? null : StoredEntry.decode(table.name(), key, stored);
   }
 
   /** Returns whether the expiry index exists. Does not access the engine. */

@@ -103,6 +103,28 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
+  void aSweepRemovesTheRecordsOfOverwrittenCellsAndDroppedKeyspaces() {
+    ValueHeader expiring = at(SECOND, 600_000);
+    for (int i = 0; i < 3_000; i++) {
+      one.merge(List.of(Cell.put(KEYSPACE, utf8("k" + i), expiring, utf8("v"))));
+      one.merge(List.of(put("k" + i, SECOND + 1, "without expiry")));
+    }
+    one.merge(
+        List.of(
+            Cell.put(KEYSPACE, utf8("live"), expiring, utf8("v")),
+            removal("deleted", SECOND),
+            Cell.put(9, utf8("later"), expiring, utf8("v")),
+            Cell.put(9, utf8("due"), at(SECOND, 1_500), utf8("v"))));
+    one.drop(keyspace -> keyspace == 9);
+
+    assertThat(one.sweep(2 * SECOND, 0)).isFalse();
+    assertThat(KeyspaceStateMachineTest.content(engines.get(0)))
+        .filteredOn(row -> row.startsWith("d0 "))
+        .hasSize(2);
+    assertThat(engines.get(0).tableNames()).doesNotContain("d9");
+  }
+
+  @Test
   void theLatestWriteStaysInWhateverOrderTheyCome() {
     Random random = new Random(Seeds.next("merged writes"));
     List<Cell> writes = new ArrayList<>();

@@ -32,7 +32,9 @@ public enum Feature {
   SHARED_READS(8, 0, "shared reads"),
   EXPIRING_BATCHES(9, 128, "batches with an expiry"),
   /** Splits, zones, pools with five replicas, self-repair, quotas and the operator's commands. */
-  ELASTIC_POOLS(10, 256, "splits, quotas, five replicas and the commands for maintenance");
+  ELASTIC_POOLS(10, 256, "splits, quotas, five replicas and the commands for maintenance"),
+  /** Shards remove the expiry records of deleted and rewritten entries before they are due. */
+  STALE_RECORDS(11, 0, "removals of stale expiry records");
 
   /** The feature level of the first release. */
   public static final int FIRST_LEVEL = 1;
