@@ -32,7 +32,12 @@ final class BatchPool {
       batch.close();
       return;
     }
-    batch.clear();
+    try {
+      batch.clear();
+    } catch (RuntimeException | Error e) {
+      batch.close();
+      throw e;
+    }
     WriteBatch pooled = slots.getAndSet(slot(), batch);
     if (pooled != null) {
       pooled.close();

@@ -140,13 +140,28 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     if (future.isDone()) {
       return;
     }
+    T result;
     try {
       deadline.check(Outcome.NOT_APPLIED);
       Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
-      T result = operation.apply(blocking.withTimeout(remaining));
-      store.callbacks.execute(() -> future.complete(result));
+      result = operation.apply(blocking.withTimeout(remaining));
     } catch (RuntimeException | Error e) {
-      store.callbacks.execute(() -> future.completeExceptionally(e));
+      fail(future, e);
+      return;
+    }
+    try {
+      store.callbacks.execute(() -> future.complete(result));
+    } catch (RuntimeException | Error noThread) {
+      // Occupying the executor is better than never completing.
+      future.complete(result);
+    }
+  }
+
+  private void fail(CompletableFuture<?> future, Throwable failure) {
+    try {
+      store.callbacks.execute(() -> future.completeExceptionally(failure));
+    } catch (RuntimeException | Error noThread) {
+      future.completeExceptionally(failure);
     }
   }
 }

@@ -60,14 +60,19 @@ final class EmbeddedStore {
       asyncCalls.decrementAndGet();
       return false;
     }
-    executor.execute(
-        () -> {
-          try {
-            call.run();
-          } finally {
-            asyncCalls.decrementAndGet();
-          }
-        });
+    try {
+      executor.execute(
+          () -> {
+            try {
+              call.run();
+            } finally {
+              asyncCalls.decrementAndGet();
+            }
+          });
+    } catch (RuntimeException | Error e) {
+      asyncCalls.decrementAndGet();
+      throw e;
+    }
     return true;
   }
 
@@ -84,6 +89,7 @@ final class EmbeddedStore {
   void close() {
     expiries.close();
     closed = true;
+    revisions.close();
     feed.close();
     batches.close();
     if (options.closesEngine()) {

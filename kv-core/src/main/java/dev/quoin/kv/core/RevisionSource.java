@@ -1,16 +1,18 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -32,14 +34,16 @@ final class RevisionSource {
   private final Table meta;
   private final AtomicLong last;
   private final HybridLogicalClock time;
-  private final Scheduler scheduler;
+  private final BackgroundTask reservations;
   private final ReentrantLock reserveLock = new ReentrantLock();
   private volatile long ceiling;
 
   RevisionSource(StorageEngine engine, Table meta, Platform platform) {
     this.engine = engine;
     this.meta = meta;
-    this.scheduler = platform.scheduler();
+    this.reservations =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::reserveAhead, RevisionSource::logFailure);
     Bytes record = engine.get(meta, KEY);
     long floor = 0;
     if (record != null) {
@@ -58,7 +62,7 @@ final class RevisionSource {
     if (remaining < 0) {
       reserve(revision);
     } else if (remaining == RESERVED / 2) {
-      scheduler.execute(this::reserveAhead);
+      reservations.request();
     }
     return revision;
   }
@@ -91,12 +95,24 @@ final class RevisionSource {
     try {
       reserve(ceiling + 1);
     } catch (KvException e) {
-      System.getLogger(RevisionSource.class.getName())
-          .log(
-              System.Logger.Level.DEBUG,
-              "failed to reserve revisions in advance; a write will retry when they run out",
-              e);
+      // Not repeated, because the store may be closed or its device may have failed.
+      if (e.code() != ErrorCode.CLOSED) {
+        logFailure(e);
+      }
     }
+  }
+
+  private static void logFailure(Throwable failure) {
+    System.getLogger(RevisionSource.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            "failed to reserve revisions in advance; a write will retry when they run out",
+            failure);
+  }
+
+  /** Stops the background reservations. */
+  void close() {
+    reservations.close();
   }
 
   private void reserve(long revision) {

@@ -27,7 +27,12 @@ final class SharedSync {
   }
 
   void add(int part, Attempt attempt) {
-    members.add(new Member(part, attempt));
+    try {
+      members.add(new Member(part, attempt));
+    } catch (Error e) {
+      attempt.abandon(e);
+      throw e;
+    }
   }
 
   /**
@@ -38,6 +43,20 @@ final class SharedSync {
     if (members.isEmpty()) {
       return;
     }
+    try {
+      syncMembers();
+    } catch (RuntimeException | Error e) {
+      // An iterator would need memory.
+      for (int i = 0; i < members.size(); i++) {
+        members.get(i).attempt().abandon(e);
+      }
+      throw e;
+    } finally {
+      members.clear();
+    }
+  }
+
+  private void syncMembers() {
     KvException failure = null;
     try {
       sync(engine);
@@ -52,7 +71,6 @@ final class SharedSync {
         responses.set(member.part(), Response.Failed.of(failure));
       }
     }
-    members.clear();
   }
 
   /** Syncs an engine. Any failure is IN_DOUBT, because the writes are already applied. */

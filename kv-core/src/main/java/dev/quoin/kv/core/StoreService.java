@@ -276,8 +276,11 @@ public final class StoreService implements AutoCloseable {
       }
     } finally {
       if (sync != null) {
-        sync.end();
-        sharedSyncs.decrementAndGet();
+        try {
+          sync.end();
+        } finally {
+          sharedSyncs.decrementAndGet();
+        }
       }
     }
     return responses;

@@ -10,10 +10,10 @@ import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * get their position before their changes become readable, and are published in that order, so a
  * write that depends on a read follows the write that it read. Until the first watch, the only cost
  * to writers is a volatile read. Thread-safe.
+ *
+ * <p>If a change cannot be published, for example for lack of memory, the history restarts after
+ * it. Watches then fail with HISTORY_GONE instead of missing the change.
  */
 final class WriteFeed {
   /** The group number in watch tokens. Random, because positions are invalid after a reopen. */
@@ -39,9 +42,15 @@ final class WriteFeed {
   private volatile boolean isEnabled;
   private boolean seesAllWrites;
 
-  // Guarded by inFlight.
-  private final Deque<Write> inFlight = new ArrayDeque<>();
+  private final BackgroundTask restarts;
+
+  // Guarded by this. The writes in flight form a list, which changes without allocating.
+  private @Nullable Write oldest;
+  private @Nullable Write newest;
   private long last;
+
+  /** Why a change is missing from the history, until it has restarted. Written under this lock. */
+  private volatile @Nullable Throwable gap;
 
   /** {@code now} supplies the hybrid time that decides which entries have expired. */
   WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
@@ -52,6 +61,8 @@ final class WriteFeed {
     this.locks = locks;
     this.revisions = revisions;
     this.now = now;
+    this.restarts =
+        new BackgroundTask(platform.scheduler(), Duration.ZERO, this::restart, WriteFeed::logGap);
   }
 
   long group() {
@@ -63,9 +74,15 @@ final class WriteFeed {
     if (!isEnabled) {
       return null;
     }
-    synchronized (inFlight) {
-      Write write = new Write(++last, revisions.timestamp());
-      inFlight.add(write);
+    synchronized (this) {
+      Write write = new Write(last + 1, revisions.timestamp());
+      last++;
+      if (newest == null) {
+        oldest = write;
+      } else {
+        newest.next = write;
+      }
+      newest = write;
       return write;
     }
   }
@@ -84,22 +101,69 @@ final class WriteFeed {
     } finally {
       enableLock.unlock();
     }
+    if (gap != null) {
+      // Not on this thread, which may hold the history's lock.
+      restarts.request();
+    }
     return history.read(query);
   }
 
   /** Turns the feed on and returns the last position. The caller must hold all key locks. */
   long enable() {
     isEnabled = true;
-    synchronized (inFlight) {
+    synchronized (this) {
       return StoredChange.endOf(last);
     }
   }
 
+  /** Returns the history, which has every published change from its beginning on. */
   ChangeHistory history() {
+    restart();
     return history;
   }
 
+  /** Publishes the ended writes that no write in flight precedes. */
+  private synchronized void publish(Write ended) {
+    ended.hasEnded = true;
+    for (Write first = oldest; first != null && first.hasEnded; first = oldest) {
+      oldest = first.next;
+      newest = oldest == null ? null : newest;
+      if (first.failure != null) {
+        gap = first.failure;
+      }
+      try {
+        if (gap == null) {
+          history.add(first.toPublish, StoredChange.endOf(first.number));
+        }
+      } catch (RuntimeException | Error e) {
+        gap = e;
+      }
+    }
+    if (gap != null) {
+      restarts.request();
+    }
+  }
+
+  /** Restarts the history after the last write that has left the list, if there is a gap. */
+  private synchronized void restart() {
+    Throwable cause = gap;
+    if (cause != null) {
+      history.restart(StoredChange.endOf(oldest == null ? last : oldest.number - 1));
+      gap = null;
+      logGap(cause);
+    }
+  }
+
+  private static void logGap(Throwable cause) {
+    System.getLogger(WriteFeed.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            "failed to publish a change; open watches will fail with HISTORY_GONE",
+            cause);
+  }
+
   void close() {
+    restarts.close();
     history.close();
   }
 
@@ -112,7 +176,9 @@ final class WriteFeed {
 
     private final List<StoredChange> changes = new ArrayList<>(1);
     private final List<KeyspaceTable> keyspaces = new ArrayList<>(1);
-    private List<StoredChange> toPublish = List.of();
+    private List<StoredChange> toPublish = changes;
+    private @Nullable Throwable failure;
+    private @Nullable Write next;
     private boolean hasEnded;
 
     Write(long number, long timestamp) {
@@ -150,9 +216,9 @@ final class WriteFeed {
       int number = keyspace.route().number();
       ValueHeader timed =
           new ValueHeader(header.index(), header.ordinal(), timestamp, header.expiresAtMillis());
+      keyspaces.add(keyspace);
       changes.add(
           StoredChange.of(this.number, changes.size(), number, key, value, timed, previous));
-      keyspaces.add(keyspace);
     }
 
     private @Nullable Bytes previous(KeyspaceTable keyspace, Bytes key, long asOf) {
@@ -178,27 +244,23 @@ final class WriteFeed {
 
     /**
      * Publishes the changes once all earlier writes have ended. Call before unlocking the keys.
+     * Never throws.
      *
      * @param hasSucceeded if false, only the changes that are found in the engine are published
      */
     void end(boolean hasSucceeded) {
-      List<StoredChange> applied =
-          hasSucceeded
-              ? changes
-              : IntStream.range(0, changes.size())
+      if (!hasSucceeded) {
+        try {
+          toPublish =
+              IntStream.range(0, changes.size())
                   .filter(this::wasApplied)
                   .mapToObj(changes::get)
                   .toList();
-      synchronized (inFlight) {
-        hasEnded = true;
-        toPublish = applied;
-        for (Write first = inFlight.peek();
-            first != null && first.hasEnded;
-            first = inFlight.peek()) {
-          inFlight.remove();
-          history.add(first.toPublish, StoredChange.endOf(first.number));
+        } catch (RuntimeException | Error e) {
+          failure = e;
         }
       }
+      publish(this);
     }
   }
 }

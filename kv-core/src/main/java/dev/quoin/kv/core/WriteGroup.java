@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ final class WriteGroup {
   private long bytes;
   private long earliestNanos;
   private int finished;
+
+  /** The receipt of a write that has begun but is not a member yet. */
+  private @Nullable Receipt joining;
 
   /** The result of each member, or null if the members must run one by one. */
   private @Nullable List<Result> results;
@@ -86,15 +90,18 @@ final class WriteGroup {
       if (receipt == null) {
         return false;
       }
+      joining = receipt;
     }
     if (members.isEmpty() || context.deadlineNanos() - earliestNanos < 0) {
       earliestNanos = context.deadlineNanos();
     }
     stripes.set(stripe);
     bytes += request.bytes();
-    return members.add(
+    members.add(
         new Member(
             request, operation, receipt, new Deadline(store.clock, context.deadlineNanos())));
+    joining = null;
+    return true;
   }
 
   /** Writes the batch. The caller must then finish or abandon every member. */
@@ -150,20 +157,22 @@ final class WriteGroup {
 
   /** Returns the attempt of the next member, or throws its failure. */
   Attempt finishNext() {
-    int index = finished++;
+    int index = finished;
+    Function<Receipt, Result> write = same -> result(index);
+    finished++;
     Receipt receipt = members.get(index).receipt;
-    return receipt == null
-        ? Attempt.of(result(index))
-        : sessions.finish(receipt, same -> result(index));
+    return receipt == null ? Attempt.of(result(index)) : sessions.finish(receipt, write);
   }
 
   /** Fails the unfinished members after a defect, so that no retry waits for them. */
   void abandon(Throwable defect) {
-    KvException unknown =
-        KvException.inDoubt(ErrorCode.INTERNAL, "the write failed with " + defect, defect);
-    for (Member member : members.subList(finished, members.size())) {
-      if (member.receipt != null) {
-        member.receipt.fail(unknown, store.clock.nanos());
+    if (joining != null) {
+      joining.abandon(defect);
+    }
+    for (int i = finished; i < members.size(); i++) {
+      Receipt receipt = members.get(i).receipt;
+      if (receipt != null) {
+        receipt.abandon(defect);
       }
     }
   }

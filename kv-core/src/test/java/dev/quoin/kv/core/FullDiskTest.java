@@ -7,16 +7,26 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +46,8 @@ class FullDiskTest {
 
     /** How many batches were written. */
     int written;
+
+    final Set<String> reserved = new HashSet<>();
 
     Small(StorageEngine inner) {
       super(inner);
@@ -63,7 +75,15 @@ class FullDiskTest {
 
     @Override
     public WriteBatch newBatch() {
-      return new Counting(super.newBatch());
+      return new Counting(super.newBatch(), reserved);
+    }
+
+    /** Leaves out the session table, to cover engines without a reserve for it. */
+    @Override
+    public void keepRoomFor(Table table) {
+      if (StoreLayout.isKeyspace(table.name())) {
+        reserved.add(table.name());
+      }
     }
 
     @Override
@@ -84,15 +104,17 @@ class FullDiskTest {
   /** A batch that knows whether it needs room. */
   private static final class Counting implements WriteBatch {
     final WriteBatch inner;
+    final Set<String> reserved;
     boolean hasPuts;
 
-    Counting(WriteBatch inner) {
+    Counting(WriteBatch inner, Set<String> reserved) {
+      this.reserved = reserved;
       this.inner = inner;
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body) {
-      hasPuts = true;
+      hasPuts |= !reserved.contains(table.name());
       inner.put(table, key, head, body);
     }
 
@@ -125,6 +147,33 @@ class FullDiskTest {
 
   private Small engine() {
     return new Small(Stores.engine(directory));
+  }
+
+  @Test
+  void leasesAreRenewedAndReleasedAndEntriesExpire() {
+    VirtualTime time = new VirtualTime(1);
+    Small engine = engine();
+    try (EmbeddedKv kv =
+        EmbeddedKv.open(engine, EmbeddedOptions.defaults().platform(time.platform()))) {
+      kv.keyspace("k")
+          .put(utf8("a"), utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofSeconds(5)));
+      try (Lease lease = kv.lease(Duration.ofSeconds(10))) {
+        for (int i = 0; i < 100; i++) {
+          lease.put("k", utf8("leased" + i), utf8("1"));
+        }
+        Hold hold = lease.lock("job").tryLock().orElseThrow();
+        engine.full = true;
+        time.advance(Duration.ofMinutes(1));
+        assertThat(hold.isValid()).isTrue();
+        hold.close();
+        assertThat(kv.keyspace("locks").count(KeyRange.all())).isZero();
+      }
+      time.advance(Duration.ofSeconds(3));
+      try (Cursor cursor = engine.scan(engine.table(StoreLayout.table(1)), ScanRange.all())) {
+        assertThat(cursor.next()).isFalse();
+      }
+      kv.dropKeyspace("k");
+    }
   }
 
   @Test

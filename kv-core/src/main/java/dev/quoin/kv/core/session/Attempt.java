@@ -2,7 +2,6 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Attempt {
   private final Result result;
-  private final Consumer<@Nullable KvException> end;
+  private final @Nullable Receipt receipt;
 
-  Attempt(Result result, Consumer<@Nullable KvException> end) {
+  Attempt(Result result, @Nullable Receipt receipt) {
     this.result = result;
-    this.end = end;
+    this.receipt = receipt;
   }
 
   /** Returns an attempt that no retry waits for, such as that of a write without a session. */
   public static Attempt of(Result result) {
-    return new Attempt(result, failure -> {});
+    return new Attempt(result, null);
   }
 
   public Result result() {
@@ -29,11 +28,22 @@ public final class Attempt {
 
   /** Marks the write as durable, so that retries receive its result. */
   public void confirm() {
-    end.accept(null);
+    if (receipt != null) {
+      receipt.end(result);
+    }
   }
 
   /** Marks the write as failed, so that retries receive the same failure. */
   public void fail(KvException failure) {
-    end.accept(failure);
+    if (receipt != null) {
+      receipt.fail(failure);
+    }
+  }
+
+  /** Like {@link Receipt#abandon}. May be called at any time. */
+  public void abandon(Throwable defect) {
+    if (receipt != null) {
+      receipt.abandon(defect);
+    }
   }
 }

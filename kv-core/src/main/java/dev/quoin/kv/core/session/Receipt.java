@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the session record of a write to the batch that holds its effect, so that a crash keeps both
@@ -13,13 +14,12 @@ public final class Receipt {
   private final SessionTable table;
   private final Session session;
   private final long sequence;
-  private final Slot slot;
+  private final Slot slot = new Slot();
   private Map<Long, Result> earlier = Map.of();
   private boolean added;
 
-  Receipt(SessionTable table, Session session, long sequence, Slot slot) {
+  Receipt(SessionTable table, Session session, long sequence) {
     this.table = table;
-    this.slot = slot;
     this.session = session;
     this.sequence = sequence;
   }
@@ -47,6 +47,19 @@ public final class Receipt {
     session.keep(sequence, result);
   }
 
+  /** Begins the write and returns null, or returns the slot of its earlier attempt. */
+  @Nullable Slot begin(long acknowledged, long nowNanos) {
+    return session.begin(sequence, slot, acknowledged, nowNanos);
+  }
+
+  /**
+   * Fails the write as IN_DOUBT unless it has ended, so that it cannot block its session. Needs
+   * neither memory nor a lock.
+   */
+  public void abandon(Throwable defect) {
+    slot.failed(defect);
+  }
+
   boolean isAdded() {
     return added;
   }
@@ -58,12 +71,21 @@ public final class Receipt {
     }
   }
 
-  void end(Result result, long nowNanos) {
-    session.end(sequence, slot, result, nowNanos);
+  void end(Result result) {
+    try {
+      session.end(sequence, slot, result, table.nanos());
+    } finally {
+      // Even waiting for the session's lock can run out of memory.
+      slot.ended(result);
+    }
   }
 
   /** Ends the write with a failure, which its retries receive too. */
-  public void fail(KvException failure, long nowNanos) {
-    session.fail(sequence, slot, failure, nowNanos);
+  void fail(KvException failure) {
+    try {
+      session.fail(sequence, slot, failure, table.nanos());
+    } finally {
+      slot.failed(failure);
+    }
   }
 }

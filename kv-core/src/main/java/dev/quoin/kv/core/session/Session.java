@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One session on a standalone node: its writes in flight, and its unacknowledged results.
@@ -27,9 +28,6 @@ final class Session {
   private long lastUsedNanos;
   private boolean registered;
   private boolean ended;
-
-  /** The slot of a write. The caller must execute the write if this is its first attempt. */
-  record Begun(Slot slot, boolean first) {}
 
   /** Creates an unregistered session. The owning {@code client} is empty if unknown. */
   Session(long number, String client) {
@@ -97,11 +95,12 @@ final class Session {
   }
 
   /**
-   * Records the client's acknowledgement, and finds or creates the slot of a write.
+   * Records the client's acknowledgement, and begins a write in {@code slot}.
    *
+   * @return null, or the slot of an earlier attempt, in which case nothing has begun
    * @throws KvException if the session has ended, the write was acknowledged, or the window is full
    */
-  Begun begin(long sequence, long clientAcknowledged, long nowNanos) {
+  @Nullable Slot begin(long sequence, Slot slot, long clientAcknowledged, long nowNanos) {
     lock.lock();
     try {
       if (ended || !registered) {
@@ -118,12 +117,11 @@ final class Session {
       }
       Slot earlier = window.get(sequence);
       if (earlier != null) {
-        return new Begun(earlier, false);
+        return earlier;
       }
       checkWindow(sequence);
-      Slot slot = new Slot();
       window.put(sequence, slot);
-      return new Begun(slot, true);
+      return null;
     } finally {
       lock.unlock();
     }

@@ -6,9 +6,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -44,7 +44,6 @@ public final class SessionTable implements AutoCloseable {
 
   private final StorageEngine engine;
   private final Durability durability;
-  private final Platform platform;
   private final Clock clock;
   private final SessionOptions options;
   private final SessionListener listener;
@@ -55,7 +54,7 @@ public final class SessionTable implements AutoCloseable {
   /** Created on first use, so that a node can start on a full disk. */
   private volatile @Nullable Table table;
 
-  private volatile @Nullable Cancellable expiry;
+  private final BackgroundTask expiry;
   private volatile boolean closed;
 
   private SessionTable(
@@ -66,11 +65,14 @@ public final class SessionTable implements AutoCloseable {
       SessionListener listener) {
     this.engine = engine;
     this.durability = durability;
-    this.platform = platform;
     this.clock = platform.clock();
     this.options = options;
     this.listener = listener;
     this.idleNanos = options.idle().toNanos();
+    Duration quarter = options.idle().dividedBy(4);
+    Duration delay = quarter.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? quarter : MAX_EXPIRY_INTERVAL;
+    this.expiry =
+        new BackgroundTask(platform.scheduler(), delay, this::expire, SessionTable::logFailure);
   }
 
   /**
@@ -87,7 +89,7 @@ public final class SessionTable implements AutoCloseable {
       SessionListener listener) {
     SessionTable opened = new SessionTable(engine, durability, platform, options, listener);
     opened.load();
-    opened.scheduleExpiry();
+    opened.expiry.request();
     return opened;
   }
 
@@ -144,6 +146,8 @@ public final class SessionTable implements AutoCloseable {
     if (number == RequestContext.NO_SESSION) {
       throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: nonzero)");
     }
+    // Restarts the expiry if the scheduler has rejected it.
+    expiry.request();
     boolean registered = false;
     while (!registered) {
       if (sessions.size() >= options.limit() && !sessions.containsKey(number)) {
@@ -227,22 +231,21 @@ public final class SessionTable implements AutoCloseable {
    * fail the attempt after the sync.
    */
   public Attempt attempt(RequestContext context, Function<Receipt, Result> write) {
-    Session session = sessionOf(context);
-    Session.Begun begun = session.begin(context.sequence(), context.acknowledged(), clock.nanos());
-    return begun.first()
-        ? finish(new Receipt(this, session, context.sequence(), begun.slot()), write)
-        : Attempt.of(begun.slot().await(context.remainingNanos(clock.nanos())));
+    Receipt receipt = new Receipt(this, sessionOf(context), context.sequence());
+    Slot earlier = receipt.begin(context.acknowledged(), clock.nanos());
+    return earlier == null
+        ? finish(receipt, write)
+        : Attempt.of(earlier.await(context.remainingNanos(clock.nanos())));
   }
 
   /**
-   * Begins the first attempt of a write, which the caller must {@link #finish}. Returns null for a
-   * retry or a rejected write, whose outcome {@link #attempt} reports.
+   * Begins the first attempt of a write, which the caller must {@link #finish} or abandon. Returns
+   * null for a retry or a rejected write, whose outcome {@link #attempt} reports.
    */
   public @Nullable Receipt tryBegin(RequestContext context, long nowNanos) {
     try {
-      Session session = sessionOf(context);
-      Session.Begun begun = session.begin(context.sequence(), context.acknowledged(), nowNanos);
-      return begun.first() ? new Receipt(this, session, context.sequence(), begun.slot()) : null;
+      Receipt receipt = new Receipt(this, sessionOf(context), context.sequence());
+      return receipt.begin(context.acknowledged(), nowNanos) == null ? receipt : null;
     } catch (KvException rejected) {
       return null;
     }
@@ -259,33 +262,24 @@ public final class SessionTable implements AutoCloseable {
 
   /** Completes a write that has begun, with the result or the failure of {@code write}. */
   public Attempt finish(Receipt receipt, Function<Receipt, Result> write) {
-    KvException failure = null;
     try {
       Result result = write.apply(receipt);
       if (!receipt.isAdded()) {
         throw new IllegalStateException("the write did not add its receipt to a batch");
       }
       receipt.written();
-      return new Attempt(result, syncFailure -> settle(receipt, result, syncFailure));
+      return new Attempt(result, receipt);
     } catch (KvException e) {
-      failure = e;
+      receipt.fail(e);
       throw e;
     } catch (RuntimeException | Error e) {
-      failure = KvException.inDoubt(ErrorCode.INTERNAL, "the write failed with " + e, e);
+      receipt.abandon(e);
       throw e;
-    } finally {
-      if (failure != null) {
-        receipt.fail(failure, clock.nanos());
-      }
     }
   }
 
-  private void settle(Receipt receipt, Result result, @Nullable KvException syncFailure) {
-    if (syncFailure == null) {
-      receipt.end(result, clock.nanos());
-    } else {
-      receipt.fail(syncFailure, clock.nanos());
-    }
+  long nanos() {
+    return clock.nanos();
   }
 
   /** Adds the record of a write to a batch. */
@@ -297,16 +291,13 @@ public final class SessionTable implements AutoCloseable {
     batch.put(records, key, SessionRecords.write(key, write));
   }
 
-  private void scheduleExpiry() {
-    Duration quarter = options.idle().dividedBy(4);
-    Duration delay = quarter.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? quarter : MAX_EXPIRY_INTERVAL;
-    expiry = platform.scheduler().schedule(this::expire, delay);
-    if (closed) {
-      cancelExpiry();
-    }
+  private static void logFailure(Throwable failure) {
+    System.getLogger(SessionTable.class.getName())
+        .log(System.Logger.Level.WARNING, "failed to remove idle sessions; will retry", failure);
   }
 
   private void expire() {
+    expiry.request();
     try {
       for (Session session : sessions.values()) {
         if (closed) {
@@ -321,9 +312,6 @@ public final class SessionTable implements AutoCloseable {
       if (!closed) {
         listener.expiryFailed(e);
       }
-    }
-    if (!closed) {
-      scheduleExpiry();
     }
   }
 
@@ -344,18 +332,11 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  private void cancelExpiry() {
-    Cancellable due = expiry;
-    if (due != null) {
-      due.cancel();
-    }
-  }
-
   /** Stops the background expiry. The sessions stay in the engine, which remains open. */
   @Override
   public void close() {
     closed = true;
-    cancelExpiry();
+    expiry.close();
   }
 
   /** Chooses the sessions to evict when a store has too many. */

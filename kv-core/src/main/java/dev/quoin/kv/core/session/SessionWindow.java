@@ -88,8 +88,10 @@ public final class SessionWindow<T> {
     }
     if (tail == writes.length) {
       int capacity = 2 * size() + 2;
-      sequences = Arrays.copyOfRange(sequences, head, head + capacity);
+      // Both arrays are allocated before either is replaced.
+      long[] moved = Arrays.copyOfRange(sequences, head, head + capacity);
       writes = Arrays.copyOfRange(writes, head, head + capacity);
+      sequences = moved;
       tail -= head;
       head = 0;
     }

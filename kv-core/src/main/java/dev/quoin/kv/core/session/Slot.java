@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One write of a session, either in flight or finished. Thread-safe. */
 final class Slot {
-  private final CompletableFuture<Result> end = new CompletableFuture<>();
+  /**
+   * The result or the Throwable. A failure is a plain value, so that recording it needs no memory.
+   */
+  private final CompletableFuture<Object> end = new CompletableFuture<>();
 
   Slot() {}
 
@@ -29,8 +32,8 @@ final class Slot {
     end.complete(result);
   }
 
-  void failed(KvException failure) {
-    end.completeExceptionally(failure);
+  void failed(Throwable failure) {
+    end.complete(failure);
   }
 
   /**
@@ -41,7 +44,11 @@ final class Slot {
    */
   Result await(long nanos) {
     try {
-      return end.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
+      Object outcome = end.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
+      if (outcome instanceof Result result) {
+        return result;
+      }
+      throw copyOf((Throwable) outcome);
     } catch (TimeoutException e) {
       throw KvException.inDoubt(
           ErrorCode.DEADLINE_EXCEEDED,
@@ -61,6 +68,7 @@ final class Slot {
   private static KvException copyOf(@Nullable Throwable failure) {
     return failure instanceof KvException kv
         ? new KvException(kv.code(), kv.outcome(), String.valueOf(kv.getMessage()), kv)
-        : new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, String.valueOf(failure), failure);
+        : new KvException(
+            ErrorCode.INTERNAL, Outcome.IN_DOUBT, "the write failed with " + failure, failure);
   }
 }

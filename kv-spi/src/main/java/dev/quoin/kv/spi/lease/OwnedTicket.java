@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -118,9 +117,9 @@ final class OwnedTicket implements Claim {
       first = new Request.Update(Leases.KEYSPACE, queue.counter(), newToken);
     }
 
-    StoreLeases.Attached attached;
+    OwnedTicket enqueued;
     try {
-      attached =
+      StoreLeases.Attached attached =
           store.attach(
               id,
               queue.keyspace(),
@@ -128,26 +127,26 @@ final class OwnedTicket implements Claim {
               (isFree ? ticket.holding() : ticket).value(),
               checks,
               List.of(first));
-    } catch (KvException e) {
-      if (e.outcome() != Outcome.NOT_APPLIED) {
+      if (attached == null) {
+        return null;
+      }
+      long token = number != 0 ? number : ((Response.Updated) attached.responses().get(0)).number();
+      enqueued = new OwnedTicket(queue, store, attached.shard(), key, ticket, token);
+      enqueued.isHeld = isFree && enqueued.isAlive();
+      attached.shard().tickets().add(enqueued);
+    } catch (RuntimeException | Error e) {
+      if (!RunningLease.isNotApplied(e)) {
         abandon(queue, store, key, id, e);
       }
       throw e;
     }
-    if (attached == null) {
-      return null;
-    }
-    long token = number != 0 ? number : ((Response.Updated) attached.responses().get(0)).number();
-    OwnedTicket enqueued = new OwnedTicket(queue, store, attached.shard(), key, ticket, token);
-    enqueued.isHeld = isFree && enqueued.isAlive();
-    attached.shard().tickets().add(enqueued);
-    queue.lease().removeIfEnded(attached.shard());
+    queue.lease().removeIfEnded(enqueued.shard);
     return enqueued;
   }
 
   /** Deletes a ticket whose write is in doubt, so that it cannot block the queue or a retry. */
   private static void abandon(
-      TicketQueue queue, StoreLeases store, Bytes key, long id, KvException writeFailure) {
+      TicketQueue queue, StoreLeases store, Bytes key, long id, Throwable writeFailure) {
     store.abandon(key, id);
     try {
       RunningLease.uninterrupted(
@@ -215,17 +214,18 @@ final class OwnedTicket implements Claim {
 
   @Override
   public void release() {
-    if (!untrack()) {
+    if (!isTracked()) {
       return;
     }
-    boolean isRemoved = false;
-    try {
+    isHeld = false;
+    // Registered first, so that renewals delete the ticket whatever fails below.
+    StoreLeases.Orphan orphan = store.abandon(key, shard.recordId().id());
+    if (untrack()) {
       RunningLease.uninterrupted(() -> shard.edit(key, Action.RELEASE));
-      isRemoved = isAlive();
-    } finally {
-      if (!isRemoved) {
-        store.abandon(key, shard.recordId().id());
+      if (!isAlive()) {
+        return;
       }
     }
+    store.forget(orphan);
   }
 }

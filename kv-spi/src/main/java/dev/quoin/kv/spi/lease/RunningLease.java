@@ -14,6 +14,7 @@ import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -71,6 +72,12 @@ final class RunningLease implements Lease {
   private volatile Scheduler.Cancellable next = () -> {};
   private volatile @Nullable Throwable lastFailure;
 
+  /** Starts a round after an error has kept the previous one from scheduling it. */
+  private final BackgroundTask restarts;
+
+  /** The number of the latest round. Only that round schedules another. */
+  private final AtomicInteger rounds = new AtomicInteger();
+
   RunningLease(
       Kv kv,
       @Nullable TransactionalStore store,
@@ -81,6 +88,12 @@ final class RunningLease implements Lease {
     this.platform = platform;
     this.pause = pause;
     this.time = time;
+    this.restarts =
+        new BackgroundTask(
+            platform.scheduler(),
+            time.dividedBy(RETRY_DIVISOR),
+            this::restart,
+            RunningLease::logFailure);
     this.store = store == null ? null : new StoreLeases(this, store);
   }
 
@@ -155,6 +168,30 @@ final class RunningLease implements Lease {
 
   /** Renews all records and schedules the next round. */
   void renew() {
+    try {
+      startRound();
+    } catch (RuntimeException | Error e) {
+      restartAfter(e);
+    }
+  }
+
+  private void restartAfter(Throwable failure) {
+    lastFailure = failure;
+    restarts.request();
+  }
+
+  private void restart() {
+    Throwable cause = lastFailure;
+    next.cancel();
+    renew();
+    logFailure(cause);
+  }
+
+  private static void logFailure(@Nullable Throwable failure) {
+    LOG.log(System.Logger.Level.WARNING, "failed to renew a lease; will retry", failure);
+  }
+
+  private void startRound() {
     if (hasEnded()) {
       return;
     }
@@ -175,6 +212,7 @@ final class RunningLease implements Lease {
     private final Queue<Map.Entry<Object, Renewable>> todo =
         new ConcurrentLinkedQueue<>(renewables.entrySet());
     private final AtomicInteger activeWorkers = new AtomicInteger(MAX_CONCURRENT_RENEWALS);
+    private final int number = rounds.incrementAndGet();
     private final long beganNanos = nanos();
     private final Duration timeout;
     private volatile boolean hasFailed;
@@ -189,15 +227,23 @@ final class RunningLease implements Lease {
       }
     }
 
+    private void resume() {
+      try {
+        work();
+      } catch (RuntimeException | Error e) {
+        restartAfter(e);
+      }
+    }
+
     private void work() {
       for (var each = todo.poll(); each != null && !hasEnded(); each = todo.poll()) {
         CompletableFuture<?> done = renew(each.getKey(), each.getValue());
         if (!done.isDone()) {
-          var unused = done.thenRun(this::work);
+          var unused = done.whenComplete((result, failure) -> resume());
           return;
         }
       }
-      if (activeWorkers.decrementAndGet() == 0 && !hasEnded()) {
+      if (activeWorkers.decrementAndGet() == 0 && !hasEnded() && number == rounds.get()) {
         long wait =
             hasFailed
                 ? time.toNanos() / RETRY_DIVISOR
@@ -238,6 +284,9 @@ final class RunningLease implements Lease {
                 } else {
                   lastFailure = failure;
                   hasFailed = true;
+                  if (failure != null && Futures.unwrap(failure) instanceof Error) {
+                    logFailure(failure);
+                  }
                 }
                 return found;
               });
@@ -268,6 +317,7 @@ final class RunningLease implements Lease {
   private boolean end(KvException error) {
     boolean isFirst = end.compareAndSet(null, error);
     next.cancel();
+    restarts.close();
     waiters.keySet().forEach(this::wake);
     return isFirst;
   }
@@ -275,7 +325,15 @@ final class RunningLease implements Lease {
   @Override
   public void onLost(Runnable listener) {
     ListenerGuard guard = new ListenerGuard(listener);
-    var unused = lost.thenRunAsync(() -> guard.tell(listener), platform.scheduler()::execute);
+    BackgroundTask notification =
+        new BackgroundTask(
+            platform.scheduler(),
+            Duration.ZERO,
+            () -> guard.tell(listener),
+            e ->
+                LOG.log(
+                    System.Logger.Level.WARNING, "failed to report a lost lease; will retry", e));
+    var unused = lost.thenRun(notification::request);
   }
 
   /** Registers the watch that a waiter blocks on, so that {@link #wake} can close it. */

@@ -25,7 +25,7 @@ final class StoreLeases {
   private static final Duration LATE_ARRIVAL = Duration.ofMinutes(5);
 
   /** A ticket that may exist in the store although no caller is using it. */
-  private record Orphan(Bytes key, long id, long untilNanos) {}
+  record Orphan(Bytes key, long id, long untilNanos) {}
 
   private final RunningLease lease;
   private final TransactionalStore store;
@@ -127,28 +127,30 @@ final class StoreLeases {
   }
 
   /** Schedules a ticket for deletion. Otherwise renewals would keep it in the queue forever. */
-  void abandon(Bytes key, long owner) {
-    orphans.add(new Orphan(key, owner, lease.nanos() + LATE_ARRIVAL.toNanos()));
+  Orphan abandon(Bytes key, long owner) {
+    Orphan orphan = new Orphan(key, owner, lease.nanos() + LATE_ARRIVAL.toNanos());
+    orphans.add(orphan);
+    return orphan;
+  }
+
+  /** Cancels the deletion of a ticket that is known to be gone. */
+  void forget(Orphan orphan) {
+    orphans.remove(orphan);
   }
 
   /** Makes one attempt to delete each abandoned ticket. Does not block. */
   void releaseOrphans(Duration timeout) {
-    for (int left = orphans.size(); left > 0; left--) {
-      Orphan orphan = orphans.poll();
-      if (orphan == null) {
-        return;
-      }
+    for (Orphan orphan : orphans) {
       var unused =
           editAsync(
                   Leases.KEYSPACE,
                   orphan.key(),
                   new Edit.Lease(Action.RELEASE, orphan.id(), 0),
                   timeout)
-              .whenComplete(
-                  (removed, failure) -> {
-                    if (failure != null
-                        || (removed == 0 && orphan.untilNanos() - lease.nanos() > 0)) {
-                      orphans.add(orphan);
+              .thenAccept(
+                  removed -> {
+                    if (removed != 0 || orphan.untilNanos() - lease.nanos() <= 0) {
+                      orphans.remove(orphan);
                     }
                   });
     }

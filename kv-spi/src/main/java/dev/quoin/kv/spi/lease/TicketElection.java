@@ -5,6 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.spi.event.ListenerGuard;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,39 +37,52 @@ record TicketElection(String name, RunningLease lease, TicketQueue queue) implem
 
   @Override
   public void onChange(Consumer<Optional<Leader>> listener) {
-    poll(listener, new ListenerGuard(listener), false, Optional.empty());
+    new Observer(listener).poll();
   }
 
-  /**
-   * Reads the leader, notifies the listener of any change, and schedules the next poll.
-   *
-   * @param hasNotified whether the listener has already received {@code last}
-   */
-  private void poll(
-      Consumer<Optional<Leader>> listener,
-      ListenerGuard guard,
-      boolean hasNotified,
-      Optional<Leader> last) {
-    if (lease.hasEnded()) {
-      return;
+  /** Polls the leader until the lease ends, and notifies a listener of each change. */
+  private final class Observer {
+    private final Consumer<Optional<Leader>> listener;
+    private final ListenerGuard guard;
+    private final BackgroundTask polls;
+    private boolean hasNotified;
+    private Optional<Leader> last = Optional.empty();
+
+    Observer(Consumer<Optional<Leader>> listener) {
+      this.listener = listener;
+      this.guard = new ListenerGuard(listener);
+      this.polls =
+          new BackgroundTask(
+              lease.platform().scheduler(), POLL_INTERVAL, this::poll, this::logFailure);
     }
-    var unused =
-        CompletableFuture.completedFuture(queue.first())
-            .thenCompose(first -> queue.keyspace().async().scan(first))
-            .handle(
-                (page, failure) -> {
-                  // Ignore a failed read; the next poll tries again.
-                  Optional<Leader> now = page == null ? last : leader(page);
-                  boolean hasChanged = page != null && !(hasNotified && now.equals(last));
-                  if (hasChanged) {
-                    guard.tell(() -> listener.accept(now));
-                  }
-                  return lease
-                      .platform()
-                      .scheduler()
-                      .schedule(
-                          () -> poll(listener, guard, hasNotified || hasChanged, now),
-                          POLL_INTERVAL);
-                });
+
+    void poll() {
+      if (lease.hasEnded()) {
+        return;
+      }
+      // A failed read is ignored, because the next poll tries again.
+      var unused =
+          CompletableFuture.completedFuture(queue.first())
+              .thenCompose(first -> queue.keyspace().async().scan(first))
+              .thenAccept(this::report)
+              .whenComplete((done, failure) -> polls.request());
+    }
+
+    private void report(Page page) {
+      Optional<Leader> now = leader(page);
+      if (!hasNotified || !now.equals(last)) {
+        guard.tell(() -> listener.accept(now));
+        hasNotified = true;
+        last = now;
+      }
+    }
+
+    private void logFailure(Throwable failure) {
+      System.getLogger(TicketElection.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "failed to poll election " + name + "; will retry",
+              failure);
+    }
   }
 }

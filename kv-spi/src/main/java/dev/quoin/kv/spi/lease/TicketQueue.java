@@ -164,8 +164,8 @@ final class TicketQueue {
 
   /** Waits until the ticket is a holder. Returns null if the ticket disappears from the queue. */
   private @Nullable Hold hold(Claim claim, WaitDeadline deadline) {
-    KeyRange upToOwn = KeyRange.of(prefix, KeyRange.after(claim.key()));
     try {
+      KeyRange upToOwn = KeyRange.of(prefix, KeyRange.after(claim.key()));
       for (int polls = 0; !claim.isHeld(); polls++) {
         lease.checkValid();
         List<Entry> ahead =
@@ -187,7 +187,7 @@ final class TicketQueue {
       }
       lease.checkValid();
       return new TicketHold(lease, claim);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       try {
         claim.release();
       } catch (KvException releaseFailure) {
