@@ -5,6 +5,7 @@ import dev.quoin.kv.cli.admin.KeyspaceCommand;
 import dev.quoin.kv.cli.admin.MoveCommand;
 import dev.quoin.kv.cli.admin.NodeCommand;
 import dev.quoin.kv.cli.admin.PoolCommand;
+import dev.quoin.kv.cli.admin.SalvageCommand;
 import dev.quoin.kv.cli.admin.ShardCommand;
 import dev.quoin.kv.cli.admin.StatusCommand;
 import dev.quoin.kv.cli.admin.UpgradeCommand;
@@ -70,6 +71,7 @@ public final class CommandTree {
     COMMANDS.put("load", LoadCommand.class);
     COMMANDS.put("dump", DumpCommand.class);
     COMMANDS.put("verify", VerifyCommand.class);
+    COMMANDS.put("salvage", SalvageCommand.class);
     COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("restore", RestoreCommand.class);
     COMMANDS.put("recover", RecoverCommand.class);

@@ -46,6 +46,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
 
   ShellCommand(Terminal terminal) {
     super(terminal);
+    store.allowReadOnly();
   }
 
   @Override

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Durability.</b> {@link EmbeddedOptions#durability} determines how durable a write is when
  * it returns. A version is never reused, even after a crash.
  *
+ * <p><b>Read-only.</b> On a {@linkplain StorageEngine#isReadOnly read-only engine}, writes fail
+ * with UNSUPPORTED, and expired entries are hidden but not deleted.
+ *
  * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. Reads take no lock. Writes to
  * the same key are serialized, and each step of a range deletion blocks all other writes.
  */
@@ -124,7 +127,7 @@ public final class EmbeddedKv implements Kv {
 
   /**
    * Verifies the checksum of every entry, then has the engine verify its files. Blocks until done;
-   * reads and writes can continue meanwhile.
+   * reads and writes can continue meanwhile. {@link Salvage} verifies a store that does not open.
    *
    * @param listener receives progress reports and each damaged entry
    * @throws dev.quoin.kv.KvException DAMAGED if the engine's own structures are too damaged to

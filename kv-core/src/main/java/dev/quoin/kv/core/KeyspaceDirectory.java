@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyspaceDirectory {
   private static final Bytes PREFIX = Bytes.utf8("keyspace/");
-  private static final Bytes LAST_NUMBER = Bytes.utf8("keyspaces");
+  static final Bytes LAST_NUMBER = Bytes.utf8("keyspaces");
 
   static final String NO_POOL = "";
 
@@ -66,15 +67,30 @@ final class KeyspaceDirectory {
     }
     try (Cursor cursor = engine.scan(meta, ScanRange.forward(KeyRange.prefix(PREFIX)))) {
       while (cursor.next()) {
-        String name = cursor.key().slice(PREFIX.length(), cursor.key().length()).toUtf8();
-        ByteBuffer fields = MetaRecord.open(cursor.key(), cursor.value());
-        int number = fields.getInt();
-        int keyLimit = fields.getInt();
-        int valueLimit = fields.getInt();
-        add(table(new KeyspaceRoute(name, number, NO_POOL, rule(fields), keyLimit, valueLimit)));
+        String name = Objects.requireNonNull(nameOf(cursor.key()));
+        KeyspaceRoute saved = decode(name, MetaRecord.open(cursor.key(), cursor.value()));
+        // Earlier releases restored an empty keyspace without a table. It still reads as empty.
+        if (!engine.isReadOnly()
+            || engine.tableNames().contains(StoreLayout.table(saved.number()))) {
+          add(table(saved));
+        }
       }
     }
-    dropOrphanedTables();
+    if (!engine.isReadOnly()) {
+      dropOrphanedTables();
+    }
+  }
+
+  /** Returns the keyspace that a record of {@code meta} defines, or null for any other record. */
+  static @Nullable String nameOf(Bytes key) {
+    return key.startsWith(PREFIX) ? key.slice(PREFIX.length(), key.length()).toUtf8() : null;
+  }
+
+  static KeyspaceRoute decode(String name, ByteBuffer fields) {
+    int number = fields.getInt();
+    int keyLimit = fields.getInt();
+    int valueLimit = fields.getInt();
+    return new KeyspaceRoute(name, number, NO_POOL, rule(fields), keyLimit, valueLimit);
   }
 
   /** Drops orphaned tables, left by a crash while a keyspace was being created or dropped. */
@@ -243,6 +259,7 @@ final class KeyspaceDirectory {
 
   /** Durably and atomically saves keyspaces and the last number assigned. */
   static void save(StorageEngine engine, Table meta, Collection<KeyspaceRoute> routes, int last) {
+    routes.forEach(route -> engine.table(StoreLayout.table(route.number())));
     try (WriteBatch batch = engine.newBatch()) {
       for (KeyspaceRoute route : routes) {
         Bytes key = PREFIX.concat(Bytes.utf8(route.name()));

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.storage.Durability;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Exports an embedded store for a backup, and restores one from a backup. Internal. */
 public final class StoreExport implements Export, AutoCloseable {
-  private static final Bytes IDENTITY = Bytes.utf8("identity");
+  static final Bytes IDENTITY = Bytes.utf8("identity");
   private static final long GROUP = 0;
 
   private record Frozen(Snapshot snapshot, Layout layout) {}
@@ -73,11 +74,16 @@ public final class StoreExport implements Export, AutoCloseable {
     if (record != null) {
       return Bytes.copyOf(MetaRecord.open(IDENTITY, record)).toUtf8();
     }
+    if (store.engine.isReadOnly()) {
+      // Nothing can be saved, so derive an identity that lasts until the store is written again.
+      Bytes revision = store.engine.get(store.engine.table(MetaRecord.TABLE), RevisionSource.KEY);
+      return revision == null ? timeline() : "%016x".formatted(KeyHash.of(revision));
+    }
     saveIdentity(store.engine, timeline());
     return timeline();
   }
 
-  private static void saveIdentity(StorageEngine engine, String identity) {
+  static void saveIdentity(StorageEngine engine, String identity) {
     Bytes record = MetaRecord.seal(IDENTITY, Bytes.utf8(identity));
     engine.put(engine.table(MetaRecord.TABLE), IDENTITY, record, Durability.SYNC);
   }

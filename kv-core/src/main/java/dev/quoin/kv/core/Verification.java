@@ -1,16 +1,19 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One run of {@link EmbeddedKv#verify}. */
 final class Verification {
   /** The number of entries between two progress reports. */
-  private static final int PROGRESS_INTERVAL = 4096;
+  static final int PROGRESS_INTERVAL = 4096;
 
   private final EmbeddedStore store;
   private final VerifyListener listener;
@@ -36,23 +39,57 @@ final class Verification {
   }
 
   private void verify(KeyspaceTable keyspace) {
-    String name = keyspace.route().name();
-    try (Cursor cursor = store.engine.scan(keyspace.table(), ScanRange.all())) {
-      while (cursor.next()) {
-        Bytes key = cursor.key();
-        Bytes stored = cursor.value();
-        try {
-          bytes += key.length() + ValueHeader.read(name, key, stored).value().length();
-        } catch (KvException e) {
-          bytes += key.length() + stored.length();
-          damaged++;
-          listener.damaged(name, key, e);
-        }
-        if (++entries % PROGRESS_INTERVAL == 0) {
-          listener.progress(name, entries, bytes);
-        }
-      }
+    KeyRange rest = KeyRange.all();
+    while (rest != null) {
+      rest = verify(keyspace, rest);
     }
-    listener.progress(name, entries, bytes);
+    listener.progress(keyspace.route().name(), entries, bytes);
+  }
+
+  /** Reads up to the first entry that the engine rejects. Returns the range after it, if any. */
+  private @Nullable KeyRange verify(KeyspaceTable keyspace, KeyRange range) {
+    String name = keyspace.route().name();
+    Bytes last = null;
+    try (Cursor cursor = store.engine.scan(keyspace.table(), ScanRange.forward(range))) {
+      while (cursor.next()) {
+        last = cursor.key();
+        verify(name, last, cursor.value());
+      }
+      return null;
+    } catch (KvException e) {
+      // A keys-only scan gets past a damaged value, and fails if the key is unreadable too.
+      Bytes key =
+          e.code() == ErrorCode.DAMAGED
+              ? keyspace.reader().first(last == null ? range : after(last))
+              : null;
+      if (key == null) {
+        throw e;
+      }
+      entries++;
+      damaged++;
+      listener.damaged(
+          name,
+          key,
+          KvException.notApplied(
+              ErrorCode.DAMAGED, "keyspace " + name + ", key " + key + ": " + e.getMessage(), e));
+      return after(key);
+    }
+  }
+
+  private void verify(String name, Bytes key, Bytes stored) {
+    try {
+      bytes += key.length() + ValueHeader.read(name, key, stored).value().length();
+    } catch (KvException e) {
+      bytes += key.length() + stored.length();
+      damaged++;
+      listener.damaged(name, key, e);
+    }
+    if (++entries % PROGRESS_INTERVAL == 0) {
+      listener.progress(name, entries, bytes);
+    }
+  }
+
+  private static KeyRange after(Bytes key) {
+    return new KeyRange(key.concat(Bytes.copyOf(new byte[1])), null);
   }
 }

@@ -1,17 +1,22 @@
 package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.Progress;
-import dev.quoin.kv.cli.command.StoreCommand;
+import dev.quoin.kv.cli.command.ResultPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.Finding;
+import dev.quoin.kv.core.SalvageReport;
 import dev.quoin.kv.core.VerifyListener;
 import dev.quoin.kv.core.VerifyReport;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -19,30 +24,22 @@ import picocli.CommandLine.Command;
 @Command(
     name = "verify",
     description = {
-      "Verify the checksums of all data in a local store.",
-      "Exits with 5 if any data is damaged."
+      "Verify the checksums of all data in a local store, without changing it.",
+      "Lists the damaged keys, and exits with 5 if any data is damaged."
     })
-public final class VerifyCommand extends StoreCommand {
+public final class VerifyCommand extends KeyspaceOptionsCommand {
   VerifyCommand(Terminal terminal) {
     super(terminal);
   }
 
   @Override
-  protected void check() {
-    OpenStore shared = store.shared(terminal(), true);
-    if (store.data == null && (shared == null || shared.embedded() == null)) {
-      throw new UsageException(
-          "verify works only on a local store; specify its directory with --data");
-    }
-  }
-
-  @Override
-  protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+  protected int run() throws IOException {
     Progress progress = new Progress(terminal(), "verified", 0);
+    Listener listener = new Listener(terminal(), progress);
     VerifyReport report =
-        Objects.requireNonNull(opened.embedded()).verify(new Listener(terminal(), progress));
+        store.data == null ? verifyShared(listener) : verify(store.data, listener);
     progress.end(report.entries());
-    printer()
+    ResultPrinter.of(format, terminal().out())
         .result(
             "%s entries in %s keyspaces, %s damaged"
                 .formatted(report.entries(), report.keyspaces(), report.damaged()),
@@ -51,7 +48,43 @@ public final class VerifyCommand extends StoreCommand {
                 "keyspaces", report.keyspaces(),
                 "bytes", report.bytes(),
                 "damaged", report.damaged()));
-    return report.damaged() == 0 ? 0 : Failures.DAMAGED;
+    if (report.damaged() == 0) {
+      return 0;
+    }
+    terminal()
+        .err()
+        .printf(
+            "kv: '%s salvage --data DIR --to DIR' saves everything readable to a new store%n",
+            Terminal.commandName());
+    return Failures.DAMAGED;
+  }
+
+  /** Verifies the store that the enclosing shell has open. */
+  private VerifyReport verifyShared(Listener listener) {
+    OpenStore shared = store.shared(terminal(), true);
+    EmbeddedKv kv = shared == null ? null : shared.embedded();
+    if (kv == null) {
+      throw new UsageException(
+          "verify works only on a local store; specify its directory with --data");
+    }
+    return kv.verify(listener);
+  }
+
+  private VerifyReport verify(Path directory, Listener listener) {
+    try {
+      SalvageReport found = store.salvage(directory).verify(listener);
+      long damaged = found.lost() + found.unidentified() + found.stale() + found.harmless();
+      return new VerifyReport(
+          found.keyspaces(), found.entries() + found.lost(), found.bytes(), damaged);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        throw SalvageCommand.withAdvice(e);
+      }
+      terminal().err().println("kv: hint: " + e.getMessage() + ", so the store is opened normally");
+      try (OpenStore opened = store.open(terminal(), true)) {
+        return Objects.requireNonNull(opened.embedded()).verify(listener);
+      }
+    }
   }
 
   private record Listener(Terminal terminal, Progress progress) implements VerifyListener {
@@ -63,6 +96,11 @@ public final class VerifyCommand extends StoreCommand {
     @Override
     public void damaged(String keyspace, Bytes key, KvException cause) {
       terminal.err().println("kv: " + cause.getMessage());
+    }
+
+    @Override
+    public void found(Finding finding) {
+      terminal.err().println("kv: " + finding);
     }
   }
 }

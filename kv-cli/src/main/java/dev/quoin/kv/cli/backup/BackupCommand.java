@@ -76,6 +76,7 @@ public final class BackupCommand {
 
     Create(Terminal terminal) {
       super(terminal);
+      store.allowReadOnly();
     }
 
     @Override

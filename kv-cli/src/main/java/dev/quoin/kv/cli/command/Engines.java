@@ -1,10 +1,12 @@
 package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedSet;
@@ -46,6 +48,15 @@ public final class Engines {
           "engine: " + name + " (expected: " + String.join(", ", names()) + ")");
     }
     return new NodeStorage(Platform.system(), new MmapLogFactory(), factory, settings);
+  }
+
+  /** Returns the name of the engine whose data files are in a directory, or null. */
+  static @Nullable String recognize(FileStore files, Path directory) {
+    return all().values().stream()
+        .filter(factory -> factory.recognizes(files, directory))
+        .map(StorageEngineFactory::name)
+        .findFirst()
+        .orElse(null);
   }
 
   static SortedSet<String> names() {

@@ -208,7 +208,7 @@ public final class Failures {
           case IN_USE -> "stop that process, or choose another directory or port";
           case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
-              "restore the data from a backup; run 'kv verify' to find all damaged entries";
+              "on a local store, 'kv verify' lists the damaged keys and 'kv salvage' saves the rest; or restore a backup";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
               isConnectionError(failure)

@@ -6,6 +6,7 @@ import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.Salvage;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
@@ -16,6 +17,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -59,6 +61,13 @@ public final class StoreOptions {
       description = "Storage engine setting; repeatable.")
   public Map<String, String> settings = Map.of();
 
+  private boolean mayBeReadOnly;
+
+  /** Opens a local store read-only if its files cannot be written, as on a read-only mount. */
+  public void allowReadOnly() {
+    mayBeReadOnly = true;
+  }
+
   /** Rejects conflicting options. */
   public void check() {
     if (data != null && nodes.connectionOption() != null) {
@@ -78,7 +87,7 @@ public final class StoreOptions {
   }
 
   /** Opens the store. If {@code mustExist} is true, fails instead of creating a local store. */
-  OpenStore open(Terminal terminal, boolean mustExist) {
+  public OpenStore open(Terminal terminal, boolean mustExist) {
     OpenStore shared = shared(terminal, mustExist);
     if (shared != null) {
       return shared;
@@ -140,9 +149,27 @@ public final class StoreOptions {
     return files.exists(directory) ? EngineDirectory.engineAt(files, directory) : null;
   }
 
-  private OpenStore open(Terminal terminal, Path directory, boolean mustExist) {
+  /** Prepares the verification or salvage of a local store, whose marker file may be damaged. */
+  public Salvage salvage(Path directory) {
     FileStore files = Platform.system().files();
-    String found = engineIn(files, directory);
+    String found;
+    try {
+      found = engineIn(files, directory);
+    } catch (KvException e) {
+      found = e.code() == ErrorCode.DAMAGED ? Engines.recognize(files, directory) : null;
+      if (found == null) {
+        throw e;
+      }
+    }
+    if (found == null && files.exists(directory) && !Salvage.isUnfinished(files, directory)) {
+      found = Engines.recognize(files, directory);
+    }
+    return Salvage.of(select(directory, found, true), directory).settings(settings);
+  }
+
+  /** Returns the engine for a directory that holds a store of engine {@code found}, or none. */
+  private StorageEngineFactory select(Path directory, @Nullable String found, boolean mustExist) {
+    FileStore files = Platform.system().files();
     if (found == null && mustExist && Files.isSymbolicLink(directory) && !files.exists(directory)) {
       throw new UsageException(
           directory
@@ -157,10 +184,23 @@ public final class StoreOptions {
           "%s was created with engine %s, not %s; omit --engine or choose another directory"
               .formatted(directory, found, engine));
     }
-    String wanted = engine != null ? engine : found != null ? found : Engines.DEFAULT;
+    return factory(engine != null ? engine : found != null ? found : Engines.DEFAULT, directory);
+  }
+
+  private static boolean isWritable(Path directory) {
+    Path lock = directory.resolve(EngineDirectory.LOCK);
+    return Files.isWritable(directory) && (Files.isWritable(lock) || !Files.exists(lock));
+  }
+
+  private OpenStore open(Terminal terminal, Path directory, boolean mustExist) {
+    String found = engineIn(Platform.system().files(), directory);
+    Map<String, String> effective = new HashMap<>(settings);
+    if (mayBeReadOnly && found != null && !isWritable(directory)) {
+      effective.putIfAbsent("read-only", "true");
+    }
     StorageEngine opened =
-        factory(wanted, directory)
-            .open(directory, Platform.system(), new HintPrinter(terminal), settings);
+        select(directory, found, mustExist)
+            .open(directory, Platform.system(), new HintPrinter(terminal), effective);
     EmbeddedOptions options = EmbeddedOptions.defaults();
     EmbeddedKv kv =
         EmbeddedKv.open(opened, durability == null ? options : options.durability(durability));
@@ -171,6 +211,16 @@ public final class StoreOptions {
     if (files.exists(directory.resolve(DEV_LOCK_FILE))) {
       return directory
           + " contains a development cluster, not a store; connect to the cluster with --endpoints";
+    }
+    if (Salvage.isUnfinished(files, directory)) {
+      return directory
+          + " holds a salvage that has not finished; unless it is still running, empty the directory and salvage again";
+    }
+    if (files.exists(directory) && Engines.recognize(files, directory) != null) {
+      return directory
+          + " has data files but no "
+          + EngineDirectory.MARK
+          + " file; 'kv salvage' saves them to a new store";
     }
     return "no store at " + directory + "; 'kv put' or 'kv load' creates one in an empty directory";
   }

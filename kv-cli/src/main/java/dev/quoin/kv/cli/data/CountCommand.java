@@ -16,6 +16,7 @@ public final class CountCommand extends StoreCommand {
 
   CountCommand(Terminal terminal) {
     super(terminal);
+    store.allowReadOnly();
   }
 
   @Override

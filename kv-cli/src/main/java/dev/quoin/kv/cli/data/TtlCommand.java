@@ -40,6 +40,13 @@ public final class TtlCommand extends StoreCommand {
   }
 
   @Override
+  protected void check() {
+    if (expiry == null) {
+      store.allowReadOnly();
+    }
+  }
+
+  @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
     if (expiry != null) {
       if (!keyspace.expire(key, expiry)) {

@@ -56,6 +56,7 @@ public final class DumpCommand extends StoreCommand {
 
   DumpCommand(Terminal terminal) {
     super(terminal);
+    store.allowReadOnly();
   }
 
   @Override

@@ -27,7 +27,9 @@ public enum StoreLayout {
   /** The name of the session table. Embedded stores and replicas use different formats in it. */
   public static final String SESSIONS = "session";
 
-  private static final Bytes KEY = Bytes.utf8("layout");
+  /** The key of the record that holds the layout. */
+  public static final Bytes KEY = Bytes.utf8("layout");
+
   private static final Pattern KEYSPACE = Pattern.compile("d[0-9]+");
 
   private final int number;
@@ -39,6 +41,11 @@ public enum StoreLayout {
   /** Returns the name of the table that holds a keyspace's entries. */
   public static String table(int keyspace) {
     return "d" + keyspace;
+  }
+
+  /** Returns the number of the keyspace in a table; the inverse of {@link #table}. */
+  public static int keyspace(String table) {
+    return Integer.parseInt(table.substring(1));
   }
 
   /** Returns whether a table holds a keyspace, whose values start with a {@link ValueHeader}. */
@@ -72,25 +79,30 @@ public enum StoreLayout {
   public static void claim(
       StorageEngine engine, Table meta, StoreLayout wanted, Durability durability) {
     Bytes record = engine.get(meta, KEY);
-    if (record == null) {
+    if (record != null) {
+      wanted.check(record);
+    } else if (!engine.isReadOnly()) {
       ByteBuffer fields = ByteBuffer.allocate(1).put((byte) wanted.number);
       engine.put(meta, KEY, MetaRecord.seal(KEY, fields), durability);
       if (durability != Durability.SYNC) {
         engine.sync();
       }
-      return;
     }
+  }
+
+  /** Checks that the record under {@link #KEY} names this layout. Throws like {@link #claim}. */
+  public void check(Bytes record) {
     int found = MetaRecord.open(KEY, record).get();
     if (found == RESTORING.number) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the restore of this store did not finish; remove its directory and restore again");
+          "the salvage or restore of this store did not finish; remove its directory and start again");
     }
-    if (found != wanted.number) {
+    if (found != number) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
           "the engine holds another kind of store (layout %s, not %s, %s); embedded stores and replicas cannot share data, so choose another directory"
-              .formatted(found, wanted.number, wanted));
+              .formatted(found, number, this));
     }
   }
 

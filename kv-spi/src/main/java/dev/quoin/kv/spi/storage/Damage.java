@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 public record Damage(
     Effect effect, @Nullable String table, @Nullable Bytes key, String description) {
 
+  /**
+   * The prefix of the name that an engine gives to a table whose real name is lost. Such names must
+   * sort in the order in which the tables were created.
+   */
+  public static final String UNNAMED_TABLE = "unnamed-";
+
   /** What damage means for the data that the engine returns. */
   public enum Effect {
     /** No current entry is affected: the damaged bytes were obsolete or could be reconstructed. */
@@ -26,7 +32,13 @@ public record Damage(
     LOST,
 
     /** The engine returns a value for the key, but a lost write may have replaced or deleted it. */
-    STALE
+    STALE,
+
+    /**
+     * The log ends in an incomplete write, which the engine omits. A crash leaves this behind, so
+     * it does not count as damage.
+     */
+    TORN
   }
 
   /** Returns a finding that affects no current entry. */

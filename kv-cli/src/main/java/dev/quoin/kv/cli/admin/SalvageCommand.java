@@ -1,0 +1,154 @@
+package dev.quoin.kv.cli.admin;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.OutputFormat;
+import dev.quoin.kv.cli.command.Progress;
+import dev.quoin.kv.cli.command.ResultPrinter;
+import dev.quoin.kv.cli.command.StoreOptions;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
+import dev.quoin.kv.core.Finding;
+import dev.quoin.kv.core.SalvageReport;
+import dev.quoin.kv.core.VerifyListener;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "salvage",
+    description = {
+      "Save everything readable from a damaged local store to a new directory.",
+      "Lists what is lost, and does not change the damaged store."
+    })
+public final class SalvageCommand extends TerminalCommand implements Callable<Integer> {
+  @Option(names = "--data", paramLabel = "DIR", required = true, description = "The damaged store.")
+  Path data = Path.of("");
+
+  @Option(
+      names = "--to",
+      paramLabel = "DIR",
+      required = true,
+      description = "A new or empty directory for the saved store.")
+  Path to = Path.of("");
+
+  @Option(
+      names = "--engine",
+      paramLabel = "ENGINE",
+      description = "Fail unless the damaged store has this engine.")
+  @Nullable String engine;
+
+  @Option(
+      names = "--set",
+      paramLabel = "NAME=VALUE",
+      description = "Storage engine setting; repeatable.")
+  Map<String, String> settings = Map.of();
+
+  @Option(
+      names = "-w",
+      paramLabel = "FORMAT",
+      defaultValue = "simple",
+      description = "Output format: simple, json or table (default: ${DEFAULT-VALUE}).")
+  OutputFormat format = OutputFormat.SIMPLE;
+
+  @Option(names = "--json", description = "Same as -w json.")
+  boolean json;
+
+  SalvageCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    OutputFormat output = json ? OutputFormat.JSON : format;
+    StoreOptions store = new StoreOptions();
+    store.engine = engine;
+    store.settings = settings;
+    Progress progress = new Progress(terminal(), "saved", 0);
+    SalvageReport report;
+    try {
+      report = store.salvage(data).to(to, new Listener(terminal().out(), output, progress));
+    } catch (KvException e) {
+      throw withAdvice(e);
+    }
+    progress.end(report.entries());
+    ResultPrinter.of(output, terminal().out())
+        .result(
+            "saved %s entries in %s keyspaces to %s; %s lost, %s possibly stale, %s unidentified losses"
+                .formatted(
+                    report.entries(),
+                    report.keyspaces(),
+                    to,
+                    report.lost(),
+                    report.stale(),
+                    report.unidentified()),
+            new TreeMap<>(
+                Map.of(
+                    "entries", report.entries(),
+                    "keyspaces", report.keyspaces(),
+                    "bytes", report.bytes(),
+                    "lost", report.lost(),
+                    "stale", report.stale(),
+                    "unidentified", report.unidentified(),
+                    "harmless", report.harmless())));
+    terminal().out().flush();
+    return 0;
+  }
+
+  /** Replaces the usual advice, which would be to verify and salvage. */
+  static RuntimeException withAdvice(KvException failure) {
+    return switch (failure.code()) {
+      case DAMAGED ->
+          new Failures.WithAdvice(failure, "nothing can be salvaged, so restore a backup");
+      case WRONG_ENGINE ->
+          new Failures.WithAdvice(
+              failure, "a damaged replica is rebuilt from the other nodes of its cluster");
+      default -> failure;
+    };
+  }
+
+  private record Listener(PrintStream out, OutputFormat format, Progress progress)
+      implements VerifyListener {
+    @Override
+    public void progress(String keyspace, long entries, long bytes) {
+      progress.at(entries, 0);
+    }
+
+    @Override
+    public void found(Finding finding) {
+      if (format != OutputFormat.JSON) {
+        out.println(finding);
+        return;
+      }
+      try {
+        JsonGenerator json = JsonOutput.generator(out);
+        json.writeStartObject();
+        json.writeStringField("effect", finding.effect().name().toLowerCase(Locale.ROOT));
+        if (finding.keyspace() != null) {
+          json.writeStringField("keyspace", finding.keyspace());
+        }
+        Bytes key = finding.key();
+        if (key != null) {
+          JsonOutput.field(json, "key", key);
+        }
+        json.writeStringField("description", finding.description());
+        json.writeEndObject();
+        json.flush();
+        out.write('\n');
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}
