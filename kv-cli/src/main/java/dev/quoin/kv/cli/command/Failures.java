@@ -208,7 +208,7 @@ public final class Failures {
           case IN_USE -> "stop that process, or choose another directory or port";
           case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
-              "on a local store, 'kv verify' lists the damaged keys and 'kv salvage' saves the rest; or restore a backup";
+              "a local store can be checked with 'kv verify', then saved with 'kv salvage' or restored from a backup";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
               isConnectionError(failure)

@@ -40,7 +40,9 @@ final class EngineCloser {
         throw KvException.inDoubt(
             failed.code(), "the most recent writes may be lost: " + failed.getMessage(), failed);
       }
-      persist(unused);
+      if (!parts.options().readOnly()) {
+        persist(unused);
+      }
     } catch (IOException e) {
       throw KvException.inDoubt(
           Failures.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);

@@ -4,9 +4,11 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.FailStopFiles;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.storage.mmap.index.Delta;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
@@ -15,8 +17,10 @@ import dev.quoin.kv.storage.mmap.index.Merger;
 import dev.quoin.kv.storage.mmap.index.Node;
 import dev.quoin.kv.storage.mmap.index.RecoveredIndex;
 import dev.quoin.kv.storage.mmap.index.Recovery;
+import dev.quoin.kv.storage.mmap.index.SalvagedIndex;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
 import dev.quoin.kv.storage.mmap.index.View;
+import dev.quoin.kv.storage.mmap.segment.CutTails;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
 import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
@@ -25,6 +29,7 @@ import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import dev.quoin.kv.storage.mmap.segment.MappedTail;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.PagesAhead;
+import dev.quoin.kv.storage.mmap.segment.ReadOnlyFiles;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
@@ -32,6 +37,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.SpareSegments;
+import dev.quoin.kv.storage.mmap.segment.StoreSurvey;
 import dev.quoin.kv.storage.mmap.segment.SyncFailureMarker;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.io.IOException;
@@ -41,6 +47,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +79,9 @@ final class EngineOpener {
     this.compactions = compactions;
     this.directory = directory;
     this.platform = options.platform();
-    this.files = new FailStopFiles(platform.files());
+    this.files =
+        new FailStopFiles(
+            options.readOnly() ? new ReadOnlyFiles(platform.files()) : platform.files());
     this.path = directory.path();
     this.listener = options.listener();
     this.damages = new DamageReports(listener);
@@ -90,13 +99,28 @@ final class EngineOpener {
       List<Segment> discarded) {}
 
   static MmapEngine open(MmapOptions options, CompactionQueue compactions) {
+    FileStore files = options.platform().files();
     EngineDirectory directory =
-        EngineDirectory.open(
-            options.platform().files(), options.directory(), MmapEngine.NAME, Manifest.FORMAT);
+        options.readOnly()
+            ? EngineDirectory.openReadOnly(
+                files, options.directory(), MmapEngine.NAME, Manifest.FORMAT)
+            : EngineDirectory.open(files, options.directory(), MmapEngine.NAME, Manifest.FORMAT);
+    return open(options, compactions, directory, null);
+  }
+
+  /**
+   * Opens a locked directory. With {@code findings}, reports and skips damage instead of failing.
+   */
+  static MmapEngine open(
+      MmapOptions options,
+      CompactionQueue compactions,
+      EngineDirectory directory,
+      @Nullable Consumer<Damage> findings) {
     EngineOpener opening = new EngineOpener(options, compactions, directory);
     boolean opened = false;
     try {
-      MmapEngine engine = new MmapEngine(opening.open());
+      MmapEngine engine =
+          findings == null ? new MmapEngine(opening.open(), null) : opening.salvage(findings);
       opened = true;
       return engine;
     } catch (IOException e) {
@@ -143,14 +167,31 @@ final class EngineOpener {
         view = view.withRoot(root.getKey(), root.getValue());
       }
     }
-    persistRecovered(manifest, tail);
+    if (!options.readOnly()) {
+      persistRecovered(manifest, tail);
+    }
     return assemble(reserve, manifest, tables, delta, view, tail);
+  }
+
+  private MmapEngine salvage(Consumer<Damage> findings) throws IOException {
+    StoreSurvey survey = new StoreSurvey(files, path, segmentFiles, segments, findings);
+    SpaceReserve reserve = new SpaceReserve(files, path, 0);
+    ManifestFile manifest = ManifestFile.of(files, reserve, path, survey.manifest());
+    TableCatalog tables = new TableCatalog(segments, manifest);
+    Delta delta = new Delta();
+    Runnable reportStale =
+        SalvagedIndex.load(files, path, survey, segments, tables, delta, findings);
+    View view = new View(0, new Node[0], segments.array());
+    Tail none = new Tail(null, 0, 0, List.of(), List.of());
+    return new MmapEngine(assemble(reserve, manifest, tables, delta, view, none), reportStale);
   }
 
   private void openSegments(Manifest manifest) throws IOException {
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       segments.add(
-          entry.sealed() ? segmentFiles.openSealed(entry) : segmentFiles.openUnsealed(entry));
+          entry.sealed()
+              ? segmentFiles.openSealed(entry)
+              : segmentFiles.openUnsealed(entry, !options.readOnly()));
     }
   }
 
@@ -175,7 +216,9 @@ final class EngineOpener {
     tables.all().forEach(table -> table.index.clear());
     segments.all().forEach(segment -> segment.restore(0, 0, segment.header.birthSequence(), 0));
     RecoveredIndex index = new RecoveredIndex(tables, segments, manifest.seed());
-    Recovery recovery = new Recovery(files, segments, index, damages, listener);
+    // Not the fail-stop files: a copy that cannot be synced must not stop the engine.
+    CutTails tails = new CutTails(platform.files(), path, listener, options.readOnly());
+    Recovery recovery = new Recovery(files, segments, index, damages, tails);
     recovery.scan(manifest);
     segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
     MapFaults.surface();
@@ -258,10 +301,14 @@ final class EngineOpener {
     SegmentRoller roller =
         new SegmentRoller(
             platform, segmentFiles, segments, manifest, reserve, options.segmentBytes(), listener);
-    tail.full().forEach(roller::full);
+    if (!options.readOnly()) {
+      tail.full().forEach(roller::full);
+    }
     Segment active = tail.active();
     int end = active == null ? SegmentHeader.BYTES : tail.end();
-    if (active == null) {
+    if (active == null && options.readOnly()) {
+      active = segmentFiles.openUnchecked(new SegmentHeader(0, false, 0)); // no file has this ID
+    } else if (active == null) {
       active = roller.createSegment(options.segmentBytes(), tail.lastSequence());
     }
     MappedTail mapped = new MappedTail(platform, options.segmentBytes(), listener);

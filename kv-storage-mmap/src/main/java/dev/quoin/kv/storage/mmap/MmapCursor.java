@@ -27,6 +27,7 @@ final class MmapCursor implements Cursor {
   private static final int FIRST_PREFETCH = 2;
 
   private final Keys keys;
+  private final MmapTable table;
   private final OpenViews.Lease lease;
   private final ScanRange range;
   private final Runnable checkOpen;
@@ -71,6 +72,7 @@ final class MmapCursor implements Cursor {
       Runnable checkOpen,
       DisorderCounter disorder) {
     this.keys = view.keys();
+    this.table = table;
     this.lease = lease;
     this.range = range;
     this.checkOpen = checkOpen;
@@ -81,6 +83,12 @@ final class MmapCursor implements Cursor {
     if (bound != null) {
       int from = UnsafeBytes.offset(bound);
       walk.seek(UnsafeBytes.array(bound), from, from + bound.length());
+      long skipped =
+          walk.tiedNeighbour(
+              range.reverse(), UnsafeBytes.array(bound), from, from + bound.length());
+      if (skipped != 0) {
+        readKey(skipped);
+      }
     } else if (range.reverse()) {
       walk.seekEnd();
     } else {
@@ -123,12 +131,30 @@ final class MmapCursor implements Cursor {
     Segment segment = keys.segment(address);
     int offset = Address.offset(address);
     if (range.keysOnly()) {
-      return segment.readKey(offset);
+      return readKey(address);
     }
     if (!segment.header.ordered()) {
       segment.fetch(offset, true);
     }
     return segment.read(offset);
+  }
+
+  /**
+   * Reads at least the header and the key of a record, and verifies both. A key shares its checksum
+   * with the value, so if that is large or damaged, the hash index vouches for the key.
+   */
+  private byte[] readKey(long address) {
+    Segment segment = keys.segment(address);
+    int offset = Address.offset(address);
+    byte[] whole = segment.isSmall(offset) ? segment.readIfIntact(offset) : null;
+    if (whole != null) {
+      return whole;
+    }
+    byte[] start = segment.readKey(offset);
+    return table.index.confirms(
+            address, start, RecordFormat.HEADER, start.length - RecordFormat.HEADER)
+        ? start
+        : segment.read(offset);
   }
 
   private boolean isBeyond(Bytes key) {

@@ -73,8 +73,14 @@ public final class MmapEngine implements StorageEngine {
   private final RecordBuffers buffers;
   private final RecordBuffers batchBuffers;
   private final CloseGate gate;
+  private final boolean readOnly;
 
-  MmapEngine(EngineParts parts) {
+  /** Replaces verification in an engine opened for salvage, which has already read every record. */
+  private final @Nullable Runnable reportStale;
+
+  MmapEngine(EngineParts parts, @Nullable Runnable reportStale) {
+    this.reportStale = reportStale;
+    this.readOnly = parts.options().readOnly();
     this.parts = parts;
     this.tables = parts.tables();
     this.writer = parts.writer();
@@ -82,7 +88,9 @@ public final class MmapEngine implements StorageEngine {
     this.buffers = new RecordBuffers(64, 256 << 10, parts.seed());
     this.batchBuffers = new RecordBuffers(1, 1 << 20, parts.seed());
     this.gate = parts.gate();
-    parts.start();
+    if (!readOnly) {
+      parts.start();
+    }
   }
 
   /**
@@ -116,6 +124,9 @@ public final class MmapEngine implements StorageEngine {
   public Table table(String name) {
     int ticket = gate.enter();
     try {
+      if (readOnly && !tables.names().contains(name)) {
+        throw parts.directory().readOnlyFailure();
+      }
       return tables.open(name);
     } finally {
       gate.leave(ticket);
@@ -126,6 +137,17 @@ public final class MmapEngine implements StorageEngine {
   public void keepRoomFor(Table table) {
     gate.checkOpen();
     tables.checked(table).markEssential();
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return readOnly;
+  }
+
+  private void checkWritable() {
+    if (readOnly) {
+      throw parts.directory().readOnlyFailure();
+    }
   }
 
   /** Translates a mapped-memory fault, caused by a truncated file or an unreadable sector. */
@@ -143,6 +165,7 @@ public final class MmapEngine implements StorageEngine {
   public void dropTable(Table table) {
     int ticket = gate.enter();
     try {
+      checkWritable();
       new TableDrop(parts).drop(tables.checked(table));
     } catch (IOException e) {
       throw Failures.notApplied("cannot drop table " + table.name(), e);
@@ -163,6 +186,7 @@ public final class MmapEngine implements StorageEngine {
   public void write(WriteBatch batch, Durability durability) {
     int ticket = gate.enter();
     try {
+      checkWritable();
       if (!(batch instanceof MmapBatch own) || !own.isOf(tables)) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT, "the batch was not created by this engine: " + batch);
@@ -196,6 +220,7 @@ public final class MmapEngine implements StorageEngine {
       Table table, Bytes key, Bytes head, Bytes body, boolean tombstone, Durability durability) {
     int ticket = gate.enter();
     try {
+      checkWritable();
       RecordBuffer buffer = buffers.take();
       try {
         buffer.add(tables.checked(table), key, head, body, tombstone);
@@ -267,6 +292,7 @@ public final class MmapEngine implements StorageEngine {
   public void checkpoint(Path target) {
     int ticket = gate.enter();
     try {
+      checkWritable();
       new CheckpointWriter(parts).write(target);
     } catch (IOException e) {
       throw Failures.notApplied("cannot write a checkpoint to " + target, e);
@@ -281,6 +307,7 @@ public final class MmapEngine implements StorageEngine {
   public void compact() {
     int ticket = gate.enter();
     try {
+      checkWritable();
       parts.compactor().compact(ticket);
     } catch (IOException e) {
       throw Failures.notApplied("cannot compact " + parts.directory().path(), e);
@@ -295,7 +322,11 @@ public final class MmapEngine implements StorageEngine {
   public void verify() {
     int ticket = gate.enter();
     try {
-      new Verifier(parts).run();
+      if (reportStale == null) {
+        new Verifier(parts).run();
+      } else {
+        reportStale.run();
+      }
     } catch (IOException e) {
       throw Failures.notApplied("cannot read " + parts.directory().path(), e);
     } catch (InternalError e) {

@@ -1,20 +1,29 @@
 package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SettingsReader;
+import dev.quoin.kv.spi.storage.Damage;
+import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.storage.mmap.index.IndexBudget;
+import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.Manifest;
+import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.function.Consumer;
 
 /**
- * Opens a {@link MmapEngine} from string settings. The settings are {@code segment-bytes}, {@code
- * index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio}, {@code
- * compact-in-background} and {@code mapped-writes}; each corresponds to a method of {@link
+ * Opens a {@link MmapEngine} from string settings. The settings are {@code read-only}, {@code
+ * segment-bytes}, {@code index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio},
+ * {@code compact-in-background} and {@code mapped-writes}; each corresponds to a method of {@link
  * MmapOptions.Builder}.
  *
  * <p>The engines that one factory opens on the same scheduler take turns at background compaction.
@@ -39,6 +48,31 @@ public final class MmapEngineFactory implements StorageEngineFactory {
     return MmapEngine.open(read(settings, options), queue(platform.scheduler()));
   }
 
+  @Override
+  public StorageEngine openDamaged(
+      Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
+    MmapOptions.Builder options = MmapOptions.builder(directory).platform(platform);
+    read(settings, options);
+    try {
+      return EngineOpener.open(
+          options.readOnly(true).build(),
+          queue(platform.scheduler()),
+          EngineDirectory.openDamaged(platform.files(), directory, this, Manifest.FORMAT, findings),
+          findings);
+    } catch (OutOfMemoryError e) {
+      throw IndexBudget.noHeap(directory, e);
+    }
+  }
+
+  @Override
+  public boolean recognizes(FileStore files, Path directory) {
+    try {
+      return files.exists(directory) && !SalvagedFiles.segmentIds(files, directory).isEmpty();
+    } catch (IOException e) {
+      throw Failures.notApplied("cannot list " + directory, e);
+    }
+  }
+
   private synchronized CompactionQueue queue(Scheduler scheduler) {
     WeakReference<CompactionQueue> known = queues.get(scheduler);
     CompactionQueue queue = known == null ? null : known.get();
@@ -56,6 +90,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
 
   private MmapOptions read(Map<String, String> settings, MmapOptions.Builder options) {
     new SettingsReader("engine " + name(), settings)
+        .flag("read-only", options::readOnly)
         .smallNumber("segment-bytes", options::segmentBytes)
         .number("index-memory-bytes", options::indexMemoryBytes)
         .decimal("garbage-ratio", options::garbageRatio)

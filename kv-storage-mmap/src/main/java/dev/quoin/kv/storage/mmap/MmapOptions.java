@@ -14,6 +14,7 @@ public final class MmapOptions {
   private static final double BUSY_GARBAGE_RATIO = 0.5;
 
   private final Path directory;
+  private final boolean readOnly;
   private final int segmentBytes;
   private final long indexMemoryBytes;
   private final double garbageRatio;
@@ -25,6 +26,7 @@ public final class MmapOptions {
 
   private MmapOptions(Builder builder) {
     this.directory = builder.directory;
+    this.readOnly = builder.readOnly;
     this.segmentBytes = builder.segmentBytes;
     this.indexMemoryBytes = builder.indexMemoryBytes;
     this.garbageRatio = builder.garbageRatio;
@@ -51,6 +53,11 @@ public final class MmapOptions {
   /** Returns the directory that holds the engine's files. */
   public Path directory() {
     return directory;
+  }
+
+  /** Returns whether the engine only reads its files. */
+  public boolean readOnly() {
+    return readOnly;
   }
 
   /** Returns the segment size in bytes. A batch that exceeds it gets a larger segment. */
@@ -99,6 +106,7 @@ public final class MmapOptions {
    */
   public static final class Builder {
     private final Path directory;
+    private boolean readOnly;
     private int segmentBytes = 64 << 20;
     private long indexMemoryBytes = Runtime.getRuntime().maxMemory() / 10 * 7;
     private double garbageRatio = 0.12;
@@ -110,6 +118,15 @@ public final class MmapOptions {
 
     private Builder(Path directory) {
       this.directory = directory;
+    }
+
+    /**
+     * Sets whether to open an existing store without changing any file, even after a crash. Writes,
+     * compactions and checkpoints then fail with UNSUPPORTED. The default is false.
+     */
+    public Builder readOnly(boolean enabled) {
+      readOnly = enabled;
+      return this;
     }
 
     /**

@@ -151,6 +151,11 @@ public final class HashIndex {
     }
   }
 
+  /** Returns whether the index leads from this key straight to {@code address}. Lock-free. */
+  public boolean confirms(long address, byte[] key, int from, int length) {
+    return soleCandidate(KeyHash.of(key, from, length, seed)) == address;
+  }
+
   /** Loads the slot where a lookup starts into the CPU cache. The result has no meaning. */
   public long touch(long hash) {
     long[] slots = slots(partition(hash));

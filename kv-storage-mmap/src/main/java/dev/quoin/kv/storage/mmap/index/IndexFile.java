@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,24 @@ public final class IndexFile {
    */
   public static @Nullable Content read(
       FileStore files, Path directory, long generation, SegmentSet segments, TableCatalog tables) {
+    Keys keys = new Keys(segments.array());
+    return read(
+        files,
+        directory,
+        generation,
+        segments,
+        tables,
+        (table, leaves) -> TreeMerge.build(leaves, keys));
+  }
+
+  /** Loads the file, and leaves it to {@code trees} to build each table's tree from its leaves. */
+  static @Nullable Content read(
+      FileStore files,
+      Path directory,
+      long generation,
+      SegmentSet segments,
+      TableCatalog tables,
+      BiFunction<MmapTable, List<Leaf>, Node> trees) {
     Path path = directory.resolve(NAME);
     if (!files.exists(path)) {
       return null;
@@ -137,7 +156,7 @@ public final class IndexFile {
           return null;
         }
         readHash(in, table.index);
-        roots.put(table.id, readLeaves(in, new Keys(segments.array())));
+        roots.put(table.id, trees.apply(table, readLeaves(in)));
       }
       MapFaults.surface();
       return in.getLong() == FINISH ? new Content(lastSequence, end, roots) : null;
@@ -181,7 +200,7 @@ public final class IndexFile {
     }
   }
 
-  private static Node readLeaves(BlockReader in, Keys keys) throws IOException {
+  private static List<Leaf> readLeaves(BlockReader in) throws IOException {
     int count = (int) in.getLong();
     List<Leaf> leaves = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -190,7 +209,7 @@ public final class IndexFile {
       int size = (int) in.getLong();
       leaves.add(new Leaf(prefix, in.getLongs(size), in.getLongs(size), keyLength));
     }
-    return TreeMerge.build(leaves, keys);
+    return leaves;
   }
 
   /** Reads a file written by {@link BlockWriter}, verifying the checksum of each block. */

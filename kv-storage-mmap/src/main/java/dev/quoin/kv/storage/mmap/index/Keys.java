@@ -23,8 +23,16 @@ public final class Keys {
     return segment;
   }
 
+  /** Returns a key, which is checked only if its record is small. */
   byte[] key(long address) {
-    return fetched(address).keyAt(Address.offset(address));
+    Segment segment = fetched(address);
+    int offset = Address.offset(address);
+    return segment.isSmall(offset) ? segment.repairedKey(offset) : segment.keyAt(offset);
+  }
+
+  /** Returns a key that the structure of a tree will depend on. */
+  byte[] checkedKey(long address) {
+    return fetched(address).repairedKey(Address.offset(address));
   }
 
   int compare(long address, byte[] key, int from, int length) {

@@ -91,6 +91,12 @@ public final class Leaf extends Node {
     }
   }
 
+  /** Returns whether comparing entry {@code i} with a key needs the entry's record. */
+  boolean isTied(int i, byte[] key, int from, int to) {
+    return !isDecidedByHead(to - from)
+        && heads[i] == Keys.head(key, Math.min(from + prefix.length, to), to);
+  }
+
   /** Returns the heads recomputed for a prefix shortened to {@code shorter} bytes. */
   long[] headsForPrefix(int shorter) {
     int cut = prefix.length - shorter;
@@ -115,14 +121,15 @@ public final class Leaf extends Node {
     byte[] first = right.knownPrefix(0);
     int at = Arrays.mismatch(last, first);
     if (at < 0 || at >= Math.min(last.length, first.length)) {
-      last = keys.key(left.addresses[left.size() - 1]);
-      first = keys.key(right.addresses[0]);
+      last = keys.checkedKey(left.addresses[left.size() - 1]);
+      first = keys.checkedKey(right.addresses[0]);
       at = Arrays.mismatch(last, first);
     }
     return Arrays.copyOf(first, at + 1);
   }
 
-  private byte[] knownPrefix(int i) {
+  /** Returns the prefix and the head of an entry: the start of its key, padded with zeros. */
+  byte[] knownPrefix(int i) {
     byte[] knownPrefix = Arrays.copyOf(prefix, prefix.length + 8);
     for (int b = 0; b < 8; b++) {
       knownPrefix[prefix.length + b] = (byte) (heads[i] >>> (56 - 8 * b));

@@ -102,7 +102,15 @@ final class LeafMerge {
     if (leaf.isDecidedByHead(length) && leaf.keyLength <= prefix.length + 8) {
       return 0;
     }
-    return keys.compare(leaf.addresses[leafIndex], run.keyArray(), run.keyStart(runIndex), length);
+    long address = leaf.addresses[leafIndex];
+    int start = run.keyStart(runIndex);
+    order = keys.compare(address, run.keyArray(), start, length);
+    if (order <= 0) {
+      return order;
+    }
+    // A corrupt key must not end the search, because the entries after it would get out of order.
+    byte[] key = keys.key(address);
+    return Arrays.compareUnsigned(key, 0, key.length, run.keyArray(), start, start + length);
   }
 
   private void add(long head, long address) {

@@ -1,9 +1,9 @@
 package dev.quoin.kv.storage.mmap.index;
 
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.storage.mmap.segment.CutTails;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
@@ -36,7 +36,7 @@ public final class Recovery {
   private final RecoveredIndex index;
   private final ReplayOrder order;
   private final DamageReports damages;
-  private final StorageListener listener;
+  private final CutTails tails;
 
   /** Segments that are complete but not yet sealed. */
   private final List<Segment> full = new ArrayList<>();
@@ -53,12 +53,12 @@ public final class Recovery {
       SegmentSet segments,
       RecoveredIndex index,
       DamageReports damages,
-      StorageListener listener) {
+      CutTails tails) {
     this.files = files;
     this.segments = segments;
     this.index = index;
     this.damages = damages;
-    this.listener = listener;
+    this.tails = tails;
     this.order =
         new ReplayOrder(files, segments.all(), index, output -> scanSealed(output, output.limit()));
   }
@@ -161,17 +161,7 @@ public final class Recovery {
     if (end < durable || isSyncedBeyondEnd(chain, chainIndex)) {
       throw damages.at(segment.path, end, "a record that had been synced is missing or corrupt");
     }
-    int last = segment.lastWritten(end);
-    if (last >= 0) {
-      listener.tailCut(segment.path.toString(), last + 1L - end);
-      segment.clearFrom(end);
-    }
-    for (Segment later : chain.subList(chainIndex + 1, chain.size())) {
-      int lost = later.lastWritten(SegmentHeader.BYTES);
-      if (lost >= 0) {
-        listener.tailCut(later.path.toString(), lost + 1L - SegmentHeader.BYTES);
-      }
-    }
+    tails.cut(chain.subList(chainIndex, chain.size()), end);
   }
 
   /** Returns whether a watermark record shows that data beyond the recovered end was synced. */

@@ -33,6 +33,16 @@ public final class TreeWalk {
     at = key == null ? 0 : leaf.lowerBound(key, from, to, keys);
   }
 
+  /**
+   * Returns the address of the entry before or after the position of a {@link #seek}, if the seek
+   * relied on the key in its record, or else 0. A corrupt key that misleads a binary search always
+   * ends up next to its result.
+   */
+  public long tiedNeighbour(boolean after, byte[] key, int from, int to) {
+    int i = after ? at : at - 1;
+    return i >= 0 && i < leaf.size() && leaf.isTied(i, key, from, to) ? leaf.addresses[i] : 0;
+  }
+
   public void seekEnd() {
     depth = 0;
     Node node = root;

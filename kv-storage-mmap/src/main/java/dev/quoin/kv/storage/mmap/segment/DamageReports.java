@@ -23,6 +23,7 @@ public final class DamageReports {
     MapFaults.surface();
     String place = file + " at offset " + offset;
     listener.damaged(place);
-    return KvException.notApplied(ErrorCode.DAMAGED, place + " is damaged: " + what);
+    return KvException.notApplied(
+        ErrorCode.DAMAGED, place + " is damaged: " + what + " (see kv salvage)");
   }
 }

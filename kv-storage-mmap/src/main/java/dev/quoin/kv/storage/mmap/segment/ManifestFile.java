@@ -53,6 +53,12 @@ public final class ManifestFile {
     return new ManifestFile(files, reserve, path, manifest);
   }
 
+  /** Returns an instance for a manifest that salvage has read or reconstructed. */
+  public static ManifestFile of(
+      FileStore files, SpaceReserve reserve, Path directory, Manifest manifest) {
+    return new ManifestFile(files, reserve, directory.resolve(NAME), manifest);
+  }
+
   /** Sets the callback to run when it becomes unknown which manifest version is durable. */
   public void onUncertain(Consumer<IOException> callback) {
     onUncertain = callback;

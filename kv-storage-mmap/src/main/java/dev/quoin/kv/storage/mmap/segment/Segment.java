@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The counters are updated under the write lock. Other threads may read them as estimates.
  */
 public final class Segment {
+  private static final int SMALL_RECORD_BYTES = 512;
+
   public final long id;
   final int slot;
   public final Path path;
@@ -241,6 +244,46 @@ public final class Segment {
       throw damages.at(path, offset, "record checksum mismatch");
     }
     return record;
+  }
+
+  /** Returns whether verifying the whole record costs about as much as one cache miss. */
+  public boolean isSmall(int offset) {
+    return RecordFormat.length(shapeAt(offset)) <= SMALL_RECORD_BYTES;
+  }
+
+  /** Like {@link #read}, but returns null for a damaged record, and reports nothing. */
+  public byte @Nullable [] readIfIntact(int offset) {
+    byte[] record = copy(offset, RecordFormat.length(shapeAt(offset)));
+    CRC32C crc = new CRC32C();
+    return RecordFormat.isHeaderValid(record, 0, salt, crc)
+            && RecordFormat.isBodyValid(record, 0, record.length, crc)
+        ? record
+        : null;
+  }
+
+  /** Returns the key of a record, corrected if one byte is wrong. Throws DAMAGED if it is lost. */
+  public byte[] repairedKey(int offset) {
+    if (readIfIntact(offset) != null) {
+      return keyAt(offset);
+    }
+    byte[] header = copy(offset, RecordFormat.HEADER);
+    DamagedRecord record =
+        DamagedRecord.repairHeader(header, salt)
+            ? DamagedRecord.of(
+                copy(offset, RecordFormat.length(RecordFormat.shape(header, 0))), salt)
+            : null;
+    Bytes key = record == null ? null : record.key();
+    if (key == null) {
+      throw damages.at(path, offset, "record checksum mismatch");
+    }
+    return key.toByteArray();
+  }
+
+  /** Copies bytes, with zeros for those beyond the limit. */
+  private byte[] copy(int offset, int length) {
+    byte[] bytes = new byte[length];
+    map.get(offset, bytes, 0, Math.min(length, limit - offset));
+    return bytes;
   }
 
   /** Copies the header and key of a record. Only the header's checksum is verified. */

@@ -110,10 +110,27 @@ public final class SegmentFiles {
     }
   }
 
-  /** Opens an unsealed segment, and extends its file to the full capacity. */
-  public Segment openUnsealed(Manifest.SegmentEntry entry) throws IOException {
+  /** Opens a segment for reading at whatever length it has. A missing file counts as empty. */
+  public Segment openUnchecked(SegmentHeader header) throws IOException {
+    StorageFile file = new SalvageFile(files, path(header.id()));
+    boolean opened = false;
+    try {
+      int size = (int) Math.min(file.size(), Address.MAX_SEGMENT_BYTES);
+      Mapping map = Mapping.of(file, size, false);
+      Segment segment = new Segment(file.path(), header, file, map, size, 0, damages, cold);
+      opened = true;
+      return segment;
+    } finally {
+      if (!opened) {
+        file.close();
+      }
+    }
+  }
+
+  /** Opens an unsealed segment. For writing, extends its file to the full capacity. */
+  public Segment openUnsealed(Manifest.SegmentEntry entry, boolean writable) throws IOException {
     Path path = existing(entry);
-    StorageFile file = files.open(path, OpenMode.WRITE);
+    StorageFile file = files.open(path, writable ? OpenMode.WRITE : OpenMode.READ);
     boolean opened = false;
     try {
       long size = file.size();
@@ -124,11 +141,12 @@ public final class SegmentFiles {
             "the file is truncated to " + size + " bytes; " + entry.length() + " had been synced");
       }
       SegmentHeader header = header(file, entry.id());
-      if (size != entry.capacity()) {
-        file.resize(entry.capacity());
+      int capacity = writable ? entry.capacity() : (int) Math.min(size, entry.capacity());
+      if (writable && size != capacity) {
+        file.resize(capacity);
       }
-      Mapping map = Mapping.of(file, entry.capacity(), mappedWrites);
-      Segment segment = new Segment(path, header, file, map, entry.capacity(), 0, damages, cold);
+      Mapping map = Mapping.of(file, capacity, writable && mappedWrites);
+      Segment segment = new Segment(path, header, file, map, capacity, 0, damages, cold);
       segment.markShared();
       opened = true;
       return segment;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record SegmentHeader(long id, boolean ordered, boolean reused, long birthSequence) {
   public static final int BYTES = 40;
 
+  static final int CHECKSUM_AT = 32;
   private static final int ORDERED = 1;
   private static final int REUSED = 2;
   private static final long MAGIC = 0x51_55_4F_49_4E_53_45_47L; // QUOINSEG
@@ -45,7 +46,7 @@ public record SegmentHeader(long id, boolean ordered, boolean reused, long birth
   public static @Nullable SegmentHeader decode(byte[] bytes, long id) {
     ByteBuffer header = ByteBuffer.wrap(bytes);
     if (bytes.length < BYTES
-        || header.getInt(32) != checksum(bytes)
+        || header.getInt(CHECKSUM_AT) != checksum(bytes)
         || header.getLong(0) != MAGIC
         || header.getLong(16) != id) {
       return null;
@@ -56,7 +57,7 @@ public record SegmentHeader(long id, boolean ordered, boolean reused, long birth
 
   private static int checksum(byte[] bytes) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, 32);
+    crc.update(bytes, 0, CHECKSUM_AT);
     return (int) crc.getValue();
   }
 }

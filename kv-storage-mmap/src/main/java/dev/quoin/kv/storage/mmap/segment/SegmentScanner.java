@@ -14,7 +14,7 @@ public final class SegmentScanner {
   private final int salt;
   private final int limit;
   private final CRC32C crc = new CRC32C();
-  private byte[] chunk = new byte[CHUNK];
+  private byte[] chunk;
 
   /** The file offset of the first byte of {@code chunk}. */
   private int chunkOffset;
@@ -28,12 +28,13 @@ public final class SegmentScanner {
     this.salt = salt;
     this.limit = limit;
     this.chunkOffset = from;
+    this.chunk = new byte[Math.min(CHUNK, limit)];
   }
 
   /** Advances to the next record. Returns false if there is no valid record at {@link #offset}. */
   public boolean next() throws IOException {
     at = nextAt;
-    if (!fill(RecordFormat.HEADER) || !RecordFormat.isHeaderValid(chunk, at, salt, crc)) {
+    if (!hasValidHeader()) {
       return false;
     }
     int length = RecordFormat.length(shape());
@@ -44,8 +45,18 @@ public final class SegmentScanner {
     return true;
   }
 
+  /** Returns whether a valid record header is at {@link #offset}, whatever follows it. */
+  boolean hasValidHeader() throws IOException {
+    return fill(RecordFormat.HEADER) && RecordFormat.isHeaderValid(chunk, at, salt, crc);
+  }
+
   /** Positions the scanner so that {@link #next} reads the record at {@code offset}. */
   public void seek(int offset) {
+    if (offset >= chunkOffset && offset - chunkOffset <= filled) {
+      at = offset - chunkOffset;
+      nextAt = at;
+      return;
+    }
     chunkOffset = offset;
     filled = 0;
     at = 0;
@@ -90,8 +101,12 @@ public final class SegmentScanner {
     return RecordFormat.sequence(chunk, at);
   }
 
+  int flags() {
+    return RecordFormat.flags(chunk, at);
+  }
+
   public boolean is(int flag) {
-    return (RecordFormat.flags(chunk, at) & flag) != 0;
+    return (flags() & flag) != 0;
   }
 
   public byte[] array() {

@@ -1,0 +1,68 @@
+package dev.quoin.kv.storage.mmap.index;
+
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.MapFaults;
+import dev.quoin.kv.spi.storage.Damage;
+import dev.quoin.kv.storage.mmap.segment.SegmentSet;
+import dev.quoin.kv.storage.mmap.segment.SegmentSurvey;
+import dev.quoin.kv.storage.mmap.segment.StoreSurvey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Builds the indexes of a damaged store, from its index file if that is valid. */
+public final class SalvagedIndex {
+  private SalvagedIndex() {}
+
+  /**
+   * Appends the intact entries to {@code delta}, and reports what each damaged record means.
+   *
+   * @return a task that reports the stale entries, which are too many for a caller to buffer
+   */
+  public static Runnable load(
+      FileStore files,
+      Path directory,
+      StoreSurvey survey,
+      SegmentSet segments,
+      TableCatalog tables,
+      Delta delta,
+      Consumer<Damage> findings)
+      throws IOException {
+    Map<MmapTable, List<Leaf>> leaves = new LinkedHashMap<>();
+    IndexFile.Content saved =
+        IndexFile.read(
+            files,
+            directory,
+            survey.manifest().generation(),
+            segments,
+            tables,
+            (table, list) -> {
+              leaves.put(table, list);
+              return Leaf.EMPTY;
+            });
+    RecoveredIndex index = new RecoveredIndex(tables, segments, survey.manifest().seed());
+    Runnable reportStale = () -> {};
+    // Writes beyond the lengths in the manifest would be newer than the index file.
+    if (saved != null && survey.segments().stream().allMatch(SegmentSurvey::isWithinManifest)) {
+      new SavedIndexSalvage(survey).report(leaves, findings);
+    } else {
+      leaves.clear();
+      tables.all().forEach(table -> table.index.clear());
+      ReplaySalvage replay = new ReplaySalvage(survey, tables, index, findings);
+      replay.run(files);
+      reportStale = replay::reportStale;
+    }
+    leaves.clear();
+    MapFaults.surface();
+    for (long address : index.addresses()) {
+      if (survey.flawAt(address) == null) {
+        delta.append(address);
+      }
+    }
+    delta.publish();
+    return reportStale;
+  }
+}
