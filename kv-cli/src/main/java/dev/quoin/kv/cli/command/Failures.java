@@ -208,7 +208,7 @@ public final class Failures {
           case IN_USE -> "stop that process, or choose another directory or port";
           case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
-              "a local store can be checked with 'kv verify', then saved with 'kv salvage' or restored from a backup";
+              "restore the data from a backup, or run 'kv verify' to list the damaged keys of a local store and 'kv salvage' to save the rest";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
               isConnectionError(failure)

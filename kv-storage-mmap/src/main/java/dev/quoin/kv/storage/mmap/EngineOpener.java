@@ -188,10 +188,22 @@ final class EngineOpener {
 
   private void openSegments(Manifest manifest) throws IOException {
     for (Manifest.SegmentEntry entry : manifest.segments()) {
+      warnIfShort(entry);
       segments.add(
           entry.sealed()
               ? segmentFiles.openSealed(entry)
               : segmentFiles.openUnsealed(entry, !options.readOnly()));
+    }
+  }
+
+  /** Truncation removes the watermarks that would prove a loss, so it can only be suspected. */
+  private void warnIfShort(Manifest.SegmentEntry entry) throws IOException {
+    Path file = segmentFiles.path(entry.id());
+    long size = entry.sealed() || !files.exists(file) ? 0 : files.size(file);
+    if (size > entry.length() && size < entry.capacity()) {
+      listener.hint(
+          file
+              + " is shorter than expected; unless a crash interrupted its closing, it was truncated and the latest writes are lost");
     }
   }
 
