@@ -1,10 +1,62 @@
 package dev.quoin.kv.cli.command;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Prints the storage engine's hints and warnings to standard error. */
-public record HintPrinter(Terminal terminal) implements StorageListener {
+public final class HintPrinter implements StorageListener {
+  private final Terminal terminal;
+  private final boolean printsDamage;
+  private final AtomicReference<String> lastWarning = new AtomicReference<>("");
+
+  /** Creates a printer for a command, which reports damage itself when it fails. */
+  public HintPrinter(Terminal terminal) {
+    this(terminal, false);
+  }
+
+  private HintPrinter(Terminal terminal, boolean printsDamage) {
+    this.terminal = terminal;
+    this.printsDamage = printsDamage;
+  }
+
+  /**
+   * Returns a printer that also reports damage, which otherwise only a node's clients would see.
+   */
+  public static HintPrinter forNode(Terminal terminal) {
+    return new HintPrinter(terminal, true);
+  }
+
+  @Override
+  public void damaged(String place) {
+    if (printsDamage) {
+      warn(place + " is damaged");
+    }
+  }
+
+  @Override
+  public void backgroundFailed(Throwable error) {
+    warn("a background task of the store failed: " + error);
+  }
+
+  @Override
+  public void deviceFailed(Path directory, KvException failure) {
+    warn(
+        "the store at "
+            + directory
+            + " rejects writes until it is reopened: "
+            + failure.getMessage());
+  }
+
+  /** Omits repetitions, because a failed task is retried every second. */
+  private void warn(String message) {
+    if (!message.equals(lastWarning.getAndSet(message))) {
+      terminal.err().println("kv: warning: " + message);
+    }
+  }
+
   @Override
   public void hint(String message) {
     terminal.err().println("kv: hint: " + message);

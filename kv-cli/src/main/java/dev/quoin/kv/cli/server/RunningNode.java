@@ -48,7 +48,7 @@ public final class RunningNode {
     return run(
         config,
         NodeParts.discovered(
-                Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal))
+                Platform.system(), List.of(), List.of(), List.of(), HintPrinter.forNode(terminal))
             .tracer(OpenTelemetryTracer.ofProcess()));
   }
 

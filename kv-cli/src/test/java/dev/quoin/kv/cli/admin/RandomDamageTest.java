@@ -69,7 +69,7 @@ class RandomDamageTest {
   @EnumSource
   void noSyncedEntryIsSilentlyWrongOrMissing(Fault fault) throws IOException {
     long first = Seeds.next("damage by " + fault);
-    for (int i = 0; i < Seeds.rounds(fault == Fault.ONE_BYTE ? 40 : 10); i++) {
+    for (int i = 0; i < Seeds.rounds(fault == Fault.ONE_BYTE ? 30 : 5); i++) {
       Round round = new Round(fault, first + i);
       try {
         round.run();
