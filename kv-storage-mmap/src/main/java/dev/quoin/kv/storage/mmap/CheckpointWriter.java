@@ -21,7 +21,7 @@ import java.util.List;
  * directory. Sealed segments are immutable, so both directories can share them.
  */
 final class CheckpointWriter {
-  private static final int COPY_BUFFER_BYTES = 1 << 20;
+  private static final int COPY_BUFFER_BYTES = 128 << 10;
 
   private final EngineParts parts;
   private final FileStore files;
@@ -88,7 +88,7 @@ final class CheckpointWriter {
   private void copy(Path segment, Path target) throws IOException {
     try (StorageFile from = files.open(segment, OpenMode.READ);
         StorageFile to = files.open(target, OpenMode.CREATE)) {
-      ByteBuffer part = ByteBuffer.allocateDirect(COPY_BUFFER_BYTES);
+      ByteBuffer part = ByteBuffer.allocate(COPY_BUFFER_BYTES);
       long position = 0;
       while (from.read(part, position) > 0) {
         part.flip();

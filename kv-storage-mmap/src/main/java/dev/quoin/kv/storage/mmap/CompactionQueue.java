@@ -1,6 +1,9 @@
 package dev.quoin.kv.storage.mmap;
 
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -15,24 +18,39 @@ final class CompactionQueue {
 
   private final Scheduler scheduler;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final BackgroundTask retry;
   private int running;
 
   CompactionQueue(Scheduler scheduler) {
     this.scheduler = scheduler;
+    this.retry =
+        new BackgroundTask(
+            scheduler,
+            Duration.ZERO,
+            this::startWaiting,
+            StorageListener.logging()::backgroundFailed);
   }
 
   /** Starts a round on the scheduler, in FIFO order. The round must call {@link #ended} once. */
   synchronized void add(Runnable round) {
     waiting.add(round);
-    startWaiting();
+    tryStartWaiting();
   }
 
   synchronized void ended() {
     running--;
-    startWaiting();
+    tryStartWaiting();
   }
 
-  private void startWaiting() {
+  private void tryStartWaiting() {
+    try {
+      startWaiting();
+    } catch (RuntimeException | Error e) {
+      retry.request(); // which reports the failure if it persists
+    }
+  }
+
+  private synchronized void startWaiting() {
     while (running < MAX_ROUNDS && !waiting.isEmpty()) {
       scheduler.execute(waiting.element());
       waiting.remove();

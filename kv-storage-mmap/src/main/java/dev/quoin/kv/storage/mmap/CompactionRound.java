@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A crash before the third phase leaves files that are not in the manifest. A crash after it
- * leaves two identical copies of each record.
+ * leaves two identical copies of each record. Likewise, a failed step aborts the round before the
+ * fourth phase, and can be repeated from then on.
  */
 final class CompactionRound {
   private static final int STEP_BYTES = 512 << 10;
@@ -59,8 +60,9 @@ final class CompactionRound {
   private @Nullable TreeWalk walk;
   private int victimIndex;
   private int tombstoneOffset = SegmentHeader.BYTES;
-  private Phase phase = Phase.COPY;
+  private Phase phase;
   private int outputIndex;
+  private int retired;
   private int switchOffset = SegmentHeader.BYTES;
 
   private enum Phase {
@@ -69,18 +71,19 @@ final class CompactionRound {
     INSTALL,
     SWITCH,
     RETIRE,
+    ABORT,
     DONE
   }
 
-  CompactionRound(CompactionContext context, List<Segment> victims, long lastSequence) {
+  CompactionRound(CompactionContext context, List<Segment> victims, int segmentBytes) {
+    long lastSequence = advanceBirthSequences(context);
     this.context = context;
     this.victims = victims;
     this.victimSet = new HashSet<>(victims);
     this.view = context.merger().current();
     this.tables = context.tables().all().iterator();
     this.output =
-        new CompactionOutput(
-            context.files(), context.roller(), context.segmentBytes(), lastSequence);
+        new CompactionOutput(context.files(), context.roller(), segmentBytes, lastSequence);
     long birthSequence = Long.MAX_VALUE;
     for (Segment segment : context.segments().all()) {
       if (!victimSet.contains(segment)) {
@@ -88,19 +91,52 @@ final class CompactionRound {
       }
     }
     this.droppableSequence = birthSequence;
+    this.phase =
+        victims.stream().anyMatch(victim -> victim.live() != 0) ? Phase.COPY : Phase.TOMBSTONES;
+  }
+
+  /**
+   * No tombstone so far hides a record of a segment without dead records. Returns the last sequence
+   * number.
+   */
+  private static long advanceBirthSequences(CompactionContext context) {
+    List<Segment> segments = context.segments().all();
+    context.writeLock().lock();
+    try {
+      context.overwrites().settle();
+      long lastSequence = context.log().lastSequence();
+      for (Segment segment : segments) {
+        if (segment.dead() == 0) {
+          segment.setBirthSequence(lastSequence);
+        }
+      }
+      return lastSequence;
+    } finally {
+      context.writeLock().unlock();
+    }
+  }
+
+  List<Segment> victims() {
+    return victims;
   }
 
   long written() {
     return output.written();
   }
 
-  /** Returns whether the round can still be aborted, because nothing refers to its output yet. */
-  boolean canAbort() {
-    return phase == Phase.COPY || phase == Phase.TOMBSTONES || phase == Phase.INSTALL;
+  /** Makes the next step delete the output and end the round, unless the output is installed. */
+  void abort() {
+    if (phase == Phase.COPY || phase == Phase.TOMBSTONES || phase == Phase.INSTALL) {
+      phase = Phase.ABORT;
+    }
+  }
+
+  boolean isAborted() {
+    return phase == Phase.ABORT;
   }
 
   /** Deletes the output segments, unless the manifest on disk may already list them. */
-  void abort() throws IOException {
+  private void discard() throws IOException {
     if (!context.manifest().isUncertain()) {
       context.segments().remove(output.segments());
       output.discard();
@@ -109,13 +145,18 @@ final class CompactionRound {
 
   /** Performs about a millisecond of work and returns whether more remains. */
   boolean step() throws IOException {
+    if (phase == Phase.ABORT) {
+      discard();
+      return false;
+    }
+    context.log().checkWritable();
     switch (phase) {
       case COPY -> copy();
       case TOMBSTONES -> copyTombstones();
       case INSTALL -> install();
       case SWITCH -> switchOver();
       case RETIRE -> retire();
-      case DONE -> {}
+      case ABORT, DONE -> {}
     }
     MapFaults.surface(); // an unreadable record must not be mistaken for garbage
     if (phase == Phase.SWITCH) {
@@ -161,15 +202,22 @@ final class CompactionRound {
         return;
       }
       Segment victim = victims.get(victimIndex);
-      if (victim.tombstones() == 0 || tombstoneOffset >= victim.limit()) {
+      if (victim.tombstones() == 0
+          || victim.lastSequence() <= droppableSequence
+          || tombstoneOffset >= victim.limit()) {
         victimIndex++;
         tombstoneOffset = SegmentHeader.BYTES;
         continue;
       }
-      if (victim.isTombstone(tombstoneOffset) && isNeeded(victim, tombstoneOffset)) {
-        output.append(victim.read(tombstoneOffset));
+      // A corrupt header or key must not make the round drop a tombstone.
+      long shape = victim.checkedShapeAt(tombstoneOffset);
+      if (victim.isTombstone(tombstoneOffset)) {
+        byte[] record = victim.read(tombstoneOffset);
+        if (isNeeded(victim, tombstoneOffset)) {
+          output.append(record);
+        }
       }
-      tombstoneOffset += RecordFormat.size(victim.shapeAt(tombstoneOffset));
+      tombstoneOffset += RecordFormat.size(shape);
     }
   }
 
@@ -223,9 +271,10 @@ final class CompactionRound {
   private void switchGroup(Segment copy) {
     int[] offsets = new int[GROUP];
     int count = 0;
-    for (; count < GROUP && switchOffset < copy.limit(); count++) {
-      offsets[count] = switchOffset;
-      switchOffset += RecordFormat.size(copy.shapeAt(switchOffset));
+    int next = switchOffset;
+    for (; count < GROUP && next < copy.limit(); count++) {
+      offsets[count] = next;
+      next += RecordFormat.size(copy.shapeAt(next));
     }
     long[] hashes = new long[count];
     long[] from = new long[count];
@@ -240,11 +289,13 @@ final class CompactionRound {
     context.overwrites().trySettle(); // reads most of the records without the lock
     context.writeLock().lock();
     try {
+      context.log().checkWritable();
+      context.delta().makeRoom(count);
       context.overwrites().settle();
       for (int i = 0; i < count; i++) {
         switchEntry(copy, offsets[i], hashes[i], from[i]);
       }
-      context.delta().publish();
+      switchOffset = next;
     } finally {
       context.writeLock().unlock();
     }
@@ -252,12 +303,9 @@ final class CompactionRound {
 
   private void switchEntry(Segment copy, int offset, long hash, long seen) {
     long shape = copy.shapeAt(offset);
-    if (copy.isTombstone(offset)) {
-      copy.addTombstone(RecordFormat.size(shape));
-      return;
-    }
+
     MmapTable table = context.tables().byId(RecordFormat.table(shape));
-    if (table == null || table.isDropped()) {
+    if (table == null || table.isDropped() || copy.isTombstone(offset)) {
       return;
     }
     long from = seen;
@@ -273,6 +321,7 @@ final class CompactionRound {
       long address = copy.address(offset);
       table.index.put(hash, address, from);
       context.delta().append(address);
+      context.delta().publish();
       copy.addLive(RecordFormat.size(shape));
       old.addLive(-RecordFormat.size(shape));
     }
@@ -296,8 +345,8 @@ final class CompactionRound {
                 now.withSegments(
                     now.segments().stream().filter(entry -> !ids.contains(entry.id())).toList()));
     context.merger().retire(victims);
-    for (Segment victim : victims) {
-      context.files().retire(victim);
+    for (; retired < victims.size(); retired++) {
+      context.files().retire(victims.get(retired));
     }
     phase = Phase.DONE;
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.segment.CompactionPlan;
@@ -11,7 +12,6 @@ import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SpareSegments;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,11 +44,10 @@ final class Compactor {
   private final CompactionContext context;
   private final Platform platform;
   private final StorageListener listener;
-  private final Path directory;
-  private final double garbageRatio;
-  private final double busyGarbageRatio;
+  private final MmapOptions options;
+
   private final IdleDetector idleDetector;
-  private final boolean inBackground;
+
   private final DisorderCounter disorder;
 
   private final ReentrantLock stepLock = new ReentrantLock();
@@ -60,14 +59,16 @@ final class Compactor {
   /** Whether a round was requested after the latest background step began. */
   private volatile boolean requested;
 
-  private final AtomicBoolean idleCheckScheduled = new AtomicBoolean();
+  /** Also resumes compaction after a failure. */
+  private final BackgroundTask idleCheck;
+
+  private final Runnable firstStep = () -> work(null);
   private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
-  private @Nullable CompactionRound round;
-  private List<Segment> victims = List.of();
+  private volatile @Nullable CompactionRound round;
   private long began;
 
   /** Whether compaction is blocked by lack of disk space; used to report that only once. */
-  private boolean waitingForSpace;
+  private volatile boolean waitingForSpace;
 
   private volatile boolean closed;
 
@@ -85,13 +86,18 @@ final class Compactor {
     this.context = context;
     this.platform = options.platform();
     this.listener = options.listener();
-    this.directory = options.directory();
-    this.garbageRatio = options.garbageRatio();
-    this.busyGarbageRatio = options.busyGarbageRatio();
+
     this.idleDetector = new IdleDetector(context.log()::appended, context.segmentBytes() / 16);
-    this.inBackground = options.compactInBackground();
+
     this.disorder = disorder;
     this.queue = queue;
+    this.options = options;
+    this.idleCheck =
+        new BackgroundTask(
+            platform.scheduler(),
+            IdleDetector.CHECK_INTERVAL,
+            this::onIdleCheck,
+            listener::backgroundFailed);
   }
 
   private interface Selector {
@@ -100,17 +106,18 @@ final class Compactor {
 
   /** Starts a background round if any segment needs compaction. */
   void maybeCompact() {
-    if (inBackground && !closed) {
+    if (options.compactInBackground() && !closed) {
       CompactionPlan plan = plan();
       behind = isBehind(plan);
-      if (!chooseNow(plan).isEmpty()) {
+      if (!chooseNow(plan).isEmpty() || round != null) {
         wake();
       }
     }
   }
 
   private boolean isBehind(CompactionPlan plan) {
-    return plan.hasGarbage((1 + busyGarbageRatio) / 2, MAX_LAG_SEGMENTS * context.segmentBytes());
+    return plan.hasGarbage(
+        (1 + options.busyGarbageRatio()) / 2, MAX_LAG_SEGMENTS * context.segmentBytes());
   }
 
   /** Runs compaction steps in a thread that is about to write, if compaction has fallen behind. */
@@ -129,32 +136,24 @@ final class Compactor {
     }
   }
 
-  /** Schedules a check that truncates spare files and compacts further if writes have paused. */
+  /** Schedules a check that deletes spare files and compacts further if writes have paused. */
   void scheduleIdleCheck() {
-    if (!closed && idleCheckScheduled.compareAndSet(false, true)) {
-      idleDetector.checkIdle();
-      platform.scheduler().schedule(this::onIdleCheck, IdleDetector.CHECK_INTERVAL);
-    }
+    idleCheck.request();
   }
 
-  private void onIdleCheck() {
-    idleCheckScheduled.set(false);
+  private void onIdleCheck() throws IOException {
     idle = idleDetector.checkIdle();
-    try {
-      truncateSpares(idle ? 0 : SpareSegments.MAX, -1);
-    } catch (IOException e) {
-      listener.backgroundFailed(e);
-    }
+    deleteSpares(idle ? 0 : SpareSegments.MAX);
     context.leakDetector().check();
     maybeCompact();
   }
 
-  /** Truncates the spare files beyond {@code max} that no other thread can be reading. */
-  private void truncateSpares(int max, int ticket) throws IOException {
-    context.files().truncateSpares(max, context.gate().emptyStripes(ticket));
+  private boolean deleteSpares(int max) throws IOException {
+    boolean deleted = context.files().deleteSpares(max);
     if (context.files().hasSpares()) {
       scheduleIdleCheck();
     }
+    return deleted;
   }
 
   private long minGarbageBytes() {
@@ -164,7 +163,7 @@ final class Compactor {
   private void wake() {
     requested = true;
     if (!closed && scheduled.compareAndSet(false, true)) {
-      queue.add(() -> work(null));
+      queue.add(firstStep);
     }
   }
 
@@ -178,18 +177,17 @@ final class Compactor {
     requested = false;
     boolean hasMore = false;
     boolean continues = false;
-    stepLock.lock();
     try {
       hasMore = (turn != null && turn != round) || step(this::chooseNow);
       CompactionRound current = round;
-      if (current != null && (turn == null || turn == current)) {
+      if (current != null && !closed && (turn == null || turn == current)) {
         platform.scheduler().schedule(() -> work(current), PAUSE);
         continues = true;
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
+      scheduleIdleCheck();
       listener.backgroundFailed(e);
     } finally {
-      stepLock.unlock();
       if (!continues) {
         scheduled.set(false);
         queue.ended();
@@ -202,7 +200,8 @@ final class Compactor {
 
   private List<Segment> chooseNow(CompactionPlan plan) {
     List<Segment> chosen =
-        plan.byGarbage(idle ? garbageRatio : busyGarbageRatio, minGarbageBytes());
+        plan.byGarbage(
+            idle ? options.garbageRatio() : options.busyGarbageRatio(), minGarbageBytes());
     boolean disorderly = disorder.count() > Math.max(1000, context.tables().entries() / 2);
     if (chosen.isEmpty() && disorderly) {
       chosen = plan.byDisorder();
@@ -212,7 +211,8 @@ final class Compactor {
     }
     if (chosen.isEmpty()) {
       idle = false;
-      if (plan.hasGarbage(garbageRatio, minGarbageBytes()) || context.files().hasSpares()) {
+      if (plan.hasGarbage(options.garbageRatio(), minGarbageBytes())
+          || context.files().hasSpares()) {
         scheduleIdleCheck();
       }
     }
@@ -220,26 +220,81 @@ final class Compactor {
   }
 
   /**
-   * Rewrites every segment written before this call that is unordered or has enough garbage. The
-   * caller passes its {@code CloseGate} ticket.
+   * Rewrites every segment written before this call that is unordered or has enough garbage.
+   * Returns early if the engine closes.
    */
-  void compact(int ticket) throws IOException {
-    sealOpenSegment();
+  void compact() throws IOException {
+    runPaused(this::sealOpenSegment);
     long lastId = context.manifest().current().nextSegment() - 1;
-    while (step(plan -> plan.forFullCompaction(lastId))) {
-      if (closed) {
-        return;
-      }
+    long lastSequence = context.log().lastSequence();
+    Selector selector = plan -> plan.forFullCompaction(lastId, lastSequence);
+    while (step(selector)) {
+      // Other threads can take the step lock in between.
     }
-    truncateSpares(0, ticket);
+    deleteSpares(0);
+    if (waitingForSpace && !closed) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "the disk has no room to compact "
+              + options.directory()
+              + "; free disk space, drop a keyspace, or close old cursors and snapshots");
+    }
+  }
+
+  /**
+   * Frees disk space in the calling thread, with at most one round. Returns whether it made
+   * progress.
+   */
+  boolean reclaim() {
+    stepLock.lock();
+    try {
+      if (closed || !options.compactInBackground()) {
+        return false;
+      }
+      if (deleteSpares(0)) {
+        return true;
+      }
+      long start = platform.clock().nanos();
+      context.roller().sealAll();
+      Selector selector = plan -> plan.forFullDisk(DiskRoom.DELETE_RATIO * 3 / 4);
+      if (!step(selector) && !(sealOpenSegmentIfWasteful() && step(selector))) {
+        return false;
+      }
+      while (round != null && step(selector)) {
+        // Finish the round.
+      }
+      deleteSpares(0);
+      listener.stalled(platform.clock().nanos() - start);
+      return true;
+    } catch (IOException | KvException e) {
+      listener.backgroundFailed(e);
+      return false;
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  private boolean sealOpenSegmentIfWasteful() throws IOException {
+    DiskRoom room = DiskRoom.measure(options, context.segments());
+    long live = context.log().active().live();
+    boolean wasteful =
+        context.log().end() - live > room.segmentBytes() / 4 && live <= room.usableBytes();
+    if (wasteful) {
+      sealOpenSegment();
+    }
+    return wasteful;
   }
 
   /**
    * Starts reclaiming the space of a dropped table. If the disk is nearly full, first seals the
    * active segment, because only sealed segments are compacted.
    */
+  /**
+   * Starts reclaiming the space of a dropped table. If the disk is nearly full, first seals the
+   * active segment, because only sealed segments are compacted.
+   */
   void tableDropped() throws IOException {
-    if (usableBytes() < 2L * context.segmentBytes()) {
+    if (platform.files().usableBytes(options.directory()) < 2L * context.segmentBytes()) {
       try {
         sealOpenSegment();
       } catch (KvException e) {
@@ -253,6 +308,7 @@ final class Compactor {
   private void sealOpenSegment() throws IOException {
     context.writeLock().lock();
     try {
+      context.gate().checkOpen();
       context.log().checkWritable();
       context.log().rollIfWritten();
     } finally {
@@ -272,8 +328,9 @@ final class Compactor {
       if (current != null) {
         runStep(current);
         if (round == null) {
-          behind = inBackground && isBehind(plan());
-          idle = idle && idleDetector.checkIdle();
+          behind = options.compactInBackground() && isBehind(plan());
+          idle = idle && idleDetector.isIdle();
+          deleteSpares(idle ? 0 : SpareSegments.MAX);
         }
       }
       return true;
@@ -283,85 +340,75 @@ final class Compactor {
   }
 
   private boolean begin(Selector selector) throws IOException {
-    List<Segment> chosen = selector.of(plan());
-    if (chosen.isEmpty() || context.manifest().isUncertain()) {
-      return false;
-    }
-    chosen = fitting(chosen);
-    if (chosen.isEmpty()) {
-      return false;
-    }
-    long live = CompactionPlan.bytesToCopy(chosen);
-    listener.compactionStarted(live);
-    began = platform.clock().nanos();
-    victims = chosen;
-    round = new CompactionRound(context, chosen, lastSequence());
-    return true;
-  }
-
-  /** Keeps the chosen segments whose copies fit on the disk; schedules a retry if none do. */
-  private List<Segment> fitting(List<Segment> chosen) throws IOException {
-    long bytesToCopy = CompactionPlan.bytesToCopy(chosen);
-    if (bytesToCopy == 0 || usableBytes() >= bytesToCopy + context.segmentBytes()) {
+    CompactionPlan plan = plan();
+    List<Segment> wanted = selector.of(plan);
+    if (wanted.isEmpty()) {
       waitingForSpace = false;
-      return chosen;
+      return false;
     }
-    truncateSpares(0, -1);
-    List<Segment> fitting =
-        CompactionPlan.fitting(chosen, usableBytes() - context.segmentBytes() / 16);
-    if (fitting.isEmpty()) {
+    DiskRoom room = DiskRoom.measure(options, context.segments());
+    if (room.usableBytes() - room.reservedBytes(false) < 2 * plan.bytesToCopy(wanted)
+        && deleteSpares(0)) {
+      room = DiskRoom.measure(options, context.segments());
+    }
+    List<Segment> chosen = fitting(plan, wanted, room);
+    if (chosen.isEmpty()) {
       if (!waitingForSpace) {
         listener.hint(
-            "Compaction is waiting for %s bytes of free disk space".formatted(bytesToCopy));
+            "Compaction is waiting for %s bytes of free disk space"
+                .formatted(room.compactionBytes()));
       }
       waitingForSpace = true;
       scheduleIdleCheck();
+      return false;
     }
-    return fitting;
+    waitingForSpace = false;
+    listener.compactionStarted(plan.bytesToCopy(chosen));
+    began = platform.clock().nanos();
+    round = new CompactionRound(context, chosen, room.segmentBytes());
+    return true;
   }
 
-  private long usableBytes() throws IOException {
-    return platform.files().usableBytes(directory);
-  }
-
-  private long lastSequence() {
-    context.writeLock().lock();
-    try {
-      return context.log().lastSequence();
-    } finally {
-      context.writeLock().unlock();
-    }
+  /**
+   * A round leaves half of the free space to writers if it can. It must do so while readers keep
+   * earlier victims on disk, because they may keep these too.
+   */
+  private List<Segment> fitting(CompactionPlan plan, List<Segment> wanted, DiskRoom room) {
+    long half = room.usableBytes() / 2;
+    long most = Math.min(room.compactionBytes(), room.usableBytes() - room.segmentBytes() / 16);
+    return plan.fitting(wanted, context.files().hasSpares() ? half : Math.max(half, most));
   }
 
   private void runStep(CompactionRound current) throws IOException {
-    boolean done = false;
     try {
       if (!current.step()) {
-        long read = victims.stream().mapToLong(Segment::limit).sum();
-        listener.compactionEnded(platform.clock().nanos() - began, read, current.written());
+        round = null;
+        if (!current.isAborted()) {
+          long read = current.victims().stream().mapToLong(Segment::limit).sum();
+          listener.compactionEnded(platform.clock().nanos() - began, read, current.written());
+        }
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      current.abort();
+      scheduleIdleCheck();
+      if (isPermanent(e)) {
+        damaged.addAll(current.victims()); // skip these segments until the engine is reopened
+      }
+      if (current.isAborted() ? !current.step() : isPermanent(e)) {
         round = null;
       }
-      done = true;
-    } catch (KvException e) {
-      if (e.code() == ErrorCode.DAMAGED) {
-        damaged.addAll(victims); // skip these segments until the engine is reopened
+      if (e instanceof InternalError fault) {
+        throw MapFaults.unreadable(
+            "compaction of " + options.directory(), Outcome.NOT_APPLIED, fault);
       }
       throw e;
-    } catch (InternalError e) {
-      damaged.addAll(victims);
-      throw MapFaults.unreadable("compaction of " + directory, Outcome.NOT_APPLIED, e);
-    } finally {
-      if (!done) {
-        abandon(current);
-      }
     }
   }
 
-  private void abandon(CompactionRound current) throws IOException {
-    round = null;
-    if (current.canAbort()) {
-      current.abort();
-    }
+  private static boolean isPermanent(Throwable failure) {
+    return failure instanceof KvException known
+        ? known.code() == ErrorCode.DAMAGED
+        : failure instanceof RuntimeException || failure instanceof InternalError;
   }
 
   private CompactionPlan plan() {
@@ -406,23 +453,26 @@ final class Compactor {
     }
   }
 
+  /** Ends background work without waiting for it. */
+  void stop() {
+    closed = true;
+    idleCheck.close();
+  }
+
   /** Stops background work. Aborts the current round if possible, and otherwise finishes it. */
-  void close() throws IOException {
+  void close() {
+    stop();
     stepLock.lock();
     try {
-      closed = true;
       CompactionRound current = round;
       round = null;
       if (current != null) {
-        if (current.canAbort()) {
-          current.abort();
-        } else {
-          while (current.step()) {
-            // The remaining phases are short.
-          }
+        current.abort();
+        while (current.step()) {
+          // The remaining phases are short.
         }
       }
-    } catch (KvException e) {
+    } catch (IOException | KvException | InternalError e) {
       listener.backgroundFailed(e);
     } finally {
       stepLock.unlock();
@@ -446,10 +496,13 @@ final class Compactor {
 
     /** Returns whether the log has been idle since the previous call. */
     boolean checkIdle() {
-      long now = appended.getAsLong();
-      boolean quiet = now - lastAppended <= idleBytes;
-      lastAppended = now;
+      boolean quiet = isIdle();
+      lastAppended = appended.getAsLong();
       return quiet;
+    }
+
+    boolean isIdle() {
+      return appended.getAsLong() - lastAppended <= idleBytes;
     }
   }
 }

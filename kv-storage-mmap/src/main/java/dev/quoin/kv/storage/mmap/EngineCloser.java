@@ -30,11 +30,14 @@ final class EngineCloser {
   }
 
   void close() {
+    boolean stopped = false;
     try {
-      Segment unused = parts.roller().close();
       parts.compactor().close();
+      Segment unused = parts.roller().close();
       parts.merger().close();
       stopMappedAppends();
+      stopped = true;
+      deleteSpares();
       KvException failed = parts.log().failure();
       if (failed != null) {
         throw KvException.inDoubt(
@@ -49,7 +52,15 @@ final class EngineCloser {
     } catch (InternalError e) {
       throw MapFaults.unreadable(parts.directory().path().toString(), Outcome.IN_DOUBT, e);
     } finally {
-      release();
+      release(stopped);
+    }
+  }
+
+  private void deleteSpares() {
+    try {
+      parts.files().deleteAllSpares();
+    } catch (IOException e) {
+      parts.options().listener().backgroundFailed(e); // the next open deletes them
     }
   }
 
@@ -88,7 +99,7 @@ final class EngineCloser {
     if (unused != null) {
       parts.files().delete(unused);
     }
-    parts.files().deleteSpares();
+
     Map<Integer, Node> roots = new TreeMap<>();
     for (MmapTable table : parts.tables().all()) {
       roots.put(table.id, view.root(table.id));
@@ -124,11 +135,17 @@ final class EngineCloser {
     }
   }
 
-  private void release() {
+  /** Unmaps the segments only if all background work is known to have stopped. */
+  private void release(boolean stopped) {
     try {
       for (Segment segment : parts.segments().all()) {
-        segment.closeFile();
+        if (stopped) {
+          segment.release();
+        } else {
+          segment.closeFile();
+        }
       }
+      parts.budget().close();
     } catch (IOException e) {
       parts.options().listener().backgroundFailed(e);
     } finally {

@@ -137,7 +137,7 @@ final class EngineOpener {
   private void abandon() {
     for (Segment segment : segments.all()) {
       try {
-        segment.closeFile();
+        segment.release();
       } catch (IOException e) {
         listener.backgroundFailed(e);
       }
@@ -156,7 +156,7 @@ final class EngineOpener {
     TableCatalog tables = new TableCatalog(segments, manifest);
     openSegments(manifest.current());
     Delta delta = new Delta();
-    View view = new View(0, new Node[0], segments.array());
+    View view = new View(0, Map.of(), segments.array());
     IndexFile.Content content =
         IndexFile.read(files, path, manifest.current().generation(), segments, tables);
     Tail tail = content == null ? null : cleanTail(manifest.current(), content);
@@ -181,7 +181,7 @@ final class EngineOpener {
     Delta delta = new Delta();
     Runnable reportStale =
         SalvagedIndex.load(files, path, survey, segments, tables, delta, findings);
-    View view = new View(0, new Node[0], segments.array());
+    View view = new View(0, Map.of(), segments.array());
     Tail none = new Tail(null, 0, 0, List.of(), List.of());
     return new MmapEngine(assemble(reserve, manifest, tables, delta, view, none), reportStale);
   }
@@ -325,7 +325,8 @@ final class EngineOpener {
     }
     MappedTail mapped = new MappedTail(platform, options.segmentBytes(), listener);
     SegmentLog log = new SegmentLog(roller, mapped, active, end, tail.lastSequence());
-    LogSyncer syncer = new LogSyncer(log, roller, writeLock, platform.clock(), listener);
+    LogSyncer syncer =
+        new LogSyncer(log, roller, writeLock, gate, platform, options.syncInterval(), listener);
     Merger merger =
         new Merger(
             platform,
@@ -336,11 +337,10 @@ final class EngineOpener {
             view.withSegments(segments.array()));
     merger.current();
     IndexBudget budget =
-        new IndexBudget(
-            options.indexMemoryBytes(),
-            () -> EngineParts.indexBytes(tables, merger, delta) + merger.latest().bytes(),
-            tables::entries,
-            listener);
+        new IndexBudget(options.indexMemoryBytes(), tables, merger, delta, listener);
+    if (options.hasOwnMemoryLimit()) {
+      budget.useOwnLimitOnly();
+    }
     Overwrites overwrites =
         new Overwrites(
             writeLock,
@@ -348,7 +348,8 @@ final class EngineOpener {
             log,
             gate,
             manifest.current().seed(),
-            platform.scheduler()::execute);
+            platform.scheduler(),
+            listener);
     DisorderCounter disorder = new DisorderCounter();
     Compactor compactor =
         new Compactor(
@@ -371,6 +372,7 @@ final class EngineOpener {
                 manifest.current().seed()),
             disorder,
             compactions);
+    SpaceGuard spaceGuard = new SpaceGuard(options, segments, log, reserve, compactor);
     Writer writer =
         new Writer(
             writeLock,
@@ -382,7 +384,7 @@ final class EngineOpener {
             roller,
             compactor,
             budget,
-            new SpaceGuard(reserve, compactor::scheduleIdleCheck),
+            spaceGuard,
             new PagesAhead(platform, listener),
             overwrites);
     return new EngineParts(
@@ -402,6 +404,8 @@ final class EngineOpener {
         delta,
         merger,
         writer,
+        budget,
+        spaceGuard,
         overwrites,
         disorder,
         compactor,

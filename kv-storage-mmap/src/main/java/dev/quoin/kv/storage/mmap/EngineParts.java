@@ -5,8 +5,8 @@ import dev.quoin.kv.spi.runtime.FailStopFiles;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.storage.mmap.index.Delta;
+import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.Merger;
-import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
@@ -41,6 +41,8 @@ record EngineParts(
     Delta delta,
     Merger merger,
     Writer writer,
+    IndexBudget budget,
+    SpaceGuard spaceGuard,
     Overwrites overwrites,
     DisorderCounter disorder,
     Compactor compactor,
@@ -51,17 +53,30 @@ record EngineParts(
 
   /** Connects the callbacks and starts background work. */
   void start() {
-    log.onDeviceFailure(failure -> options.listener().deviceFailed(options.directory(), failure));
+    log.onDeviceFailure(
+        failure -> {
+          stopBackgroundWork();
+          options.listener().deviceFailed(options.directory(), failure);
+        });
     store.onFailure(
         failure -> {
           log.syncFailed(failure);
           SyncFailureMarker.create(store, directory.path(), options.listener());
         });
-    manifest.onUncertain(log::syncFailed);
+    manifest.onUncertain(log::interrupted);
     roller.onSealed(compactor::maybeCompact);
     disorder.onCursorClosed(compactor::maybeCompact);
-    roller.wake();
-    compactor.maybeCompact();
+
+    // Last, and without throwing, because a failed open unmaps the segments.
+    roller.start(log.lastSequence());
+    compactor.scheduleIdleCheck();
+  }
+
+  /** Ends the tasks that write, without waiting for them. */
+  void stopBackgroundWork() {
+    syncer.stopBackgroundSyncs();
+    compactor.stop();
+    roller.stop();
   }
 
   EngineStatistics statistics() {
@@ -82,7 +97,7 @@ record EngineParts(
         entries,
         Math.max(0, live - entries * RecordFormat.HEADER),
         disk,
-        indexBytes(tables, merger, delta),
+        budget.indexBytes(),
         compactor.pendingBytes(),
         Map.of(
             "segments",
@@ -102,14 +117,5 @@ record EngineParts(
   private long bytesOf(Segment segment) {
     long appended = log.appended(); // this volatile read makes log.end() visible
     return segment == log.active() && appended >= 0 ? log.end() : segment.limit();
-  }
-
-  /** Returns the memory used by all indexes, including what the pending delta will add. */
-  static long indexBytes(TableCatalog tables, Merger merger, Delta delta) {
-    long bytes = merger.latest().bytes() + delta.pending() * 24;
-    for (MmapTable table : tables.all()) {
-      bytes += table.index.bytes();
-    }
-    return bytes;
   }
 }

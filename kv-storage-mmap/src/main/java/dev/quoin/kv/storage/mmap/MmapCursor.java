@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -30,6 +31,7 @@ final class MmapCursor implements Cursor {
   private final MmapTable table;
   private final OpenViews.Lease lease;
   private final ScanRange range;
+  private final CloseGate gate;
   private final Runnable checkOpen;
   private final DisorderCounter disorder;
   private final TreeWalk walk;
@@ -47,11 +49,12 @@ final class MmapCursor implements Cursor {
       OpenViews.Lease lease,
       MmapTable table,
       ScanRange range,
+      CloseGate gate,
       Runnable checkOpen,
       DisorderCounter disorder) {
     boolean opened = false;
     try {
-      MmapCursor cursor = new MmapCursor(view, lease, table, range, checkOpen, disorder);
+      MmapCursor cursor = new MmapCursor(view, lease, table, range, gate, checkOpen, disorder);
       MapFaults.surface(); // the seek may have compared unreadable keys
       opened = true;
       return cursor;
@@ -69,12 +72,14 @@ final class MmapCursor implements Cursor {
       OpenViews.Lease lease,
       MmapTable table,
       ScanRange range,
+      CloseGate gate,
       Runnable checkOpen,
       DisorderCounter disorder) {
     this.keys = view.keys();
     this.table = table;
     this.lease = lease;
     this.range = range;
+    this.gate = gate;
     this.checkOpen = checkOpen;
     this.disorder = disorder;
     this.walk = new TreeWalk(view.root(table.id), keys);
@@ -98,16 +103,17 @@ final class MmapCursor implements Cursor {
 
   @Override
   public boolean next() {
-    checkOpen.run();
-    if (!lease.enter()) {
-      throw KvException.notApplied(ErrorCode.CLOSED, "cursor is closed");
-    }
+    int ticket = gate.enter();
     try {
+      checkOpen.run();
+      if (lease.hasEnded()) {
+        throw KvException.notApplied(ErrorCode.CLOSED, "cursor is closed");
+      }
       return step();
     } catch (InternalError e) {
       throw MapFaults.unreadable("the table", Outcome.NOT_APPLIED, e);
     } finally {
-      lease.leave();
+      gate.leave(ticket);
     }
   }
 

@@ -23,12 +23,14 @@ import dev.quoin.kv.storage.mmap.index.TreeWalk;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +57,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A put updates only the hash index, because updating a tree in the critical section would halve
  * throughput. The trees are updated from the delta, in the background and whenever a cursor or
- * snapshot is opened. Mappings are released only by the garbage collector, so memory is never
- * unmapped under a reader, and a file is reused only after all its readers have finished. {@code
+ * snapshot is opened. Reading an unmapped file can crash the JVM, so every call reads inside the
+ * {@link CloseGate}, and merges and compaction steps hold locks that closing waits for. A file is
+ * unmapped or reused only after all its readers have finished. {@code
  * docs/internals/mmap-engine.md} describes the file formats and the recovery rules.
  */
 public final class MmapEngine implements StorageEngine {
@@ -70,8 +73,6 @@ public final class MmapEngine implements StorageEngine {
   private final TableCatalog tables;
   private final Writer writer;
   private final Reader reader;
-  private final RecordBuffers buffers;
-  private final RecordBuffers batchBuffers;
   private final CloseGate gate;
   private final boolean readOnly;
 
@@ -85,8 +86,6 @@ public final class MmapEngine implements StorageEngine {
     this.tables = parts.tables();
     this.writer = parts.writer();
     this.reader = new Reader(parts.segments(), writer, parts.overwrites(), parts.seed());
-    this.buffers = new RecordBuffers(64, 256 << 10, parts.seed());
-    this.batchBuffers = new RecordBuffers(1, 1 << 20, parts.seed());
     this.gate = parts.gate();
     if (!readOnly) {
       parts.start();
@@ -150,6 +149,13 @@ public final class MmapEngine implements StorageEngine {
     }
   }
 
+  @Override
+  public void disableBackgroundSync() {
+    parts.syncer().stopBackgroundSyncs();
+    parts.budget().useOwnLimitOnly();
+    parts.spaceGuard().admitAll();
+  }
+
   /** Translates a mapped-memory fault, caused by a truncated file or an unreadable sector. */
   private KvException unreadable(InternalError e) {
     return MapFaults.unreadable(parts.directory().path().toString(), Outcome.NOT_APPLIED, e);
@@ -179,27 +185,35 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public WriteBatch newBatch() {
     gate.checkOpen();
-    return new MmapBatch(tables, batchBuffers);
+    return new MmapBatch(tables, RecordBuffers.BATCH);
   }
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    int ticket = gate.enter();
+    gate.checkOpen();
+    if (!(batch instanceof MmapBatch own) || !own.isOf(tables)) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "the batch was not created by this engine: " + batch);
+    }
+    if (own.records().count() > 0) {
+      write(own.records(), durability);
+    } else if (durability == Durability.SYNC) {
+      sync();
+    }
+  }
+
+  private void write(RecordBuffer records, Durability durability) {
     try {
       checkWritable();
-      if (!(batch instanceof MmapBatch own) || !own.isOf(tables)) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT, "the batch was not created by this engine: " + batch);
-      }
-      if (own.records().count() > 0) {
-        writer.write(own.records(), durability);
-      } else if (durability == Durability.SYNC) {
-        parts.syncer().syncTo(parts.log().appended());
+      writer.admit(records);
+      int ticket = gate.enter();
+      try {
+        writer.write(records, durability);
+      } finally {
+        gate.leave(ticket);
       }
     } catch (InternalError e) {
       throw unreadable(e);
-    } finally {
-      gate.leave(ticket);
     }
   }
 
@@ -218,20 +232,13 @@ public final class MmapEngine implements StorageEngine {
 
   private void writeOne(
       Table table, Bytes key, Bytes head, Bytes body, boolean tombstone, Durability durability) {
-    int ticket = gate.enter();
+    gate.checkOpen();
+    RecordBuffer buffer = RecordBuffers.SINGLE.take();
     try {
-      checkWritable();
-      RecordBuffer buffer = buffers.take();
-      try {
-        buffer.add(tables.checked(table), key, head, body, tombstone);
-        writer.write(buffer, durability);
-      } finally {
-        buffers.release(buffer);
-      }
-    } catch (InternalError e) {
-      throw unreadable(e);
+      buffer.add(tables.checked(table), key, head, body, tombstone);
+      write(buffer, durability);
     } finally {
-      gate.leave(ticket);
+      RecordBuffers.SINGLE.release(buffer);
     }
   }
 
@@ -251,29 +258,25 @@ public final class MmapEngine implements StorageEngine {
 
   @Override
   public Cursor scan(Table table, ScanRange range) {
-    gate.checkOpen();
-    MmapTable own = tables.checked(table);
-    try {
-      return parts
-          .views()
-          .open(
-              parts.merger()::current,
-              (view, lease) ->
-                  MmapCursor.open(view, lease, own, range, gate::checkOpen, parts.disorder()));
-    } catch (InternalError e) {
-      throw unreadable(e);
-    }
+    return openView(
+        (view, lease) ->
+            MmapCursor.open(
+                view, lease, tables.checked(table), range, gate, () -> {}, parts.disorder()));
   }
 
   @Override
   public Snapshot snapshot() {
-    gate.checkOpen();
+    return openView((view, lease) -> new MmapSnapshot(view, lease, parts));
+  }
+
+  private <T> T openView(BiFunction<View, OpenViews.Lease, T> reader) {
+    int ticket = gate.enter();
     try {
-      return parts
-          .views()
-          .open(parts.merger()::current, (view, lease) -> new MmapSnapshot(view, lease, parts));
+      return parts.views().open(parts.merger()::current, reader);
     } catch (InternalError e) {
       throw unreadable(e);
+    } finally {
+      gate.leave(ticket);
     }
   }
 
@@ -305,16 +308,16 @@ public final class MmapEngine implements StorageEngine {
 
   @Override
   public void compact() {
-    int ticket = gate.enter();
+    // Outside the gate, so that each round can delete its victims.
     try {
       checkWritable();
-      parts.compactor().compact(ticket);
+      parts.compactor().compact();
+      gate.checkOpen();
+      parts.log().checkWritable();
     } catch (IOException e) {
       throw Failures.notApplied("cannot compact " + parts.directory().path(), e);
     } catch (InternalError e) {
       throw unreadable(e);
-    } finally {
-      gate.leave(ticket);
     }
   }
 
@@ -354,6 +357,7 @@ public final class MmapEngine implements StorageEngine {
 
   @Override
   public void close() {
+    parts.stopBackgroundWork();
     if (gate.close()) {
       new EngineCloser(parts).close();
     }
@@ -376,9 +380,18 @@ public final class MmapEngine implements StorageEngine {
     }
 
     private void dropNow(MmapTable table) {
-      if (!parts.tables().drop(table)) {
-        return;
+      parts.log().checkWritable();
+      parts.merger().mergeIfDue(); // needs memory, so do it while a failure changes nothing
+      if (parts.tables().drop(table)) {
+        try {
+          forget(table);
+        } catch (Error e) {
+          throw parts.log().interrupted(e);
+        }
       }
+    }
+
+    private void forget(MmapTable table) {
       // Wait for any write in progress. Later writes see that the table is dropped.
       parts.overwrites().settleWithLock();
       View view = parts.merger().current();

@@ -16,15 +16,16 @@ import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 
 /**
  * Opens a {@link MmapEngine} from string settings. The settings are {@code read-only}, {@code
- * segment-bytes}, {@code index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio},
- * {@code compact-in-background} and {@code mapped-writes}; each corresponds to a method of {@link
- * MmapOptions.Builder}.
+ * segment-bytes}, {@code index-memory-bytes}, {@code sync-interval-millis}, {@code garbage-ratio},
+ * {@code busy-garbage-ratio}, {@code compact-in-background} and {@code mapped-writes}; each
+ * corresponds to a method of {@link MmapOptions.Builder}.
  *
  * <p>The engines that one factory opens on the same scheduler take turns at background compaction.
  */
@@ -93,6 +94,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
         .flag("read-only", options::readOnly)
         .smallNumber("segment-bytes", options::segmentBytes)
         .number("index-memory-bytes", options::indexMemoryBytes)
+        .number("sync-interval-millis", millis -> options.syncInterval(Duration.ofMillis(millis)))
         .decimal("garbage-ratio", options::garbageRatio)
         .decimal("busy-garbage-ratio", options::busyGarbageRatio)
         .flag("compact-in-background", options::compactInBackground)

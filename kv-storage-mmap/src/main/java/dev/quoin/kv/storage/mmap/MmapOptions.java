@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** Immutable options for opening a {@link MmapEngine}. Use {@link #at} for the defaults. */
 public final class MmapOptions {
@@ -17,6 +18,8 @@ public final class MmapOptions {
   private final boolean readOnly;
   private final int segmentBytes;
   private final long indexMemoryBytes;
+  private final boolean hasOwnMemoryLimit;
+  private final Duration syncInterval;
   private final double garbageRatio;
   private final double busyGarbageRatio;
   private final boolean compactInBackground;
@@ -29,6 +32,8 @@ public final class MmapOptions {
     this.readOnly = builder.readOnly;
     this.segmentBytes = builder.segmentBytes;
     this.indexMemoryBytes = builder.indexMemoryBytes;
+    this.hasOwnMemoryLimit = builder.hasOwnMemoryLimit;
+    this.syncInterval = builder.syncInterval;
     this.garbageRatio = builder.garbageRatio;
     this.busyGarbageRatio =
         Double.isNaN(builder.busyGarbageRatio)
@@ -70,6 +75,15 @@ public final class MmapOptions {
     return indexMemoryBytes;
   }
 
+  boolean hasOwnMemoryLimit() {
+    return hasOwnMemoryLimit;
+  }
+
+  /** Returns the time after which buffered writes are synced, or zero for no background sync. */
+  public Duration syncInterval() {
+    return syncInterval;
+  }
+
   /** Returns the fraction of used disk space that may be garbage while the engine is idle. */
   public double garbageRatio() {
     return garbageRatio;
@@ -109,12 +123,14 @@ public final class MmapOptions {
     private boolean readOnly;
     private int segmentBytes = 64 << 20;
     private long indexMemoryBytes = Runtime.getRuntime().maxMemory() / 10 * 7;
+    private boolean hasOwnMemoryLimit;
+    private Duration syncInterval = Duration.ofSeconds(1);
     private double garbageRatio = 0.12;
     private double busyGarbageRatio = Double.NaN;
     private boolean compactInBackground = true;
     private boolean mappedWrites = true;
     private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.NONE;
+    private StorageListener listener = StorageListener.logging();
 
     private Builder(Path directory) {
       this.directory = directory;
@@ -141,12 +157,28 @@ public final class MmapOptions {
 
     /**
      * Sets the memory limit for both indexes, including the temporary copy made by a merge. Allow
-     * about 50 bytes per 16-byte key. The minimum is 64 KiB and the default is 70% of the maximum
-     * heap size. At the limit, writes of new keys fail with NO_SPACE.
+     * about 50 bytes per 16-byte key. The minimum is 64 KiB. By default, the engine shares {@link
+     * dev.quoin.kv.spi.runtime.ProcessMemory} with the other stores of the process, and takes at
+     * most 70% of the maximum heap size. A limit set here replaces both. At the limit, writes of
+     * new keys fail with NO_SPACE.
      */
     public Builder indexMemoryBytes(long bytes) {
       SettingsReader.inRange("indexMemoryBytes", bytes, 64 << 10, Long.MAX_VALUE);
+      hasOwnMemoryLimit = true;
       indexMemoryBytes = bytes;
+      return this;
+    }
+
+    /**
+     * Sets the time after a buffered write at which a background sync starts, up to one day. This
+     * bounds what a power loss can take. The default is one second, and zero turns it off.
+     */
+    public Builder syncInterval(Duration interval) {
+      if (interval.isNegative() || interval.compareTo(Duration.ofDays(1)) > 0) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT, "syncInterval: " + interval + " (expected: 0 to 1 day)");
+      }
+      syncInterval = interval;
       return this;
     }
 
@@ -202,7 +234,7 @@ public final class MmapOptions {
       return this;
     }
 
-    /** Sets the listener for engine events. By default, events are ignored. */
+    /** Sets the listener for engine events. The default is {@link StorageListener#logging}. */
     public Builder listener(StorageListener newListener) {
       listener = StorageListener.guarded(newListener);
       return this;

@@ -31,8 +31,9 @@ final class MmapSnapshot implements Snapshot {
 
   @Override
   public @Nullable Bytes get(Table table, Bytes key) {
-    enter();
+    int ticket = parts.gate().enter();
     try {
+      checkOpen();
       MmapTable own = parts.tables().checked(table);
       Limits.ALL.checkKey(key);
       byte[] array = UnsafeBytes.array(key);
@@ -47,37 +48,28 @@ final class MmapSnapshot implements Snapshot {
     } catch (InternalError e) {
       throw MapFaults.unreadable("the snapshot", Outcome.NOT_APPLIED, e);
     } finally {
-      lease.leave();
+      parts.gate().leave(ticket);
     }
   }
 
   @Override
   public Cursor scan(Table table, ScanRange range) {
-    enter();
+    int ticket = parts.gate().enter();
     try {
+      checkOpen();
       MmapTable own = parts.tables().checked(table);
-      return MmapCursor.open(view, lease.share(), own, range, this::checkOpen, parts.disorder());
+      return MmapCursor.open(
+          view, lease.share(), own, range, parts.gate(), this::checkOpen, parts.disorder());
     } finally {
-      lease.leave();
-    }
-  }
-
-  private void enter() {
-    parts.gate().checkOpen();
-    if (!lease.enter()) {
-      throw closed();
+      parts.gate().leave(ticket);
     }
   }
 
   private void checkOpen() {
-    parts.gate().checkOpen();
-    if (lease.hasEnded()) {
-      throw closed();
-    }
-  }
 
-  private static KvException closed() {
-    return KvException.notApplied(ErrorCode.CLOSED, "snapshot is closed");
+    if (lease.hasEnded()) {
+      throw KvException.notApplied(ErrorCode.CLOSED, "snapshot is closed");
+    }
   }
 
   @Override

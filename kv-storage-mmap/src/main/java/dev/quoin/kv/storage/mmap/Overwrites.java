@@ -1,9 +1,11 @@
 package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.MapFaults;
-import dev.quoin.kv.spi.runtime.SerialTask;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.storage.mmap.index.HashIndex;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.segment.Address;
@@ -13,11 +15,11 @@ import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records that puts have displaced from the hash index without reading them.
@@ -47,17 +49,29 @@ final class Overwrites {
   /** With this many records, the background task is too slow and writers settle the list. */
   private static final int MAX_BACKLOG = 8 * BATCH;
 
-  private record Displaced(MmapTable table, long hash, long address, long successor) {}
+  /** An entry of the list. Entries are reused, so that adding one cannot run out of memory. */
+  private static final class Displaced {
+    @Nullable MmapTable table;
+    long hash;
+    long address;
+    long successor;
+
+    MmapTable table() {
+      return Objects.requireNonNull(table);
+    }
+  }
 
   private final WriteLock lock;
   private final SegmentSet segments;
   private final SegmentLog log;
   private final CloseGate gate;
   private final long seed;
-  private final SerialTask background;
+  private final BackgroundTask background;
 
-  /** Oldest first. */
-  private final List<Displaced> list = new ArrayList<>();
+  /** The first {@link #size} entries are in use, oldest first. */
+  private final ArrayList<Displaced> list = new ArrayList<>();
+
+  private int size;
 
   /** Counts records before they are displaced. Equals {@link #settled} if the list is empty. */
   private final AtomicLong added = new AtomicLong();
@@ -74,25 +88,39 @@ final class Overwrites {
       SegmentLog log,
       CloseGate gate,
       long seed,
-      Executor executor) {
+      Scheduler scheduler,
+      StorageListener listener) {
     this.lock = lock;
     this.segments = segments;
     this.log = log;
     this.gate = gate;
     this.seed = seed;
-    this.background = new SerialTask(executor, () -> settleFrom(BATCH));
+    this.background =
+        new BackgroundTask(
+            scheduler, Duration.ZERO, () -> settleFrom(BATCH), listener::backgroundFailed);
+  }
+
+  /** Allocates the entries for {@code count} calls of {@link #add}. Requires the write lock. */
+  void makeRoom(int count) {
+    while (list.size() < size + count) {
+      list.add(new Displaced());
+    }
   }
 
   /** Adds a record whose index entry is about to be taken over. Requires the write lock. */
   void add(MmapTable table, long hash, long address, long successor) {
-    list.add(new Displaced(table, hash, address, successor));
+    Displaced entry = list.get(size++);
+    entry.table = table;
+    entry.hash = hash;
+    entry.address = address;
+    entry.successor = successor;
     added.setRelease(added.getPlain() + 1);
   }
 
   /** Starts the background task if it has enough work. Call it after releasing the write lock. */
   void wake() {
     if (added.get() - settled >= BATCH) {
-      background.run();
+      background.request();
     }
   }
 
@@ -114,7 +142,7 @@ final class Overwrites {
     lock.lock();
     try {
       address = table.index.findChecked(hash, key, from, length);
-      for (int i = list.size() - 1; i >= 0 && address == 0; i--) {
+      for (int i = size - 1; i >= 0 && address == 0; i--) {
         Displaced each = list.get(i);
         if (each.table == table
             && KeyHash.isSameEntry(each.hash, hash)
@@ -151,7 +179,7 @@ final class Overwrites {
       load();
       settleWithLock();
     } catch (InternalError e) {
-      var unused = log.indexFailed(e);
+      var unused = log.interrupted(e);
     } finally {
       gate.leave(ticket);
     }
@@ -159,16 +187,20 @@ final class Overwrites {
 
   /** Brings the displaced records into the CPU cache, so that the lock is held only briefly. */
   private void load() {
-    List<Displaced> copy;
+    long[] addresses;
     lock.lock();
     try {
-      copy = new ArrayList<>(list);
+      addresses = new long[2 * size];
+      for (int i = 0; i < size; i++) {
+        addresses[2 * i] = list.get(i).address;
+        addresses[2 * i + 1] = list.get(i).successor;
+      }
     } finally {
       lock.unlock();
     }
     long sum = 0;
-    for (Displaced each : copy) {
-      sum += touch(each.address) + touch(each.successor);
+    for (long address : addresses) {
+      sum += touch(address);
     }
     loaded = sum;
     MapFaults.surface();
@@ -200,21 +232,24 @@ final class Overwrites {
    * @throws InternalError if a record cannot be read, which also stops the log
    */
   void settle() {
-    if (list.isEmpty()) {
+    if (settled == added.getPlain()) {
       return;
     }
     try {
       // Newest first, so that the newest displaced record of a key is the one that returns.
-      for (int i = list.size() - 1; i >= 0; i--) {
-        settle(list.get(i));
-        list.remove(i);
+      for (; size > 0; size--) {
+        settle(list.get(size - 1));
       }
       MapFaults.surface();
     } catch (InternalError e) {
-      var unused = log.indexFailed(e);
+      var unused = log.interrupted(e);
       throw e;
     }
     settled = added.getPlain();
+    if (list.size() > 2 * MAX_BACKLOG) {
+      list.clear();
+      list.trimToSize();
+    }
   }
 
   private void settle(Displaced record) {
@@ -225,17 +260,17 @@ final class Overwrites {
       segment.addLive(-RecordFormat.size(segment.shapeAt(offset)));
     } else {
       MapFaults.surface();
-      record.table.index.put(record.hash, record.address, 0);
+      record.table().index.put(record.hash, record.address, 0);
     }
   }
 
   /** A record with a corrupt key is not superseded, so that reads keep reporting the damage. */
   private boolean isSuperseded(Displaced record, Segment segment, int offset) {
-    if (!segment.hasHash(offset, record.table.id, record.hash, seed)) {
+    if (!segment.hasHash(offset, record.table().id, record.hash, seed)) {
       return false;
     }
     byte[] key = segment.keyAt(offset);
-    return record.table.index.find(record.hash, key, 0, key.length) != 0;
+    return record.table().index.find(record.hash, key, 0, key.length) != 0;
   }
 
   /** Never null, because compaction settles the list before it retires a segment. */

@@ -21,7 +21,7 @@ final class RecordBuffer {
   private static final int MAX_BYTES = Address.MAX_SEGMENT_BYTES - 4096;
 
   private final CRC32C crc = new CRC32C();
-  private final long seed;
+
   private ByteBuffer bytes;
   private int[] starts = new int[1];
   private long[] hashes = new long[1];
@@ -34,9 +34,8 @@ final class RecordBuffer {
   private int count;
   private int end;
 
-  RecordBuffer(int capacity, long seed) {
-    this.bytes = ByteBuffer.allocateDirect(capacity);
-    this.seed = seed;
+  RecordBuffer(int capacity) {
+    this.bytes = ByteBuffer.allocate(capacity);
   }
 
   void add(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {
@@ -60,7 +59,9 @@ final class RecordBuffer {
     assert next == at + RecordFormat.length(shape);
     bytes.putInt(at + 4, (int) crc.getValue());
     starts[count] = at;
-    hashes[count] = KeyHash.of(UnsafeBytes.array(key), UnsafeBytes.offset(key), key.length(), seed);
+    hashes[count] =
+        KeyHash.of(
+            UnsafeBytes.array(key), UnsafeBytes.offset(key), key.length(), table.index.seed());
     keys[count] = key;
     hasTombstones |= tombstone;
     tables[count] = table;
@@ -79,11 +80,12 @@ final class RecordBuffer {
   private void reserve(int size) {
     if (size > bytes.capacity() - end) {
       long wanted = Math.max((long) end + size, bytes.capacity() * 2L);
-      ByteBuffer larger = ByteBuffer.allocateDirect((int) Math.min(wanted, MAX_BYTES));
+      ByteBuffer larger = ByteBuffer.allocate((int) Math.min(wanted, MAX_BYTES));
       larger.put(0, bytes, 0, end);
       bytes = larger;
     }
-    if (count == starts.length) {
+    if (count == tables.length) { // the array that grows last
+
       int more = count * 2;
       starts = Arrays.copyOf(starts, more);
       hashes = Arrays.copyOf(hashes, more);
@@ -129,6 +131,10 @@ final class RecordBuffer {
     return presumed[i];
   }
 
+  boolean presumes() {
+    return presumes;
+  }
+
   boolean hasTombstones() {
     return hasTombstones;
   }
@@ -166,8 +172,9 @@ final class RecordBuffer {
     return end;
   }
 
-  int capacity() {
-    return bytes.capacity();
+  /** Returns the approximate memory usage, in bytes. */
+  long memoryBytes() {
+    return bytes.capacity() + 32L * tables.length;
   }
 
   int start(int i) {
@@ -185,11 +192,15 @@ final class RecordBuffer {
   /** Returns whether every record may use the disk space reserve; see {@link SpaceGuard}. */
   boolean isEssential() {
     for (int i = 0; i < count; i++) {
-      if (!isTombstone(i) && !tables[i].isEssential()) {
+      if (!isEssential(i)) {
         return false;
       }
     }
     return true;
+  }
+
+  boolean isEssential(int i) {
+    return isTombstone(i) || tables[i].isEssential();
   }
 
   long hash(int i) {
@@ -203,6 +214,8 @@ final class RecordBuffer {
   void clear() {
     bytes.clear();
     Arrays.fill(keys, 0, count, Bytes.EMPTY);
+    Arrays.fill(tables, 0, count, null); // a pooled buffer must not keep a closed engine alive
+
     count = 0;
     end = 0;
     hasTombstones = false;

@@ -6,27 +6,110 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.SegmentLog;
+import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.io.IOException;
 
 /**
- * Admits writes while the disk is full. Deletes and writes to essential tables may use the {@link
- * SpaceReserve}. Once any of it has been used, every other write first tries to refill it, and is
- * rejected if there is not enough free space.
+ * Admits writes so that deleting always frees space. Deletes and writes to essential tables are
+ * <em>essential</em>. Thread-safe.
+ *
+ * <p>A write that would use the engine's {@link DiskRoom} first compacts. If that frees nothing,
+ * only an essential write proceeds.
+ *
+ * <p>Another program can still fill the disk. Essential writes then use the {@link SpaceReserve},
+ * and other writes are rejected until it can be refilled.
  */
 final class SpaceGuard {
-  private final SpaceReserve reserve;
-  private final Runnable onShortage;
+  /** Bounds the time that one write spends compacting. */
+  private static final int MAX_ROUNDS = 4;
 
-  /** {@code onShortage} asks compaction to free space, and may be called frequently. */
-  SpaceGuard(SpaceReserve reserve, Runnable onShortage) {
+  private static final int MIN_MEASURE_INTERVAL_BYTES = 16 << 10;
+
+  private final MmapOptions options;
+  private final SegmentSet segments;
+  private final SegmentLog log;
+  private final SpaceReserve reserve;
+  private final Compactor compactor;
+
+  // The positions of the log up to which writes are admitted without measuring the disk.
+  private volatile long admittedTo;
+  private volatile long essentialAdmittedTo;
+
+  private volatile boolean keepsRoom = true;
+
+  SpaceGuard(
+      MmapOptions options,
+      SegmentSet segments,
+      SegmentLog log,
+      SpaceReserve reserve,
+      Compactor compactor) {
+    this.options = options;
+    this.segments = segments;
+    this.log = log;
     this.reserve = reserve;
-    this.onShortage = onShortage;
+    this.compactor = compactor;
+  }
+
+  /** Treats every write as essential in {@link #admit}. */
+  void admitAll() {
+    keepsRoom = false;
+  }
+
+  /** Throws NO_SPACE if the write is not essential and would use the room for deletes. */
+  void admit(RecordBuffer records) {
+    long end = log.appended() + records.length();
+    if (end <= admittedTo) {
+      return;
+    }
+    boolean essential = !keepsRoom || records.isEssential();
+    if (essential && end <= essentialAdmittedTo) {
+      return;
+    }
+    try {
+      DiskRoom room = measure();
+      for (int round = 0;
+          room.usableBytes() - records.length() < room.reservedBytes(essential);
+          round++) {
+        if (round < MAX_ROUNDS && compactor.reclaim()) {
+          room = measure();
+        } else if (essential) {
+          return;
+        } else {
+          throw KvException.notApplied(
+              ErrorCode.NO_SPACE,
+              ("the disk that holds %s is full: %s bytes are free, and %s are reserved for deletes and compaction;"
+                      + " delete entries or free disk space")
+                  .formatted(options.directory(), room.usableBytes(), room.reservedBytes(false)));
+        }
+      }
+    } catch (IOException e) {
+      throw Failures.notApplied("cannot measure the free disk space", e);
+    }
+  }
+
+  /** Admits only a part of the free space, because compaction and other stores write too. */
+  private DiskRoom measure() throws IOException {
+    long position = log.appended();
+    DiskRoom room = DiskRoom.measure(options, segments);
+    log.rollAt(room.segmentBytes());
+    admittedTo = position + allowance(room, false);
+    essentialAdmittedTo =
+        position
+            + Math.max(
+                Math.min(MIN_MEASURE_INTERVAL_BYTES, room.segmentBytes() / 16),
+                allowance(room, true));
+    return room;
+  }
+
+  private static long allowance(DiskRoom room, boolean essential) {
+    return Math.min(room.segmentBytes(), room.usableBytes() - room.reservedBytes(essential)) / 4;
   }
 
   /** Throws NO_SPACE if the write is not essential and the reserve cannot be refilled. */
   void check(RecordBuffer records) {
     if (!reserve.isWhole() && !records.isEssential()) {
-      onShortage.run();
+      onShortage();
       try {
         if (!reserve.restore()) {
           throw KvException.notApplied(
@@ -45,7 +128,7 @@ final class SpaceGuard {
     boolean full =
         refusal.outcome() == Outcome.NOT_APPLIED && refusal.getCause() instanceof DiskFullException;
     if (full) {
-      onShortage.run();
+      onShortage();
     }
     try {
       return full && records.isEssential() && reserve.giveWay();
@@ -53,5 +136,11 @@ final class SpaceGuard {
       refusal.addSuppressed(e);
       return false;
     }
+  }
+
+  private void onShortage() {
+    admittedTo = 0;
+    essentialAdmittedTo = 0;
+    compactor.scheduleIdleCheck();
   }
 }

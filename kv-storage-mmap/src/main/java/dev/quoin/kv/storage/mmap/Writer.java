@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * the writer assigns sequence numbers, computes the header checksums, appends the records, and
  * updates the hash index and then the delta. Log order therefore equals visibility order, and
  * recovery finds no holes. A SYNC write waits for the disk after releasing the lock.
+ *
+ * <p>The memory for the index update is allocated before the append, so an {@link OutOfMemoryError}
+ * fails only that write. If the update is interrupted nevertheless, the log stops.
  */
 final class Writer {
   private final WriteLock lock;
@@ -71,6 +74,16 @@ final class Writer {
     this.overwrites = overwrites;
   }
 
+  /**
+   * Compacts in the calling thread if a write has to wait for that. Call it before entering the
+   * {@code CloseGate}, inside which the caller would keep the compacted files on disk.
+   */
+  void admit(RecordBuffer records) {
+    log.checkWritable();
+    compactor.throttle(records.length());
+    spaceGuard.admit(records);
+  }
+
   /** Writes the records atomically, and returns once they have the requested durability. */
   void write(RecordBuffer records, Durability durability) {
     // Deletes need exact lookups, and so does the count of new keys near the memory limit.
@@ -83,13 +96,15 @@ final class Writer {
     records.lookUp(!exact);
     merger.throttle();
     roller.throttle();
-    compactor.throttle(records.length());
     long position = lockAndApply(records, exact);
     if (durability == Durability.SYNC) {
       syncer.syncTo(position);
+    } else {
+      syncer.syncLater();
     }
     merger.wake();
     overwrites.wake();
+    compactor.scheduleIdleCheck();
   }
 
   private long lockAndApply(RecordBuffer records, boolean exact) {
@@ -104,7 +119,7 @@ final class Writer {
         }
         return apply(records);
       } catch (InternalError e) {
-        throw log.indexFailed(e);
+        throw log.interrupted(e);
       } catch (KvException e) {
         refusal = e;
       } finally {
@@ -120,25 +135,50 @@ final class Writer {
     int newKeys = 0;
     for (int i = 0; i < records.count(); i++) {
       records.table(i).checkNotDropped();
-      if (records.lookUpAgain(i) == 0 && !records.isTombstone(i)) {
+      if (records.lookUpAgain(i) == 0 && !records.isEssential(i)) {
         newKeys++;
       }
     }
     budget.admit(newKeys);
+    makeRoom(records);
     Segment segment = log.reserve(records.length());
     long sequence = log.takeSequences(records.count());
     for (int i = 0; i < records.count(); i++) {
       records.finish(i, sequence + i, segment.salt);
     }
+    BatchInFlight batch = records.count() == 1 ? null : new BatchInFlight(sequence, records);
+    pages.willWrite(segment, log.end(), log.end() + records.length());
     int at = log.append(records.finished());
-    if (records.count() == 1) {
-      enter(records, 0, segment, at);
-    } else {
-      enterBatch(records, segment, at, sequence);
+    try {
+      if (batch == null) {
+        enter(records, 0, segment, at);
+      } else {
+        enterBatch(records, segment, at, batch);
+      }
+      delta.publish();
+    } catch (RuntimeException | Error e) {
+      throw log.interrupted(e);
     }
-    delta.publish();
-    pages.wrote(segment, at, log.end());
     return log.appended();
+  }
+
+  private void makeRoom(RecordBuffer records) {
+    for (int i = 0; i < records.count(); i++) {
+      if (records.previous(i) == 0) {
+        records.table(i).index.announce(records.hash(i));
+      } else if (records.isTombstone(i)) {
+        records.table(i).index.shrink(records.hash(i));
+      }
+    }
+    for (int i = 0; i < records.count(); i++) {
+      if (records.previous(i) == 0) {
+        records.table(i).index.makeRoom(records.hash(i));
+      }
+    }
+    delta.makeRoom(records.count());
+    if (records.presumes()) {
+      overwrites.makeRoom(records.count());
+    }
   }
 
   private void enter(RecordBuffer records, int i, Segment segment, int at) {
@@ -154,27 +194,21 @@ final class Writer {
     delta.append(address);
   }
 
-  private void enterBatch(RecordBuffer records, Segment segment, int at, long sequence) {
-    int count = records.count();
-    long[] addresses = new long[count];
-    long[] previous = new long[count];
-    for (int i = 0; i < count; i++) {
-      addresses[i] = segment.address(at + records.start(i));
-      previous[i] = records.previous(i);
-    }
-    batchesVisible = sequence - 1;
-    inFlight = new BatchInFlight(sequence, previous);
-    for (int i = 0; i < count; i++) {
+  private void enterBatch(RecordBuffer records, Segment segment, int at, BatchInFlight batch) {
+    batchesVisible = batch.firstSequence - 1;
+    inFlight = batch;
+    for (int i = 0; i < records.count(); i++) {
+      long address = segment.address(at + records.start(i));
       long now = records.lookUpAgain(i);
-      account(records, i, segment, addresses[i]);
-      records.table(i).index.put(records.hash(i), addresses[i], now);
-      delta.append(addresses[i]);
+      account(records, i, segment, address);
+      records.table(i).index.put(records.hash(i), address, now);
+      delta.append(address);
     }
     batchesVisible = Long.MAX_VALUE;
-    for (int i = 0; i < count; i++) {
-      if (records.isTombstone(i)
-          && records.table(i).index.pointsTo(records.hash(i), addresses[i])) {
-        records.table(i).index.remove(records.hash(i), addresses[i]);
+    for (int i = 0; i < records.count(); i++) {
+      long address = segment.address(at + records.start(i));
+      if (records.isTombstone(i) && records.table(i).index.pointsTo(records.hash(i), address)) {
+        records.table(i).index.remove(records.hash(i), address);
       }
     }
     inFlight = null;
@@ -211,10 +245,11 @@ final class Writer {
     return batch != null && batch.covers(sequence) ? batch.previousAddress(sequence) : -1;
   }
 
-  /** Waits until the write in progress, if any, is visible. */
+  /** Waits until the write in progress, if any, is visible, and throws if it never will be. */
   void awaitWrite() {
     lock.lock();
     lock.unlock();
+    log.checkWritable();
   }
 
   /**
@@ -227,10 +262,12 @@ final class Writer {
     private final long firstSequence;
     private final long[] previous;
 
-    /** {@code previous} holds each key's address before the batch, or 0 if the key was absent. */
-    BatchInFlight(long firstSequence, long[] previous) {
+    BatchInFlight(long firstSequence, RecordBuffer records) {
       this.firstSequence = firstSequence;
-      this.previous = previous;
+      this.previous = new long[records.count()];
+      for (int i = 0; i < previous.length; i++) {
+        previous[i] = records.previous(i);
+      }
     }
 
     boolean covers(long sequence) {

@@ -76,11 +76,13 @@ class BackgroundCompactionTest implements StorageListener {
   void failedRoundsGiveUpTheirTurns() {
     queueRounds();
     disks.subList(0, disks.size() - 1).forEach(disk -> disk.fail(FileOperation.WRITE));
-    time.runAll();
+    time.advance(Duration.ofSeconds(10));
     disks.forEach(FaultyFiles::heal);
     assertThat(engines)
         .filteredOn(BackgroundCompactionTest::isSorted)
         .containsExactly(engines.get(engines.size() - 1));
+    time.runAll();
+    assertThat(engines).as("after the retries").allMatch(BackgroundCompactionTest::isSorted);
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -295,7 +296,7 @@ class CompactionTest {
       Map<Bytes, Bytes> before = TestWorld.contents(engine, table);
       for (int i = 0; i < 3; i++) {
         files.failAfter(FileOperation.WRITE, 1 + i);
-        time.runAll();
+        time.advance(Duration.ofSeconds(10));
         files.heal();
         assertThat(TestWorld.contents(engine, table)).isEqualTo(before);
       }

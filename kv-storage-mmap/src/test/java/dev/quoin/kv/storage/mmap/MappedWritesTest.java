@@ -7,10 +7,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.ForwardingFile;
 import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.runtime.WritableMap;
 import dev.quoin.kv.spi.storage.Durability;
@@ -126,6 +128,7 @@ class MappedWritesTest {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       write(engine, 300, Durability.BUFFERED);
+      engine.keepRoomFor(engine.table("t")); // other writes stop before the disk is full
       files.limitSpace(STEP);
       write(engine, 300, Durability.BUFFERED);
       long before = mapped(engine);
@@ -214,7 +217,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aThreadThatCannotStartLeavesNoRecordOfTheFailedWrite() {
+  void writesContinueIfNoThreadCanStart() {
     AtomicBoolean hasThreads = new AtomicBoolean(true);
     Scheduler scheduler =
         new Scheduler() {
@@ -235,8 +238,7 @@ class MappedWritesTest {
     MmapEngine engine = MmapEngine.open(options(disk).platform(platform).build());
     write(engine, 200, Durability.BUFFERED);
     hasThreads.set(false);
-    assertThatThrownBy(() -> write(engine, 100, Durability.BUFFERED))
-        .isInstanceOf(OutOfMemoryError.class);
+    write(engine, 100, Durability.BUFFERED);
     assertIntact(disk.afterKill());
   }
 }

@@ -32,7 +32,8 @@ class MmapOptionsTest {
     assertThat(options.compactInBackground()).isTrue();
     assertThat(options.indexMemoryBytes()).isEqualTo(Runtime.getRuntime().maxMemory() / 10 * 7);
     assertThat(options.platform()).isSameAs(Platform.system());
-    assertThat(options.listener()).isSameAs(StorageListener.NONE);
+    assertThat(options.listener()).isNotSameAs(StorageListener.NONE);
+    assertThat(options.syncInterval()).hasSeconds(1);
   }
 
   @Test

@@ -44,7 +44,7 @@ final class RecordBed {
 
   /** Writes a record and returns where it is. */
   long write(Bytes key, boolean tombstone) throws IOException {
-    RecordBuffer buffer = new RecordBuffer(64, SEED);
+    RecordBuffer buffer = new RecordBuffer(64);
     buffer.add(table, key, Bytes.EMPTY, Bytes.EMPTY, tombstone);
     buffer.finish(0, ++sequence, segment.salt);
     int at = end;

@@ -21,12 +21,27 @@ public final class Delta {
   private Chunk first = last;
   private volatile long taken;
 
+  /** Ensures that the next {@code count} appends allocate nothing. */
+  public void makeRoom(int count) {
+    Chunk chunk = last;
+    for (long room = appended == 0 ? CHUNK : -appended & (CHUNK - 1); room < count; room += CHUNK) {
+      chunk = after(chunk);
+    }
+  }
+
+  private static Chunk after(Chunk chunk) {
+    Chunk next = chunk.next;
+    if (next == null) {
+      next = new Chunk();
+      chunk.next = next;
+    }
+    return next;
+  }
+
   public void append(long address) {
     int at = (int) (appended % CHUNK);
     if (at == 0 && appended > 0) {
-      Chunk fresh = new Chunk();
-      last.next = fresh;
-      last = fresh;
+      last = after(last);
     }
     last.addresses[at] = address;
     appended++;

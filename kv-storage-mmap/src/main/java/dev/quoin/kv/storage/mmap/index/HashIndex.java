@@ -204,12 +204,16 @@ public final class HashIndex {
     slotsTotal = 0;
   }
 
+  public long seed() {
+    return seed;
+  }
+
   public long entries() {
     return entries;
   }
 
   public long bytes() {
-    return slotsTotal * Long.BYTES + PARTITIONS * 16L;
+    return slotsTotal * Long.BYTES + PARTITIONS * 20L;
   }
 
   public interface Visitor {

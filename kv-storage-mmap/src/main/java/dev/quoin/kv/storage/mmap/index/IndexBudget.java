@@ -3,13 +3,14 @@ package dev.quoin.kv.storage.mmap.index;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Enforces the memory limit of the indexes, including the worst-case copy of the trees made by a
- * merge. Warns at 80% of the limit, and rejects new keys at the limit; existing keys can still be
- * read, overwritten and deleted. Guarded by the write lock.
+ * Enforces the engine's own memory limit and {@link ProcessMemory} on the indexes, including the
+ * worst-case copy of the trees made by a merge. Warns at 80% of the limit, and rejects new keys at
+ * the limit; existing keys can still be read, overwritten and deleted. Guarded by the write lock.
  */
 public final class IndexBudget {
   /** Maximum number of new keys admitted before memory usage is recomputed. */
@@ -18,19 +19,47 @@ public final class IndexBudget {
   /** Estimated memory per new key, including its copy during the next merge. */
   private static final int BYTES_PER_NEW_KEY = 64;
 
-  private final long limit;
-  private final LongSupplier indexBytes;
-  private final LongSupplier entries;
+  private final long ownLimit;
+  private final TableCatalog tables;
+  private final Merger merger;
+  private final Delta delta;
   private final StorageListener listener;
+  private final LongSupplier memory = this::indexBytes;
   private long allowance;
   private volatile boolean warned;
+  private volatile boolean ownLimitOnly;
 
   public IndexBudget(
-      long limit, LongSupplier indexBytes, LongSupplier entries, StorageListener listener) {
-    this.limit = limit;
-    this.indexBytes = indexBytes;
-    this.entries = entries;
+      long ownLimit, TableCatalog tables, Merger merger, Delta delta, StorageListener listener) {
+    this.ownLimit = ownLimit;
+    this.tables = tables;
+    this.merger = merger;
+    this.delta = delta;
     this.listener = listener;
+    ProcessMemory.register(memory);
+  }
+
+  /**
+   * Exempts the engine from the process's budget. Its indexes still leave less for other stores.
+   */
+  public void useOwnLimitOnly() {
+    ownLimitOnly = true;
+  }
+
+  public void close() {
+    ProcessMemory.unregister(memory);
+  }
+
+  /**
+   * Returns the memory used by all indexes, including what the pending delta will add. Needs no
+   * lock.
+   */
+  public long indexBytes() {
+    long bytes = merger.latest().bytes() + delta.pending() * 24;
+    for (MmapTable table : tables.all()) {
+      bytes += table.index.bytes();
+    }
+    return bytes;
   }
 
   /** Returns the exception for a store whose index does not fit in this JVM's heap. */
@@ -49,14 +78,14 @@ public final class IndexBudget {
       allowance -= newKeys;
       return;
     }
-    if (newKeys == 0) {
-      return;
-    }
-    long used = indexBytes.getAsLong();
-    warn(used);
+    long own = indexBytes();
+    long left = Math.max(0, ProcessMemory.limitBytes() - ProcessMemory.usedBytes() + own);
+    long limit = ownLimitOnly ? ownLimit : Math.min(ownLimit, left);
+    long used = own + merger.latest().bytes();
+    warn(used, limit);
     long needed = used + (long) newKeys * BYTES_PER_NEW_KEY;
     if (needed > limit) {
-      throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used));
+      throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used, limit));
     }
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
   }
@@ -66,7 +95,7 @@ public final class IndexBudget {
     return warned;
   }
 
-  private void warn(long used) {
+  private void warn(long used, long limit) {
     boolean low = used > limit / 5 * 4;
     if (low && !warned) {
       listener.indexMemoryLow(used, limit);
@@ -74,10 +103,17 @@ public final class IndexBudget {
     warned = low || (warned && used > limit / 5 * 3); // hysteresis avoids repeated warnings
   }
 
-  private String refusal(long used) {
-    long keys = Math.max(1, entries.getAsLong());
+  private String refusal(long used, long limit) {
+    long keys = Math.max(1, tables.entries());
     return ("the index of %s keys needs %s bytes of memory (%s per key) and has reached its limit"
-            + " of %s bytes; to store more keys, raise index-memory-bytes or the heap size")
-        .formatted(keys, used, used / keys, limit);
+            + " of %s bytes%s; to store more keys, raise index-memory-bytes or the heap size")
+        .formatted(
+            keys,
+            used,
+            used / keys,
+            limit,
+            limit == ownLimit
+                ? ""
+                : ", which is what other stores leave of the process's memory budget");
   }
 }

@@ -1,16 +1,17 @@
 package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -39,11 +40,13 @@ public final class Merger {
   private final int maxSliceKeyBytes;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final BackgroundTask background;
   private volatile View view;
 
   /** The view under construction. It is not published, because it may end inside a batch. */
   private View working;
+
+  private long target;
 
   private volatile long threshold = MIN_PENDING;
   private volatile boolean closed;
@@ -62,6 +65,9 @@ public final class Merger {
     this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
     this.view = first;
     this.working = first;
+    this.background =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::mergeIfDue, listener::backgroundFailed);
   }
 
   /** Returns a view that includes every write completed before this call. */
@@ -79,8 +85,8 @@ public final class Merger {
   }
 
   public void wake() {
-    if (delta.pending() >= threshold && !closed && scheduled.compareAndSet(false, true)) {
-      platform.scheduler().execute(this::work);
+    if (delta.pending() >= threshold) {
+      background.request();
     }
   }
 
@@ -100,31 +106,29 @@ public final class Merger {
     }
   }
 
-  private void work() {
-    try {
-      tryMerge();
-    } finally {
-      // Any earlier, and every write during a slow merge would start a thread that waits for it.
-      scheduled.set(false);
-    }
-  }
-
   /** Reports a failure to the listener, because the caller's own work is not affected. */
   private void tryMerge() {
+    long wanted = delta.published();
+    lock.lock();
     try {
-      if (!closed) {
-        current();
+      if (!closed && view.position() < wanted) {
+        mergeTo(wanted);
       }
     } catch (RuntimeException | InternalError e) {
       listener.backgroundFailed(e);
+    } finally {
+      lock.unlock();
     }
   }
 
   private void mergeTo(long wanted) {
     lock.lock();
     try {
-      while (working.position() < wanted) {
-        mergeSlice(wanted);
+      // A failed merge may have stopped inside a later batch, which must not become visible in
+      // part.
+      target = Math.max(target, wanted);
+      while (working.position() < target) {
+        mergeSlice(target);
       }
       view = working;
       threshold = Math.max(MIN_PENDING, Math.min(MAX_PENDING, view.entries() / 8));
@@ -219,6 +223,7 @@ public final class Merger {
 
   public void close() {
     closed = true;
+    background.close();
     lock.lock(); // waits for a merge in progress
     try {
       threshold = Long.MAX_VALUE / 8;

@@ -1,21 +1,22 @@
 package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.storage.mmap.segment.Segment;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable, ordered view of all tables after the first {@code position} writes, with the
- * segments that hold their records. A view keeps those segments mapped even after compaction has
- * deleted their files.
+ * segments that hold their records. Only a lease from {@code OpenViews} keeps those segments mapped
+ * after compaction has retired them.
  */
 public final class View {
   private final long position;
-  private final @Nullable Node[] roots;
+  private final Map<Integer, Node> roots;
   private final @Nullable Segment[] segments;
   private final Keys keys;
 
-  public View(long position, @Nullable Node[] roots, @Nullable Segment[] segments) {
+  public View(long position, Map<Integer, Node> roots, @Nullable Segment[] segments) {
     this.position = position;
     this.roots = roots;
     this.segments = segments;
@@ -31,13 +32,12 @@ public final class View {
   }
 
   public Node root(int table) {
-    Node root = table < roots.length ? roots[table] : null;
-    return root == null ? Leaf.EMPTY : root;
+    return roots.getOrDefault(table, Leaf.EMPTY);
   }
 
   public View withRoot(int table, @Nullable Node root) {
-    @Nullable Node[] more = Arrays.copyOf(roots, Math.max(roots.length, table + 1));
-    more[table] = root;
+    Map<Integer, Node> more = new HashMap<>(roots);
+    more.compute(table, (id, old) -> root);
     return new View(position, more, segments);
   }
 
@@ -51,16 +51,16 @@ public final class View {
 
   long entries() {
     long entries = 0;
-    for (Node root : roots) {
-      entries += root == null ? 0 : root.entries();
+    for (Node root : roots.values()) {
+      entries += root.entries();
     }
     return entries;
   }
 
   public long bytes() {
-    long bytes = roots.length * 8L;
-    for (Node root : roots) {
-      bytes += root == null ? 0 : root.bytes();
+    long bytes = 0;
+    for (Node root : roots.values()) {
+      bytes += root.bytes();
     }
     return bytes;
   }

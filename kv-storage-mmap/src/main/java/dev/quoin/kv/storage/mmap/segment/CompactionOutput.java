@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 
 /** The segments written by one compaction round. Disposable until the manifest lists them. */
 public final class CompactionOutput {
-  private static final int BUFFER = 256 << 10;
+  private static final int BUFFER = 128 << 10;
 
   private final SegmentFiles files;
   private final SegmentRoller roller;
@@ -16,7 +16,7 @@ public final class CompactionOutput {
   private final long birthSequence;
   private final CRC32C crc = new CRC32C();
   private final List<Segment> segments = new ArrayList<>();
-  private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
+  private ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
   private int end;
   private long written;
 
@@ -37,7 +37,7 @@ public final class CompactionOutput {
     if (size > buffer.remaining()) {
       flush();
       if (size > buffer.capacity()) {
-        buffer = ByteBuffer.allocateDirect(size);
+        buffer = ByteBuffer.allocate(size);
       }
     }
     int at = buffer.position();
@@ -47,6 +47,9 @@ public final class CompactionOutput {
     RecordFormat.finish(buffer, at, RecordFormat.sequence(record, 0), flags, last().salt, crc);
     buffer.clear().position(at + size);
     last().observeSequence(RecordFormat.sequence(record, 0));
+    if (flags != 0) {
+      last().addTombstone(size);
+    }
     written += size;
   }
 

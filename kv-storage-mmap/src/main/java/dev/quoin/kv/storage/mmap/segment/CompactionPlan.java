@@ -3,8 +3,16 @@ package dev.quoin.kv.storage.mmap.segment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/** Chooses the segments to compact. It reads only counters, so it is cheap to use. */
+/**
+ * Chooses the segments to compact. It reads only counters, so it is cheap to use.
+ *
+ * <p>A tombstone is <em>pinned</em> while an older segment has dead records, one of which it may
+ * hide. Pinned tombstones count as garbage. When they are most of it, the plan rewrites the
+ * segments that pin them, however little those free themselves.
+ */
 public final class CompactionPlan {
   /** Maximum segments per round. A round may need free disk space for this many. */
   public static final int ROUND = 16;
@@ -12,8 +20,12 @@ public final class CompactionPlan {
   /** Segments with a lower garbage ratio are not worth rewriting. */
   private static final double MIN_GARBAGE_RATIO = 0.05;
 
+  /** A segment with so little live data costs nearly nothing to add to a round. */
+  private static final double NEARLY_EMPTY_RATIO = 0.02;
+
   private final List<Segment> sealed;
   private final long diskBytes;
+  private final long logBirth;
   private final long oldestBirth;
   private final long secondOldestBirth;
 
@@ -28,31 +40,47 @@ public final class CompactionPlan {
     long second = Long.MAX_VALUE;
     for (Segment segment : sealed) {
       bytes += segment.limit();
-      if (segment.birthSequence() < oldest) {
+      if (pinsAfter(segment) < oldest) {
         second = oldest;
-        oldest = segment.birthSequence();
+        oldest = pinsAfter(segment);
       } else {
-        second = Math.min(second, segment.birthSequence());
+        second = Math.min(second, pinsAfter(segment));
       }
     }
     this.diskBytes = bytes;
+    this.logBirth = logBirth;
     this.oldestBirth = oldest;
     this.secondOldestBirth = second;
   }
 
-  /** Returns the number of bytes that rewriting the segment would free. */
-  public long garbage(Segment segment) {
-    long otherBirth = segment.birthSequence() == oldestBirth ? secondOldestBirth : oldestBirth;
-    long needed = segment.lastSequence() <= otherBirth ? 0 : segment.tombstones();
-    return Math.max(0, segment.limit() - SegmentHeader.BYTES - segment.live() - needed);
+  /** Returns the sequence number after which tombstones may hide a record of a sealed segment. */
+  private static long pinsAfter(Segment segment) {
+    return segment.dead() == 0 ? Long.MAX_VALUE : segment.birthSequence();
   }
 
+  private long pinned(Segment segment) {
+    long otherBirth = pinsAfter(segment) == oldestBirth ? secondOldestBirth : oldestBirth;
+    return segment.lastSequence() <= otherBirth ? 0 : segment.tombstones();
+  }
+
+  /** Returns the segments whose tombstones are pinned only by segments that can be rewritten. */
+  private Stream<Segment> pinnedSegments() {
+    return sealed.stream()
+        .filter(segment -> pinned(segment) > 0 && segment.lastSequence() <= logBirth);
+  }
+
+  private long pinnedBytes() {
+    return pinnedSegments().mapToLong(Segment::tombstones).sum();
+  }
+
+  /** Returns the number of bytes that rewriting only this segment would free. */
+  private long garbage(Segment segment) {
+    return Math.max(0, segment.dead() + segment.tombstones() - pinned(segment));
+  }
+
+  /** Returns the number of bytes that compaction could free. */
   public long garbage() {
-    long garbage = 0;
-    for (Segment segment : sealed) {
-      garbage += garbage(segment);
-    }
-    return garbage;
+    return sealed.stream().mapToLong(this::garbage).sum() + pinnedBytes();
   }
 
   /** Returns whether garbage exceeds both {@code ratio} of all bytes and {@code minBytes}. */
@@ -61,25 +89,55 @@ public final class CompactionPlan {
     return garbage > minBytes && garbage > ratio * diskBytes;
   }
 
-  /** Returns the segments with the highest garbage ratio, or none unless {@link #hasGarbage}. */
+  /** Returns the segments that reduce the garbage best, or none unless {@link #hasGarbage}. */
   public List<Segment> byGarbage(double ratio, long minBytes) {
     if (!hasGarbage(ratio, minBytes)) {
       return List.of();
     }
     long garbage = garbage();
-    List<Segment> candidates = new ArrayList<>(sealed);
-    candidates.sort(Comparator.comparingDouble(this::garbageRatio).reversed());
+    if (pinnedBytes() > garbage / 2) {
+      return pinning(Long.MAX_VALUE);
+    }
     List<Segment> chosen = new ArrayList<>();
-    for (Segment segment : candidates) {
-      if (chosen.size() == ROUND
-          || garbage <= ratio / 2 * diskBytes
-          || garbageRatio(segment) < MIN_GARBAGE_RATIO) {
-        break;
+    for (Segment segment : mostGarbage(MIN_GARBAGE_RATIO)) {
+      if (garbage > ratio / 2 * diskBytes
+          || segment.live() < NEARLY_EMPTY_RATIO * segment.limit()) {
+        chosen.add(segment);
+        garbage -= garbage(segment);
       }
-      chosen.add(segment);
-      garbage -= garbage(segment);
     }
     return chosen;
+  }
+
+  /**
+   * Returns the segments to compact on a full disk, where freeing {@code ratio} of one is
+   * worthwhile.
+   */
+  public List<Segment> forFullDisk(double ratio) {
+    List<Segment> chosen = mostGarbage(ratio);
+    return chosen.isEmpty() && pinnedBytes() > ratio * diskBytes ? pinning(Long.MAX_VALUE) : chosen;
+  }
+
+  private List<Segment> mostGarbage(double minRatio) {
+    // Writers keep changing the counters, and a sort needs values that stay the same.
+    return sealed.stream()
+        .map(segment -> Map.entry(segment, garbageRatio(segment)))
+        .filter(rated -> rated.getValue() >= minRatio)
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .limit(ROUND)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the oldest segments that pin tombstones up to {@code lastSequence}. */
+  private List<Segment> pinning(long lastSequence) {
+    long newest =
+        Math.min(lastSequence, pinnedSegments().mapToLong(Segment::lastSequence).max().orElse(0));
+    return sealed.stream()
+        .filter(segment -> pinsAfter(segment) < newest)
+        .sorted(Comparator.comparingLong(Segment::birthSequence))
+        .limit(ROUND)
+        .toList();
   }
 
   private double garbageRatio(Segment segment) {
@@ -99,34 +157,43 @@ public final class CompactionPlan {
     return unordered.size() > 1 && bytes > diskBytes / 5 ? oldest(unordered) : List.of();
   }
 
-  /** Returns the oldest segments up to {@code lastId} that are unsorted or worth compacting. */
-  public List<Segment> forFullCompaction(long lastId) {
+  /**
+   * Returns the next segments of a full compaction that began at this segment ID and sequence
+   * number. Its own output is rewritten only to drop tombstones.
+   */
+  public List<Segment> forFullCompaction(long lastId, long lastSequence) {
     List<Segment> chosen = new ArrayList<>();
     for (Segment segment : sealed) {
       boolean eligible = !segment.header.ordered() || garbageRatio(segment) > MIN_GARBAGE_RATIO;
-      if (segment.id <= lastId && eligible) {
+      boolean isOld =
+          segment.id <= lastId
+              || (segment.tombstones() > 0 && segment.lastSequence() <= lastSequence);
+      if (isOld && eligible) {
         chosen.add(segment);
       }
     }
-    return oldest(chosen);
+    return chosen.isEmpty() && pinnedBytes() > MIN_GARBAGE_RATIO * diskBytes
+        ? pinning(lastSequence)
+        : oldest(chosen);
   }
 
   /** Returns an upper bound on the bytes that compacting these segments would copy. */
-  public static long bytesToCopy(List<Segment> segments) {
-    return segments.stream().mapToLong(segment -> segment.live() + segment.tombstones()).sum();
+  public long bytesToCopy(List<Segment> segments) {
+    return segments.stream().mapToLong(segment -> segment.live() + pinned(segment)).sum();
   }
 
-  /** Returns the segments that can be rewritten in {@code room} bytes, cheapest first. */
-  public static List<Segment> fitting(List<Segment> segments, long room) {
-    List<Segment> ordered = new ArrayList<>(segments);
-    ordered.sort(Comparator.comparingLong(segment -> bytesToCopy(List.of(segment))));
-    int count = 0;
-    while (count < ordered.size()
-        && (bytesToCopy(ordered.subList(0, count + 1)) == 0
-            || bytesToCopy(ordered.subList(0, count + 1)) <= room)) {
-      count++;
+  /** Returns the segments that can be rewritten in {@code room} bytes, preferring earlier ones. */
+  public List<Segment> fitting(List<Segment> segments, long room) {
+    List<Segment> fitting = new ArrayList<>();
+    long left = Math.max(0, room);
+    for (Segment segment : segments) {
+      long bytes = bytesToCopy(List.of(segment));
+      if (bytes <= left) {
+        fitting.add(segment);
+        left -= bytes;
+      }
     }
-    return ordered.subList(0, count);
+    return fitting;
   }
 
   private static List<Segment> oldest(List<Segment> segments) {

@@ -3,17 +3,20 @@ package dev.quoin.kv.storage.mmap.segment;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.GroupSync;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
  * Syncs the engine's log, using group commit for concurrent callers.
  *
- * <p>Before each sync, it appends a watermark record with the position that the previous sync
- * reached, so that recovery can distinguish corruption from a torn tail. After a sync fails, all
- * later syncs fail too.
+ * <p>After each sync, it appends a watermark record with the position reached, so that recovery can
+ * distinguish corruption from a torn tail. After a sync fails, all later syncs fail too.
  */
 public final class LogSyncer {
   private final SegmentLog log;
@@ -23,23 +26,48 @@ public final class LogSyncer {
   private final StorageListener listener;
   private final GroupSync group;
 
-  /** The position reached by the last sync and not yet logged; segment 0 means none. */
-  private long markSegment;
-
-  private int markOffset;
+  private final CloseGate gate;
+  private final BackgroundTask background;
 
   public LogSyncer(
       SegmentLog log,
       SegmentRoller roller,
       WriteLock writeLock,
-      Clock clock,
+      CloseGate gate,
+      Platform platform,
+      Duration interval,
       StorageListener listener) {
     this.log = log;
     this.roller = roller;
     this.writeLock = writeLock;
-    this.clock = clock;
+    this.gate = gate;
+    this.clock = platform.clock();
     this.listener = listener;
     this.group = new GroupSync(log::appended, this::syncNow, 0);
+    this.background =
+        new BackgroundTask(
+            platform.scheduler(), interval, this::syncInBackground, listener::backgroundFailed);
+    if (interval.isZero()) {
+      background.close();
+    }
+  }
+
+  /** Has the records appended so far synced within the sync interval. Never throws. */
+  public void syncLater() {
+    background.request();
+  }
+
+  public void stopBackgroundSyncs() {
+    background.close();
+  }
+
+  private void syncInBackground() {
+    int ticket = gate.enter();
+    try {
+      syncTo(log.appended());
+    } finally {
+      gate.leave(ticket);
+    }
   }
 
   /** Blocks until the log is durable up to {@code position}. */
@@ -56,9 +84,7 @@ public final class LogSyncer {
     try {
       checkNotFailed();
       log.stopMappedAppends();
-      if (markSegment != 0) {
-        recordWatermark();
-      }
+
       target = log.appended();
       active = log.active();
       end = log.end();
@@ -76,9 +102,10 @@ public final class LogSyncer {
       listener.backgroundFailed(e);
       throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot sync the log: " + e, e);
     }
-    markSegment = active.id;
-    markOffset = end;
+
     listener.synced(clock.nanos() - began, waiting);
+    recordWatermark(active, end);
+    roller.synced();
     return target;
   }
 
@@ -89,13 +116,17 @@ public final class LogSyncer {
     }
   }
 
-  private void recordWatermark() {
+  private void recordWatermark(Segment segment, int offset) {
+    writeLock.lock();
     try {
-      log.appendWatermark(markSegment, markOffset);
-      markSegment = 0;
+      if (log.failure() == null) {
+        log.appendWatermark(segment.id, offset);
+      }
     } catch (KvException e) {
-      // A missing watermark only weakens corruption detection, so the sync can proceed.
-      checkNotFailed();
+      listener.backgroundFailed(
+          e); // the sync has succeeded; only the detection of damage is weaker
+    } finally {
+      writeLock.unlock();
     }
   }
 }

@@ -26,7 +26,7 @@ public final class ManifestFile {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Manifest current;
   private volatile boolean uncertain;
-  private volatile Consumer<IOException> onUncertain = ignored -> {};
+  private volatile Consumer<Throwable> onUncertain = ignored -> {};
 
   private ManifestFile(FileStore files, SpaceReserve reserve, Path path, Manifest current) {
     this.files = files;
@@ -60,7 +60,7 @@ public final class ManifestFile {
   }
 
   /** Sets the callback to run when it becomes unknown which manifest version is durable. */
-  public void onUncertain(Consumer<IOException> callback) {
+  public void onUncertain(Consumer<Throwable> callback) {
     onUncertain = callback;
   }
 
@@ -82,12 +82,17 @@ public final class ManifestFile {
             "cannot update " + path + " because an earlier update failed; reopen the engine");
       }
       Manifest next = change.apply(current).withGeneration(current.generation() + 1);
+      byte[] content = next.encode();
       try {
-        reserve.run(() -> files.replace(path, next.encode()));
-      } catch (IOException e) {
-        if (!holdsCurrent()) {
-          uncertain = true;
-          onUncertain.accept(e);
+        reserve.run(() -> files.replace(path, content));
+      } catch (IOException | RuntimeException | Error e) {
+        uncertain = true;
+        try {
+          uncertain = !holdsCurrent();
+        } finally {
+          if (uncertain) {
+            onUncertain.accept(e);
+          }
         }
         throw e;
       }

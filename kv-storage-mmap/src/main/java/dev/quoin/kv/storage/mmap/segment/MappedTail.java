@@ -1,13 +1,14 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.runtime.WritableMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class MappedTail {
 
   private final FileStore files;
   private final StorageListener listener;
-  private final SerialTask background;
+  private final BackgroundTask background;
 
   /** A power of two. Allocations end at multiples of it, so that no page is partly allocated. */
   private final int stepBytes;
@@ -64,7 +65,9 @@ public final class MappedTail {
   public MappedTail(Platform platform, int segmentBytes, StorageListener listener) {
     this.files = platform.files();
     this.listener = listener;
-    this.background = new SerialTask(platform.scheduler()::execute, this::allocateAhead);
+    this.background =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::allocateAhead, listener::backgroundFailed);
     this.stepBytes = Math.min(MAX_STEP_BYTES, Integer.highestOneBit(segmentBytes) / 16);
   }
 
@@ -85,11 +88,10 @@ public final class MappedTail {
       moveTo(active, at);
     }
     int end = at + length;
-    // Before the store, because starting a thread may throw and must not leave a record behind.
     int ahead = Math.min(active.capacity(), (end & -stepBytes) + STEPS_AHEAD * stepBytes);
     if (ahead > wanted) {
       wanted = ahead;
-      background.run();
+      background.request();
     }
     if (!allocateTo(active, end) || !map.store(records, at)) {
       stop();
@@ -140,7 +142,7 @@ public final class MappedTail {
     try {
       // One step per run, so that a waiting writer gets the lock in between.
       if (segment != null && ready < wanted && allocateStep(segment) && ready < wanted) {
-        background.run();
+        background.request();
       }
     } finally {
       allocationLock.unlock();

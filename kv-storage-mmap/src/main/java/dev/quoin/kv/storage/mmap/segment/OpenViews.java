@@ -44,7 +44,7 @@ public final class OpenViews {
   private volatile boolean traceAll;
 
   /** Updated without synchronization, because it is used only for sampling. */
-  private int opened;
+  private long opened;
 
   long epoch() {
     return currentEpoch.number;
@@ -65,7 +65,9 @@ public final class OpenViews {
 
   /** Creates a cursor or snapshot from the current view and a new lease. */
   public <V, T> T open(Supplier<V> views, BiFunction<V, Lease, T> factory) {
-    Lease lease = new Lease(enter());
+    Lease lease = new Lease(currentEpoch);
+    lease.epoch = enter(); // after the allocation, which may fail
+
     boolean made = false;
     try {
       V view = views.get();
@@ -97,9 +99,12 @@ public final class OpenViews {
     }
   }
 
-  /** Keeps a view's files readable until the lease has ended and all reads have finished. */
+  /**
+   * Keeps a view's files readable until the lease has ended. A read must enter the {@code
+   * CloseGate} and then check {@link #hasEnded}.
+   */
   public final class Lease {
-    private final AtomicInteger users = new AtomicInteger(1);
+
     private final AtomicBoolean ended = new AtomicBoolean();
 
     /** Assigned only before the lease is visible to other threads. */
@@ -112,51 +117,35 @@ public final class OpenViews {
     }
 
     private void traceOrigin() {
-      int number = opened++;
+      long number = opened++;
       if (number < TRACE_INTERVAL || number % TRACE_INTERVAL == 0 || traceAll) {
         origin = new Throwable("opened here");
         epoch.openedAt = origin;
       }
     }
 
-    /** Returns an independent lease on the same view. The caller must have entered this lease. */
+    /**
+     * Returns another lease on the same view, which is usable only while this one has not ended.
+     */
     public Lease share() {
-      epoch.open.incrementAndGet();
       Lease other = new Lease(epoch);
       other.traceOrigin();
+      epoch.open.incrementAndGet();
       return other;
-    }
-
-    /** Starts a read, or returns false if the lease has ended. */
-    public boolean enter() {
-      int current = users.get();
-      while (current > 0 && !ended.get()) {
-        if (users.compareAndSet(current, current + 1)) {
-          return true;
-        }
-        current = users.get();
-      }
-      return false;
     }
 
     public boolean hasEnded() {
       return ended.get();
     }
 
-    public void leave() {
-      if (users.decrementAndGet() == 0) {
-        if (origin != null && epoch.openedAt == origin) {
-          epoch.openedAt = null;
-        }
-        epoch.open.decrementAndGet();
-      }
-    }
-
     /** Rejects further reads. Returns true on the first call only. */
     public boolean end() {
       boolean first = !ended.getAndSet(true);
       if (first) {
-        leave();
+        if (origin != null && epoch.openedAt == origin) {
+          epoch.openedAt = null;
+        }
+        epoch.open.decrementAndGet();
       }
       return first;
     }

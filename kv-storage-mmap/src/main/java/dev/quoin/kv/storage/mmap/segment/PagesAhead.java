@@ -1,11 +1,12 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SerialTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public final class PagesAhead {
   private record Place(Segment segment, int offset) {}
 
   private final StorageListener listener;
-  private final SerialTask reading;
+  private final BackgroundTask reading;
   private final Clock clock;
   private final AtomicReference<@Nullable Place> written = new AtomicReference<>();
   private long steppedNanos;
@@ -39,16 +40,18 @@ public final class PagesAhead {
     this.clock = platform.clock();
     this.steppedNanos = clock.nanos();
     this.listener = listener;
-    this.reading = new SerialTask(platform.scheduler()::execute, this::read);
+    this.reading =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::read, listener::backgroundFailed);
   }
 
-  /** Records that the log has grown between two offsets. Requires the write lock. */
-  public void wrote(Segment segment, int from, int to) {
+  /** Records that the log is about to grow between two offsets. Requires the write lock. */
+  public void willWrite(Segment segment, int from, int to) {
     if (from / STEP_BYTES != to / STEP_BYTES && segment.mapping().writable() == null) {
       long now = clock.nanos();
       if (now - steppedNanos < FAST_STEP_NANOS) {
         written.set(new Place(segment, to));
-        reading.run();
+        reading.request();
       }
       steppedNanos = now;
     }

@@ -2,6 +2,7 @@ package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.runtime.MapFaults;
+import dev.quoin.kv.spi.runtime.MappedRegion;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file of records. It is written sequentially, as the tail of the log or as compaction output,
  * then truncated, synced and never modified. Any thread may read it through its mapping, which
- * stays valid while this object is reachable, even if the file is deleted.
+ * stays valid until {@link #release}, even if the file is deleted.
  *
  * <p>The counters are updated under the write lock. Other threads may read them as estimates.
  */
@@ -30,7 +31,7 @@ public final class Segment {
   final long epoch;
 
   private final int capacity;
-  private final Mapping mapping;
+  private final MappedRegion mapping;
   private final ByteBuffer map;
   private final DamageReports damages;
   private final ColdReads cold;
@@ -62,7 +63,7 @@ public final class Segment {
       Path path,
       SegmentHeader header,
       StorageFile file,
-      Mapping mapping,
+      MappedRegion mapping,
       int capacity,
       long epoch,
       DamageReports damages,
@@ -87,7 +88,7 @@ public final class Segment {
     return capacity;
   }
 
-  Mapping mapping() {
+  MappedRegion mapping() {
     return mapping;
   }
 
@@ -124,6 +125,16 @@ public final class Segment {
 
   public long shapeAt(int offset) {
     return map.getLong(offset + 16);
+  }
+
+  /** Like {@link #shapeAt}, but verifies the checksum of the record's header. */
+  public long checkedShapeAt(int offset) {
+    byte[] bytes = new byte[RecordFormat.HEADER];
+    map.get(offset, bytes);
+    if (!RecordFormat.isHeaderValid(bytes, 0, salt, new CRC32C())) {
+      throw damages.at(path, offset, "record header checksum mismatch");
+    }
+    return RecordFormat.shape(bytes, 0);
   }
 
   public long sequenceAt(int offset) {
@@ -394,6 +405,17 @@ public final class Segment {
     } finally {
       fileLock.unlock();
     }
+  }
+
+  /** Closes the file and releases the mapping. No thread may read the segment now or later. */
+  public void release() throws IOException {
+    mapping.release();
+    closeFile();
+  }
+
+  /** Returns the size of the obsolete records and control records of a full segment. */
+  public long dead() {
+    return limit - SegmentHeader.BYTES - live - tombstones;
   }
 
   public long live() {

@@ -2,17 +2,20 @@ package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.MappedRegion;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Names, creates, opens and recycles segment files. */
 public final class SegmentFiles {
   private static final String SUFFIX = ".seg";
 
-  /** Suffix of a truncated file that is kept so that a new segment can reuse its mapping. */
+  /** Suffix of the empty files that a crash of an earlier release may have left. */
   private static final String FREE = ".free";
 
   private final FileStore files;
@@ -21,6 +24,10 @@ public final class SegmentFiles {
   private final SpareSegments spares;
   private final boolean mappedWrites;
   private final ColdReads cold = new ColdReads();
+  private final ReentrantLock deleteLock = new ReentrantLock();
+
+  /** A spare whose deletion has begun. Guarded by {@link #deleteLock}. */
+  private @Nullable Segment deleting;
 
   public SegmentFiles(
       FileStore files,
@@ -57,34 +64,39 @@ public final class SegmentFiles {
    */
   public Segment create(SegmentHeader header, int capacity) throws IOException {
     Path path = path(header.id());
-    SpareSegments.FreeFile spare = spares.take(capacity);
-    if (spare != null) {
-      files.rename(spare.path(), path);
-      return write(header.asReused(), files.open(path, OpenMode.WRITE), spare.mapping(), capacity);
-    }
-    files.delete(path);
-    return write(header, files.open(path, OpenMode.CREATE), null, capacity);
-  }
-
-  private Segment write(
-      SegmentHeader header, StorageFile file, @Nullable Mapping mapped, int capacity)
-      throws IOException {
-    Path path = file.path();
+    Segment spare = spares.take(capacity);
+    MappedRegion map = spare == null ? null : spare.mapping();
+    StorageFile file = null;
     boolean made = false;
     try {
+      if (spare == null) {
+        files.delete(path);
+      } else {
+        files.rename(spare.path, path);
+      }
+      file = files.open(path, spare == null ? OpenMode.CREATE : OpenMode.WRITE);
+      SegmentHeader written = spare == null ? header : header.asReused();
       file.resize(capacity);
-      file.write(header.encode(), 0);
+      file.write(written.encode(), 0);
       file.sync();
       files.syncDirectory(directory);
-      Mapping map = mapped == null ? Mapping.of(file, capacity, mappedWrites) : mapped;
+      map = map == null ? file.mapRegion(capacity, mappedWrites) : map;
       Segment segment =
-          new Segment(path, header, file, map, capacity, spares.epoch(), damages, cold);
+          new Segment(path, written, file, map, capacity, spares.epoch(), damages, cold);
       made = true;
       return segment;
     } finally {
       if (!made) {
-        file.close();
+        if (map != null) {
+          map.release();
+        }
+        if (file != null) {
+          file.close();
+        }
         files.delete(path);
+        if (spare != null) {
+          files.delete(spare.path);
+        }
       }
     }
   }
@@ -101,9 +113,9 @@ public final class SegmentFiles {
           "the file has " + found + " bytes, but the manifest says " + size);
     }
     try (StorageFile file = files.open(path, OpenMode.READ)) {
-      Mapping map = Mapping.of(file, size, false);
-      Segment segment =
-          new Segment(path, header(file, entry.id()), file, map, size, 0, damages, cold);
+      SegmentHeader header = header(file, entry.id());
+      MappedRegion map = file.mapRegion(size, false);
+      Segment segment = new Segment(path, header, file, map, size, 0, damages, cold);
       segment.markShared();
       segment.closeFile();
       return segment;
@@ -116,7 +128,7 @@ public final class SegmentFiles {
     boolean opened = false;
     try {
       int size = (int) Math.min(file.size(), Address.MAX_SEGMENT_BYTES);
-      Mapping map = Mapping.of(file, size, false);
+      MappedRegion map = file.mapRegion(size, false);
       Segment segment = new Segment(file.path(), header, file, map, size, 0, damages, cold);
       opened = true;
       return segment;
@@ -145,7 +157,7 @@ public final class SegmentFiles {
       if (writable && size != capacity) {
         file.resize(capacity);
       }
-      Mapping map = Mapping.of(file, capacity, writable && mappedWrites);
+      MappedRegion map = file.mapRegion(capacity, writable && mappedWrites);
       Segment segment = new Segment(path, header, file, map, capacity, 0, damages, cold);
       segment.markShared();
       opened = true;
@@ -187,36 +199,45 @@ public final class SegmentFiles {
   }
 
   /**
-   * Frees the disk space of retired segments that have no readers, until {@code max} remain.
-   *
-   * @param emptyStripes the stripes of the engine's {@code CloseGate} that currently contain no
-   *     reader
+   * Deletes spares that have no readers until {@code max} of them remain. Returns whether it
+   * deleted any.
    */
-  public void truncateSpares(int max, long emptyStripes) throws IOException {
-    for (Segment segment : spares.surplus(max, emptyStripes)) {
-      if (segment.isShared() && files.hasOtherNames(segment.path)) {
-        files.delete(segment.path);
-      } else {
-        try (StorageFile file = files.open(segment.path, OpenMode.WRITE)) {
-          file.resize(0);
-        }
-        Path free = segment.path.resolveSibling(segment.path.getFileName() + FREE);
-        files.rename(segment.path, free);
-        spares.keep(new SpareSegments.FreeFile(free, segment.mapping()));
-      }
-    }
+  public boolean deleteSpares(int max) throws IOException {
+    return deleteEach(() -> spares.takeSurplus(max));
   }
 
   /** Deletes all spare files. Called when the engine closes. */
-  public void deleteSpares() throws IOException {
-    truncateSpares(0, -1);
-    for (Path file : spares.clear()) {
-      files.delete(file);
+  public void deleteAllSpares() throws IOException {
+    deleteEach(spares::takeAny);
+  }
+
+  private boolean deleteEach(Supplier<@Nullable Segment> source) throws IOException {
+    deleteLock.lock();
+    try {
+      for (boolean any = false; ; any = true) {
+        Segment segment = deleting == null ? source.get() : deleting;
+        if (segment == null) {
+          return any;
+        }
+        deleting = segment;
+        delete(segment);
+        deleting = null;
+      }
+    } finally {
+      deleteLock.unlock();
     }
   }
 
+  /** Unmaps and deletes a segment that has no readers. Idempotent. */
   public void delete(Segment segment) throws IOException {
-    segment.closeFile();
+    segment.release();
+    if (files.exists(segment.path) && !(segment.isShared() && files.hasOtherNames(segment.path))) {
+      // Truncation frees the space even if the file store leaves its mappings to the garbage
+      // collector.
+      try (StorageFile file = files.open(segment.path, OpenMode.WRITE)) {
+        file.resize(0);
+      }
+    }
     files.delete(segment.path);
   }
 }

@@ -18,21 +18,32 @@ import org.jspecify.annotations.Nullable;
  * header is overwritten with zeros. Recovery stops there, and any leftovers further on have lower
  * sequence numbers than the records that are later written in front of them. If the header cannot
  * be cleared, the log rejects writes until it is reopened. A full disk is the exception: the
- * partial write is certain to be invalid, and the next write overwrites it.
+ * partial write is certain to be invalid, and the next write overwrites it. So is an {@link Error},
+ * after which the outcome of the write is unknown anyway.
  */
 public final class SegmentLog {
   /** Space kept free at the end of a segment for one watermark and the END record. */
   private static final int RESERVED = 2 * (RecordFormat.HEADER + 16);
 
+  private static final String INTERRUPTED = "an error interrupted an update of the engine's state";
+
   private final SegmentRoller roller;
   private final MappedTail tail;
-  private final ByteBuffer control = ByteBuffer.allocateDirect(64);
+  private final ByteBuffer control = ByteBuffer.allocate(64);
   private final CRC32C crc = new CRC32C();
   private Segment active;
   private int end;
   private long lastSequence;
   private volatile long appended;
   private final FailureLatch failure = new FailureLatch("the engine");
+
+  /** What interrupted an update of shared state. Setting it needs no memory, unlike the latch. */
+  private volatile @Nullable Throwable interruption;
+
+  /** Whether a failed append may have left bytes after the end. */
+  private boolean hasLeftovers;
+
+  private volatile int rollBytes = Integer.MAX_VALUE;
 
   public SegmentLog(
       SegmentRoller roller, MappedTail tail, Segment active, int end, long lastSequence) {
@@ -43,7 +54,7 @@ public final class SegmentLog {
     this.lastSequence = lastSequence;
   }
 
-  /** Returns the number of bytes appended since the log was opened. */
+  /** Returns the number of bytes appended since the log was opened, without watermarks. */
   public long appended() {
     return appended;
   }
@@ -61,6 +72,10 @@ public final class SegmentLog {
   }
 
   public @Nullable KvException failure() {
+    Throwable cause = interruption;
+    if (cause != null && failure.failure() == null) {
+      fail(INTERRUPTED, cause);
+    }
     return failure.failure();
   }
 
@@ -74,11 +89,14 @@ public final class SegmentLog {
     fail("a sync failed, so recent writes may not be durable", cause);
   }
 
-  /** Rejects all further writes, because a mapped read failed during an index update. */
-  public KvException indexFailed(InternalError cause) {
-    String what = "a read error interrupted an index update, so the index may be incomplete";
-    fail(what, cause);
-    return KvException.inDoubt(ErrorCode.IO_ERROR, what + ": " + cause, cause);
+  /**
+   * Rejects all further writes, because the state in memory may differ from the files. Recovery
+   * makes the interrupted write whole or absent.
+   */
+  public KvException interrupted(Throwable cause) {
+    interruption = cause;
+    fail(INTERRUPTED, cause);
+    return KvException.inDoubt(ErrorCode.IO_ERROR, INTERRUPTED + ": " + cause, cause);
   }
 
   private void fail(String what, Throwable cause) {
@@ -87,12 +105,19 @@ public final class SegmentLog {
   }
 
   public void checkWritable() {
-    failure.check(Outcome.NOT_APPLIED);
+    if (failure() != null) {
+      failure.check(Outcome.NOT_APPLIED);
+    }
+  }
+
+  /** Ends each segment at about this length even if it has room. Needs no lock. */
+  public void rollAt(int bytes) {
+    rollBytes = bytes;
   }
 
   /** Returns the active segment, after rolling to a new one if {@code bytes} would not fit. */
   public Segment reserve(int bytes) {
-    while (active.capacity() - end < bytes + RESERVED) {
+    while (active.capacity() - end < bytes + RESERVED || end > rollBytes) {
       roll(SegmentHeader.BYTES + bytes + RESERVED);
     }
     return active;
@@ -108,8 +133,19 @@ public final class SegmentLog {
   /** Appends encoded records, for which space has been reserved, and returns their offset. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public int append(ByteBuffer records) {
+    int at = write(records);
+    appended += end - at;
+    return at;
+  }
+
+  private int write(ByteBuffer records) {
     int at = end;
     int length = records.remaining();
+    if (hasLeftovers) {
+      tail.stop(); // a mapped append needs zeros
+    }
+    hasLeftovers = true;
+    active.observeSequence(lastSequence);
     try {
       if (!tail.tryAppend(active, records, at)) {
         active.write(records, at);
@@ -119,8 +155,7 @@ public final class SegmentLog {
       throw undo(at, e);
     }
     end = at + length;
-    appended = appended + length;
-    active.observeSequence(lastSequence);
+    hasLeftovers = false;
     return at;
   }
 
@@ -160,7 +195,7 @@ public final class SegmentLog {
   /** Appends a record stating that the log is durable up to the given segment and offset. */
   void appendWatermark(long segment, int offset) {
     reserve(0);
-    appendControl(RecordFormat.WATERMARK, segment, offset);
+    write(control(RecordFormat.WATERMARK, segment, offset));
   }
 
   /** Rolls to a new segment if the active one has records, so that they can all be sealed. */
@@ -173,26 +208,25 @@ public final class SegmentLog {
   private void roll(int capacity) {
     Segment next;
     try {
-      next = roller.take(capacity, lastSequence);
+      next = roller.next(capacity, lastSequence);
     } catch (IOException e) {
       throw Failures.notApplied("cannot create a new segment", e);
     }
+    append(control(RecordFormat.END, next.id, 0));
     try {
-      appendControl(RecordFormat.END, next.id, 0);
-    } catch (KvException e) {
-      roller.putBack(next);
-      throw e;
+      tail.leaveSegment();
+      Segment full = active;
+      full.limitTo(end);
+      active = next;
+      next.setBirthSequence(lastSequence);
+      end = SegmentHeader.BYTES;
+      roller.rolled(full, lastSequence);
+    } catch (RuntimeException | Error e) {
+      throw interrupted(e);
     }
-    tail.leaveSegment();
-    Segment full = active;
-    full.limitTo(end);
-    active = next;
-    next.setBirthSequence(lastSequence);
-    end = SegmentHeader.BYTES;
-    roller.full(full);
   }
 
-  private void appendControl(int kind, long segment, int offset) {
+  private ByteBuffer control(int kind, long segment, int offset) {
     long sequence = takeSequences(1);
     control.clear();
     control.putLong(16, RecordFormat.shape(0, 0, 16)).putLong(24, segment).putLong(32, offset);
@@ -202,6 +236,6 @@ public final class SegmentLog {
     control.clear();
     control.putInt(4, (int) crc.getValue());
     RecordFormat.finish(control, 0, sequence, kind, active.salt, crc);
-    append(control.limit(40));
+    return control.limit(40);
   }
 }

@@ -1,14 +1,16 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
+import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentRoller {
   /**
-   * Number of full segments that may wait for sealing, for up to {@code SEAL_DELAY}. Sealing is
-   * deferred because its sync would slow down a burst of writes that did not ask for durability.
+   * Number of full segments that may wait for sealing, until the log is synced or for up to {@code
+   * SEAL_DELAY}. Sealing is deferred because its sync would slow down a burst of writes that did
+   * not ask for durability.
    */
   private static final int MAX_UNSEALED = 16;
 
@@ -39,8 +42,9 @@ public final class SegmentRoller {
   private final ReentrantLock createLock = new ReentrantLock();
   private final ReentrantLock sealLock = new ReentrantLock();
   private final ConcurrentLinkedDeque<Segment> full = new ConcurrentLinkedDeque<>();
-  private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final AtomicBoolean sealingScheduled = new AtomicBoolean();
+  private final BackgroundTask preparing;
+  private final BackgroundTask sealing;
+  private final BackgroundTask delayedSealing;
   private volatile @Nullable Segment prepared;
   private volatile boolean closed;
   private volatile boolean backlogged;
@@ -63,40 +67,50 @@ public final class SegmentRoller {
     this.reserve = reserve;
     this.segmentBytes = segmentBytes;
     this.listener = listener;
+    Scheduler scheduler = platform.scheduler();
+    this.preparing =
+        new BackgroundTask(scheduler, Duration.ZERO, this::work, listener::backgroundFailed);
+    this.sealing =
+        new BackgroundTask(
+            scheduler, Duration.ZERO, () -> sealInBackground(0), listener::backgroundFailed);
+    this.delayedSealing =
+        new BackgroundTask(scheduler, SEAL_DELAY, sealing::request, listener::backgroundFailed);
   }
 
   public void onSealed(Runnable callback) {
     onSealed = callback;
   }
 
-  /** Returns the preallocated segment, or else creates one of at least {@code capacity} bytes. */
-  Segment take(int capacity, long lastSequence) throws IOException {
-    nextBirthSequence = lastSequence;
+  /**
+   * Returns the preallocated segment, after creating one of at least {@code capacity} bytes if
+   * there is none. It stays the next segment until {@link #rolled}.
+   */
+  Segment next(int capacity, long lastSequence) throws IOException {
     createLock.lock();
     try {
       Segment ready = prepared;
-      prepared = null;
-      return ready != null ? ready : createSegment(Math.max(segmentBytes, capacity), lastSequence);
+      if (ready == null) {
+        ready = createSegment(Math.max(segmentBytes, capacity), lastSequence);
+        prepared = ready;
+      }
+      return ready;
     } finally {
       createLock.unlock();
     }
   }
 
-  /** Takes back an unused segment obtained from {@link #take}. */
-  void putBack(Segment segment) {
-    createLock.lock();
-    try {
-      prepared = segment;
-    } finally {
-      createLock.unlock();
-    }
+  /** Records that the log has left a full segment for the {@link #next} one. */
+  void rolled(Segment segment, long lastSequence) {
+    nextBirthSequence = lastSequence;
+    prepared = null;
+    full(segment);
+    wake();
   }
 
   /** Queues a full segment for sealing. */
   public void full(Segment segment) {
     full.add(segment);
     backlogged = full.size() >= THROTTLE_BACKLOG;
-    wake();
   }
 
   /** Seals segments in the calling writer's thread if background sealing is far behind. */
@@ -118,35 +132,29 @@ public final class SegmentRoller {
     return new ArrayList<>(full);
   }
 
-  public void wake() {
-    if (!closed && scheduled.compareAndSet(false, true)) {
-      platform.scheduler().execute(this::work);
+  /** Starts the background work for a log that ends at this sequence number. */
+  public void start(long lastSequence) {
+    nextBirthSequence = lastSequence;
+    wake();
+  }
+
+  private void wake() {
+    preparing.request();
+    if (!full.isEmpty()) {
+      delayedSealing.request();
     }
   }
 
-  private void work() {
-    scheduled.set(false);
-    if (closed) {
-      return;
-    }
-    try {
-      prepare();
-      sealInBackground(MAX_UNSEALED);
-      if (!full.isEmpty() && sealingScheduled.compareAndSet(false, true)) {
-        platform.scheduler().schedule(this::sealAfterDelay, SEAL_DELAY);
-      }
-    } catch (IOException e) {
-      listener.backgroundFailed(e);
+  /** Seals the full segments without further delay, which costs little once they are synced. */
+  void synced() {
+    if (!full.isEmpty()) {
+      sealing.request();
     }
   }
 
-  private void sealAfterDelay() {
-    sealingScheduled.set(false);
-    try {
-      sealInBackground(0);
-    } catch (IOException e) {
-      listener.backgroundFailed(e);
-    }
+  private void work() throws IOException {
+    prepare();
+    sealInBackground(MAX_UNSEALED);
   }
 
   private void prepare() throws IOException {
@@ -155,6 +163,8 @@ public final class SegmentRoller {
       if (prepared == null && !closed && reserve.isWhole()) {
         prepared = createSegment(segmentBytes, nextBirthSequence);
       }
+    } catch (DiskFullException e) {
+      listener.backgroundFailed(e); // not retried: a writer creates the segment when it needs one
     } finally {
       createLock.unlock();
     }
@@ -169,14 +179,15 @@ public final class SegmentRoller {
     Segment segment = files.create(new SegmentHeader(id, false, birthSequence), capacity);
     boolean entered = false;
     try {
+      segments.add(segment);
       manifest.update(now -> now.withSegment(new Manifest.SegmentEntry(id, false, 0, capacity)));
       entered = true;
     } finally {
       if (!entered && !manifest.isUncertain()) {
+        segments.remove(List.of(segment));
         files.delete(segment);
       }
     }
-    segments.add(segment);
     return segment;
   }
 
@@ -235,9 +246,17 @@ public final class SegmentRoller {
     segment.closeFile();
   }
 
+  /** Ends background work without waiting for it. */
+  public void stop() {
+    closed = true;
+    preparing.close();
+    sealing.close();
+    delayedSealing.close();
+  }
+
   /** Stops and awaits background work. Returns the unused preallocated segment, if any. */
   public @Nullable Segment close() {
-    closed = true;
+    stop();
     createLock.lock();
     sealLock.lock();
     try {

@@ -1,17 +1,18 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments in use, indexed by slot. The array is copy-on-write, so readers need no lock; it
- * changes only when a segment is added or retired.
+ * The segments in use, in an open-addressing table by slot that is at most half full. The array is
+ * copy-on-write, so readers need no lock; it changes only when a segment is added or retired.
  */
 public final class SegmentSet {
-  private volatile @Nullable Segment[] segments = new Segment[0];
+  private volatile @Nullable Segment[] segments = new Segment[1];
+  private int count;
 
   /** Returns the segment of an address, or null if the address is stale and its segment retired. */
   public @Nullable Segment at(long address) {
@@ -20,7 +21,17 @@ public final class SegmentSet {
 
   public static @Nullable Segment at(@Nullable Segment[] segments, long address) {
     int slot = Address.slot(address);
-    return slot < segments.length ? segments[slot] : null;
+    return segments[position(segments, slot)];
+  }
+
+  private static int position(@Nullable Segment[] table, int slot) {
+    for (int i = slot; ; i++) {
+      int position = i & (table.length - 1);
+      Segment segment = table[position];
+      if (segment == null || segment.slot == slot) {
+        return position;
+      }
+    }
   }
 
   /** Returns the segment with this ID, which must be in use. */
@@ -32,11 +43,12 @@ public final class SegmentSet {
     return segment;
   }
 
-  /** Returns the segments indexed by slot. The caller must not modify the array. */
+  /** Returns the table, for {@link #at(Segment[], long)}. The caller must not modify the array. */
   public @Nullable Segment[] array() {
     return segments;
   }
 
+  /** Returns the segments in the order of their IDs. */
   public List<Segment> all() {
     List<Segment> all = new ArrayList<>();
     for (Segment segment : segments) {
@@ -44,22 +56,32 @@ public final class SegmentSet {
         all.add(segment);
       }
     }
+    all.sort(Comparator.comparingLong(segment -> segment.id));
     return all;
   }
 
   public synchronized void add(Segment segment) {
-    @Nullable Segment[] next = Arrays.copyOf(segments, Math.max(segments.length, segment.slot + 1));
-    next[segment.slot] = segment;
+    if (2 * (count + 1) > segments.length) {
+      rebuild(all());
+    }
+    @Nullable Segment[] next = segments.clone();
+    next[position(next, segment.slot)] = segment;
     segments = next;
+    count++;
   }
 
   public synchronized void remove(Collection<Segment> retired) {
-    @Nullable Segment[] next = segments.clone();
-    for (Segment segment : retired) {
-      if (segment.slot < next.length && next[segment.slot] == segment) {
-        next[segment.slot] = null;
-      }
+    List<Segment> kept = all();
+    kept.removeAll(retired);
+    rebuild(kept);
+  }
+
+  private void rebuild(List<Segment> all) {
+    @Nullable Segment[] next = new Segment[8 * Integer.highestOneBit(all.size() + 1)];
+    for (Segment segment : all) {
+      next[position(next, segment.slot)] = segment;
     }
     segments = next;
+    count = all.size();
   }
 }

@@ -3,41 +3,37 @@ package dev.quoin.kv.storage.mmap.segment;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import java.nio.MappedByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of the files of compacted segments, kept for reuse. Under sustained writes they are needed
  * again immediately, and overwriting a cached page is several times faster than allocating a new
- * one. Surplus files are truncated to zero length to free disk space. Their mappings, which only
- * the garbage collector could release, are reused as well. Thread-safe.
+ * one. Surplus files are unmapped and deleted. Thread-safe.
  *
- * <p>A file is overwritten or truncated only when it can have no readers: every call in progress at
- * its retirement has returned, and every cursor and snapshot that could see it is closed.
+ * <p>A file is overwritten or unmapped only when it can have no readers: every cursor and snapshot
+ * that could see it is closed, and every call that was in progress at that time has returned.
  */
 public final class SpareSegments {
   /** Number of spare files kept under load: as many as one compaction round retires. */
   public static final int MAX = CompactionPlan.ROUND;
 
+  /** A busy thread is inside the gate most of the time, so one look is not enough. */
+  private static final int GATE_SAMPLES = 256;
+
   private final CloseGate gate;
   private final OpenViews views;
   private final Clock clock;
   private final Deque<Spare> spares = new ArrayDeque<>();
-  private final Deque<FreeFile> freeFiles = new ArrayDeque<>();
 
   public SpareSegments(CloseGate gate, OpenViews views, Clock clock) {
     this.gate = gate;
     this.views = views;
     this.clock = clock;
   }
-
-  /** A file that is ready for reuse, with its existing mapping. */
-  record FreeFile(Path path, Mapping mapping) {}
 
   /** A retired segment, with the calls and epochs that may still be reading it. */
   private final class Spare {
@@ -49,12 +45,6 @@ public final class SpareSegments {
     Spare(Segment segment) {
       this.segment = segment;
       viewers.removeIf(epoch -> epoch.number < segment.epoch);
-    }
-
-    boolean hasNoReaders(long emptyStripes) {
-      stripes &= ~emptyStripes;
-      viewers.removeIf(OpenViews.Epoch::isOver);
-      return stripes == 0 && viewers.isEmpty();
     }
 
     /** Returns whether all pages are cached; a partial write to an uncached page reads it first. */
@@ -73,28 +63,40 @@ public final class SpareSegments {
     spares.add(new Spare(segment));
   }
 
-  /** Removes and returns a reusable file whose mapping has this capacity, or null if none. */
-  synchronized @Nullable FreeFile take(int capacity) {
-    long empty = gate.emptyStripes();
-    for (Iterator<Spare> each = spares.iterator(); each.hasNext(); ) {
-      Spare spare = each.next();
-      Segment segment = spare.segment;
-      if (segment.capacity() == capacity
-          && !segment.isShared()
-          && spare.hasNoReaders(empty)
-          && spare.isInMemory()) {
-        each.remove();
-        return new FreeFile(segment.path, segment.mapping());
-      }
-    }
-    for (Iterator<FreeFile> each = freeFiles.iterator(); each.hasNext(); ) {
-      FreeFile file = each.next();
-      if (file.mapping().view().capacity() == capacity) {
-        each.remove();
-        return file;
+  /** Removes and returns a segment of this capacity whose file can be reused, or null if none. */
+  synchronized @Nullable Segment take(int capacity) {
+    for (Spare spare : withoutReaders()) {
+      if (spare.segment.capacity() == capacity && !spare.segment.isShared() && spare.isInMemory()) {
+        return remove(spare);
       }
     }
     return null;
+  }
+
+  private Segment remove(Spare spare) {
+    spares.remove(spare);
+    return spare.segment;
+  }
+
+  private List<Spare> withoutReaders() {
+    List<Spare> unviewed = new ArrayList<>();
+    long busy = 0;
+    for (Spare spare : spares) {
+      spare.viewers.removeIf(OpenViews.Epoch::isOver);
+      if (spare.viewers.isEmpty()) {
+        unviewed.add(spare);
+        busy |= spare.stripes;
+      }
+    }
+    // Only now, because a cursor may have been closed in the middle of a call.
+    for (int i = 0; i < GATE_SAMPLES && busy != 0; i++) {
+      busy &= ~gate.emptyStripes();
+    }
+    for (Spare spare : unviewed) {
+      spare.stripes &= busy;
+    }
+    unviewed.removeIf(spare -> spare.stripes != 0);
+    return unviewed;
   }
 
   /** Returns whether no spare file occupies disk space. */
@@ -102,31 +104,15 @@ public final class SpareSegments {
     return spares.isEmpty();
   }
 
-  /** Removes and returns spares without readers, for truncation, until {@code max} remain. */
-  synchronized List<Segment> surplus(int max, long emptyStripes) {
-    List<Segment> surplus = new ArrayList<>();
-    for (Iterator<Spare> each = spares.iterator(); each.hasNext() && spares.size() > max; ) {
-      Spare spare = each.next();
-      if (spare.hasNoReaders(emptyStripes)) {
-        each.remove();
-        surplus.add(spare.segment);
-      }
-    }
-    return surplus;
+  /** Removes and returns a spare without readers if there are more than {@code max}, or null. */
+  synchronized @Nullable Segment takeSurplus(int max) {
+    List<Spare> free = withoutReaders();
+    return free.size() > max ? remove(free.get(0)) : null;
   }
 
-  synchronized void keep(FreeFile file) {
-    freeFiles.add(file);
-  }
-
-  /** Empties the pool and returns the paths of its files, for the caller to delete. */
-  synchronized List<Path> clear() {
-    List<Path> all = new ArrayList<>();
-    spares.forEach(spare -> all.add(spare.segment.path));
-    freeFiles.forEach(file -> all.add(file.path()));
-    spares.clear();
-    freeFiles.clear();
-    return all;
+  /** Removes and returns any spare, or null. The gate must be closed, so that it has no readers. */
+  synchronized @Nullable Segment takeAny() {
+    return spares.isEmpty() ? null : spares.remove().segment;
   }
 
   /** Returns an epoch whose leases have pinned a spare for longer than {@code nanos}, or null. */
