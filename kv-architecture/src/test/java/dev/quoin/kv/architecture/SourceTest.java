@@ -41,7 +41,7 @@ final class SourceTest {
           "kv-http",
           Set.of("kv-server", "kv-storage-mmap"),
           "kv-testkit",
-          Set.of("kv-storage-rocks", "kv-transport-netty"));
+          Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty"));
 
   static List<Module> modules() {
     return Modules.all();

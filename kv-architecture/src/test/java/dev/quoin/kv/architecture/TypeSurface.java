@@ -47,6 +47,9 @@ final class TypeSurface {
           "dev.quoin.kv.testkit..",
           "dev.quoin.kv.tck..");
 
+  private static final Set<String> INTERNAL_PACKAGES =
+      Set.of("dev.quoin.kv.spi.internal", "dev.quoin.kv.tck.aging");
+
   /** Public only because another package of ours needs them. */
   private static final Set<String> INTERNALS =
       Set.of(
@@ -67,7 +70,7 @@ final class TypeSurface {
     for (JavaClass type : classes) {
       boolean counted =
           PACKAGES.stream().anyMatch(p -> Modules.matches(type.getPackageName(), p))
-              && !type.getPackageName().equals("dev.quoin.kv.spi.internal");
+              && !INTERNAL_PACKAGES.contains(type.getPackageName());
       if (counted && !INTERNALS.contains(type.getName())) {
         Class<?> loaded = type.reflect();
         if (isReachable(loaded)) {

@@ -48,17 +48,22 @@ final class ChildJvm implements AutoCloseable {
    */
   static ChildJvm startToKill(
       List<String> before, Class<?> main, List<String> arguments, Path errors) {
-    return start(
-        before,
-        flags().filter(flag -> !flag.matches("-javaagent:.*jacoco.*")),
-        main,
-        arguments,
-        errors);
+    return start(command(before, flagsWithoutCoverage(), main, arguments), errors);
+  }
+
+  /** Returns the command line of a child without a coverage agent, and with additional flags. */
+  static List<String> command(List<String> flags, Class<?> main, List<String> arguments) {
+    Stream<String> inherited = flagsWithoutCoverage().filter(flag -> !flag.startsWith("-Xms"));
+    return command(List.of(), Stream.concat(inherited, flags.stream()), main, arguments);
+  }
+
+  private static Stream<String> flagsWithoutCoverage() {
+    return flags().filter(flag -> !flag.matches("-javaagent:.*jacoco.*"));
   }
 
   /** Starts a process that exits on its own. See {@link #startToKill} for the parameters. */
   static ChildJvm start(List<String> before, Class<?> main, List<String> arguments, Path errors) {
-    return start(before, flags(), main, arguments, errors);
+    return start(command(before, flags(), main, arguments), errors);
   }
 
   private static Stream<String> flags() {
@@ -66,12 +71,8 @@ final class ChildJvm implements AutoCloseable {
         .filter(flag -> !flag.startsWith("-agentlib:"));
   }
 
-  private static ChildJvm start(
-      List<String> before,
-      Stream<String> flags,
-      Class<?> main,
-      List<String> arguments,
-      Path errors) {
+  private static List<String> command(
+      List<String> before, Stream<String> flags, Class<?> main, List<String> arguments) {
     List<String> command = new ArrayList<>(before);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     flags.forEach(command::add);
@@ -80,6 +81,10 @@ final class ChildJvm implements AutoCloseable {
     command.add(System.getProperty("java.class.path"));
     command.add(main.getName());
     command.addAll(arguments);
+    return command;
+  }
+
+  static ChildJvm start(List<String> command, Path errors) {
     try {
       Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
       ChildJvm child = new ChildJvm(process, errors);

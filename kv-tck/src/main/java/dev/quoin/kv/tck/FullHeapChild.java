@@ -1,0 +1,121 @@
+package dev.quoin.kv.tck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Scanner;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process in which {@link AgingTck} exhausts the heap. It fills the heap, then frees a little
+ * more before each batch, so that successive batches fail further along the write path. Background
+ * tasks run on real threads meanwhile. Finally it prints its ledger and waits to be killed.
+ */
+final class FullHeapChild {
+  private static final int KEYS_PER_BATCH = 200;
+  private static final int CRUMB_BYTES = 128;
+  private static final int CRUMBS = 2048;
+
+  private final BatchLedger ledger = new BatchLedger(KEYS_PER_BATCH);
+
+  /** Begins with the crumbs, which are freed gradually. */
+  private final @Nullable Object[] ballast = new Object[2 * CRUMBS];
+
+  private int failures;
+
+  private FullHeapChild() {}
+
+  /** Takes the subclass of the kit and a directory, and reads a seed and a number of rounds. */
+  public static void main(String[] arguments) throws Exception {
+    Scanner in = new Scanner(System.in, StandardCharsets.UTF_8);
+    FullHeapChild child = new FullHeapChild();
+    child.run(
+        AgingTck.instantiate(arguments[0]),
+        Path.of(arguments[1]),
+        new SplittableRandom(in.nextLong()),
+        in.nextInt());
+    System.out.println(child.ledger.format());
+    System.in.transferTo(OutputStream.nullOutputStream());
+  }
+
+  private void run(AgingTck kit, Path directory, SplittableRandom random, int rounds)
+      throws InterruptedException {
+    for (int round = 0; round < rounds; ) {
+      ErrorPlatform files = new ErrorPlatform(Platform.system(), 0, Set.of());
+      Kv kv = kit.open(directory, Platform.system().withFiles(files.platform().files()));
+      ledger.check(kv);
+      Aftermath aftermath = new Aftermath(kv, ledger, () -> {});
+      Callable<Boolean> resumes = () -> aftermath.check(files::fileBytes);
+      // Warms up every path: the JVM never retries a class whose initialization ran out of memory.
+      ledger.write(0, prepare(kv)[0]);
+      assertThat(ErrorTrials.onNewThread(resumes)).as("the store runs without errors").isTrue();
+      do {
+        writeWithFullHeap(prepare(kv), random);
+        round++;
+      } while (ErrorTrials.onNewThread(resumes) && round < rounds);
+      if (round < rounds) {
+        ErrorTrials.close(kv, false);
+      }
+    }
+    assertThat(failures).as("batches that ran out of memory").isPositive();
+  }
+
+  private Runnable[] prepare(Kv kv) {
+    Keyspace keyspace = kv.keyspace(BatchLedger.KEYSPACE);
+    Runnable[] writes = new Runnable[BatchLedger.GROUPS];
+    for (int group = 0; group < writes.length; group++) {
+      Batch batch = ledger.next(group);
+      writes[group] = () -> keyspace.batch(batch);
+    }
+    return writes;
+  }
+
+  private void writeWithFullHeap(Runnable[] writes, SplittableRandom random) {
+    int[] crumbs = random.ints(writes.length, 1, 128).toArray();
+    // Resolves the classes that this method needs, because that takes memory too.
+    Arrays.fill(ballast, List.of(KvException.class, OutOfMemoryError.class, Outcome.NOT_APPLIED));
+    try {
+      fillHeap();
+      int freed = 0;
+      for (int group = 0; group < writes.length; group++) {
+        try {
+          ledger.write(group, writes[group]);
+        } catch (OutOfMemoryError | KvException e) {
+          failures++;
+          freed += crumbs[group];
+          Arrays.fill(ballast, 0, freed, null);
+        }
+      }
+    } finally {
+      Arrays.fill(ballast, null);
+    }
+  }
+
+  private void fillHeap() {
+    int used = 0;
+    while (used < CRUMBS) {
+      ballast[used++] = new byte[CRUMB_BYTES];
+    }
+    for (int size = 64 << 10; size >= CRUMB_BYTES && used < ballast.length; ) {
+      try {
+        ballast[used] = new byte[size];
+        used++;
+      } catch (OutOfMemoryError e) {
+        size /= 32;
+      }
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package dev.quoin.kv.testkit.aging;
+
+import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
+import java.util.Map;
+
+final class LmdbAgingTest extends EmbeddedAging {
+  LmdbAgingTest() {
+    super(new LmdbEngineFactory(), Map.of());
+  }
+}

@@ -1,0 +1,10 @@
+package dev.quoin.kv.testkit.aging;
+
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import java.util.Map;
+
+final class MmapAgingTest extends EmbeddedAging {
+  MmapAgingTest() {
+    super(new MmapEngineFactory(), Map.of("segment-bytes", "32768"));
+  }
+}

@@ -1,0 +1,10 @@
+package dev.quoin.kv.testkit.aging;
+
+import dev.quoin.kv.storage.rocks.RocksEngineFactory;
+import java.util.Map;
+
+final class RocksAgingTest extends EmbeddedAging {
+  RocksAgingTest() {
+    super(new RocksEngineFactory(), Map.of("table-buffer-bytes", "65536"));
+  }
+}
