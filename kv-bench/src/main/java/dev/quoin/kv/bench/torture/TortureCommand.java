@@ -3,6 +3,8 @@ package dev.quoin.kv.bench.torture;
 import dev.quoin.kv.bench.BenchCommand;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.cli.CommandContribution;
+import dev.quoin.kv.tck.aging.Activity;
+import dev.quoin.kv.tck.aging.AgingRun;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.io.BufferedReader;
@@ -13,8 +15,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv torture}: parses the options and runs a fault injection test. */
@@ -59,6 +64,14 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
   boolean simulated;
 
   @Option(
+      names = "--aging",
+      description =
+          "Write short-lived data in ten rounds with crashes, and check that disk, memory, threads and open files level off.")
+  boolean aging;
+
+  @Mixin final AgingOptions agingOptions = new AgingOptions();
+
+  @Option(
       names = "--seed",
       description =
           "Random seed, or the first seed with --simulated (default: random; 1 with --simulated).")
@@ -79,7 +92,8 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
 
   @Option(
       names = "--engine",
-      description = "Storage engine of the node processes: mmap, rocks or lmdb (default: mmap).")
+      description =
+          "Storage engine of the nodes or the store: mmap, rocks or lmdb (default: mmap).")
   String engine = "mmap";
 
   @Option(names = "--heap", description = "Heap size of each process, as for -Xmx (default: 512m).")
@@ -114,7 +128,13 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
     if (namespaces && (bank || simulated || smallDisk != null)) {
       throw usage("--namespaces cannot be combined with --bank, --simulated or --small-disk");
     }
+    checkAgingOptions();
     try {
+      if (aging) {
+        return new Aging(agingOptions, engine, heap).run(data, spec.commandLine().getOut())
+            ? OK
+            : VIOLATED;
+      }
       if (namespaces && !Boolean.getBoolean(ISOLATED)) {
         return rerunIsolated();
       }
@@ -124,6 +144,41 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
       progress("error: " + e.getMessage());
       return UNAVAILABLE;
     }
+  }
+
+  private void checkAgingOptions() {
+    Set<String> own = new CommandLine(new AgingOptions()).getCommandSpec().optionsMap().keySet();
+    Set<String> foreign =
+        Set.of(
+            "--bank",
+            "--simulated",
+            "--namespaces",
+            "--small-disk",
+            "--minutes",
+            "--seconds",
+            "--seed",
+            "--seeds",
+            "--threads");
+    for (var option : spec.commandLine().getParseResult().matchedOptions()) {
+      String name = option.longestName();
+      check(aging || !own.contains(name), "%s needs --aging", name);
+      check(!aging || !foreign.contains(name), "--aging cannot be combined with %s", name);
+    }
+    if (!aging) {
+      return;
+    }
+    AgingOptions options = agingOptions;
+    Set<String> engines = AgingMain.engines().keySet();
+    check(engines.contains(engine), "--engine: %s (expected: one of " + engines + ")", engine);
+    options.workloads = select("--workloads", options.workloads, AgingOptions.WORKLOADS);
+    check(options.steps() >= 100, "--keys: %s (expected: >= 100)", options.steps());
+    checkRange("--live", options.live, 1, 10_000_000);
+    checkRange("--unchanging-mib", options.unchangingMib, 0, 1 << 20);
+    checkRange("--writers", options.threads(), 1, 1024);
+    // The check after each pause expects the short expiries to have passed.
+    int minPause = options.shape().activities().contains(Activity.EXPIRIES) ? 2000 : 0;
+    checkRange("--pause-millis", options.pauseMillis, minPause, 120_000);
+    options.killAfter.forEach(round -> checkRange("--kill-after", round, 1, AgingRun.ROUNDS));
   }
 
   private int rerunIsolated() throws IOException, InterruptedException {

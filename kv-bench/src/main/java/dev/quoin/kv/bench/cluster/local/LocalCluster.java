@@ -146,6 +146,15 @@ public final class LocalCluster implements AutoCloseable {
     return node(node).isAlive();
   }
 
+  public long pid(String node) {
+    return node(node).pid();
+  }
+
+  /** Returns a node's data directory. */
+  public Path directory(String node) {
+    return data.resolve(node);
+  }
+
   private Path config(String node) {
     return data.resolve(node.replaceFirst("n", "node-") + ".conf");
   }
