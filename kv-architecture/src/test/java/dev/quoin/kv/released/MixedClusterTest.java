@@ -3,6 +3,7 @@ package dev.quoin.kv.released;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
@@ -11,6 +12,7 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
 import dev.quoin.kv.server.Node;
@@ -114,8 +116,7 @@ final class MixedClusterTest {
         assertThat(
                 await(kv, now -> now.featureLevel() > 0 && now.canFinish() == (REPLACED == NODES))
                     .featureLevel())
-            .isEqualTo(
-                release == Release.FIRST ? Feature.FIRST_LEVEL : Feature.POINT_IN_TIME.level());
+            .isEqualTo(release.featureLevel);
         useNewerFeatures(kv);
         replaceNodes(kv, load);
         assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
@@ -132,6 +133,9 @@ final class MixedClusterTest {
 
   @Test
   void aHundredClientsDoNotNoticeTwoSplits() throws Exception {
+    assumeTrue(
+        release.featureLevel < Feature.ELASTIC_POOLS.level(),
+        "only for clients that predate splits");
     for (int node = 0; node < NODES; node++) {
       startToday(node);
     }
@@ -160,18 +164,25 @@ final class MixedClusterTest {
 
   /** Nothing here may put a command into the log that the earlier build cannot read. */
   private void useNewerFeatures(KvClient kv) throws InterruptedException {
-    Batch expiring = Batch.builder().put(utf8("a"), utf8("1"), Expiry.KEPT).build();
-    assertThatThrownBy(() -> kv.keyspace("default").batch(expiring))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-    assertThatThrownBy(() -> kv.admin().splitPool("default", 3))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    if (release.featureLevel < Feature.EXPIRING_BATCHES.level()) {
+      Batch expiring = Batch.builder().put(utf8("a"), utf8("1"), Expiry.KEPT).build();
+      assertThatThrownBy(() -> kv.keyspace("default").batch(expiring))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+      assertThatThrownBy(() -> kv.admin().splitPool("default", 3))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    }
     if (release == Release.FIRST) {
       assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
       return;
+    }
+    // Leaves stale expiry records, which only a finished upgrade may remove early.
+    for (int hours = 1; hours <= ENTRIES; hours++) {
+      kv.keyspace("default")
+          .put(utf8("renewed"), utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(hours)));
     }
     try (Lease lease = kv.lease(Duration.ofSeconds(30));
         Hold hold = lease.lock("upgrade").lock(Duration.ofSeconds(30))) {

@@ -28,14 +28,15 @@ import org.tukaani.xz.XZInputStream;
 
 /** An earlier build: its jars, the stores that it wrote, and their {@code kv dump} output. */
 public enum Release {
-  /** Feature level 1. */
-  FIRST("3dce908"),
-  /** Feature level 5. */
-  SECOND("6e9beaff");
+  FIRST("3dce908", 1),
+  SECOND("6e9beaff", 5),
+  THIRD("a6c9b045", 10);
 
+  final int featureLevel;
   private final Path home;
 
-  Release(String commit) {
+  Release(String commit, int featureLevel) {
+    this.featureLevel = featureLevel;
     this.home = Path.of("src/test/resources/released", commit).toAbsolutePath();
   }
 
@@ -55,7 +56,10 @@ public enum Release {
     }
   }
 
-  /** Unpacks the cluster of {@link #SECOND}, assigns free ports, and returns the config files. */
+  /**
+   * Unpacks the cluster of {@link #SECOND} or later, assigns free ports, and returns the config
+   * files.
+   */
   public List<Path> unpackCluster(Path into) throws IOException {
     unpack("", into);
     int port = FreePorts.next(24);
@@ -66,7 +70,7 @@ public enum Release {
       configs.add(
           Files.writeString(
               config,
-              Pattern.compile(":226(\\d\\d)")
+              Pattern.compile(":22[67](\\d\\d)")
                   .matcher(text)
                   .replaceAll(found -> ":" + (port + Integer.parseInt(found.group(1))))));
     }

@@ -12,10 +12,12 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that stores written by earlier builds open with all their data and accept writes. */
@@ -88,10 +91,16 @@ final class ReleasedStoresTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("campaign")
-  void anEmbeddedStoreWithExpiries(String engine) throws Exception {
-    Release.SECOND.unpack("embedded-" + engine, directory);
+  void embeddedStoresWithExpiries(Release release) throws Exception {
+    release.unpack("embedded-", directory);
+    for (String engine : List.of("mmap", "rocks", "lmdb")) {
+      checkEmbeddedStore(engine);
+    }
+  }
+
+  private void checkEmbeddedStore(String engine) throws Exception {
     Path dump = directory.resolve("embedded-" + engine + ".default.jsonl");
     Map<Bytes, Bytes> expected = Release.dump(dump);
     for (int opened = 0; opened < 2; opened++) {
@@ -102,17 +111,23 @@ final class ReleasedStoresTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("campaign")
-  void aClusterWithAnEventualPoolAndItsBackup() throws Exception {
-    List<Path> configs = Release.SECOND.unpackCluster(directory);
+  void aClusterWithAnEventualPoolAndItsBackup(Release release) throws Exception {
+    List<Path> configs = release.unpackCluster(directory);
     List<Node> nodes = new ArrayList<>();
     try (Backups backups = Backups.open(directory.resolve("backup"));
         Kv restored =
             EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("restored"))))) {
       assertThat(backups.verify().problems()).isEmpty();
       configs.forEach(config -> nodes.add(Node.start(NodeConfig.read(config, Map.of()))));
-      try (Kv kv = client(nodes.get(0).endpoints().get("main").toString())) {
+      try (KvClient kv = client(nodes.get(0).endpoints().get("main").toString())) {
+        if (release == Release.THIRD) {
+          Awaits.until(
+              "the quota of orders",
+              () -> kv.admin().describe("n1").containsKey(ClusterStatus.QUOTA_FACT + "orders"));
+        }
         for (String name : List.of("default", "orders", "carts")) {
           Path dump = directory.resolve("cluster." + name + ".jsonl");
           Map<Bytes, Bytes> expected = Release.dump(dump);
@@ -124,6 +139,7 @@ final class ReleasedStoresTest {
           assertThat(Release.contents(restored.keyspace(name)))
               .as("backup of " + name)
               .isEqualTo(expected);
+          checkExpiries(restored.keyspace(name), dump);
         }
       }
     } finally {
@@ -164,7 +180,7 @@ final class ReleasedStoresTest {
     expected.put(utf8("new"), utf8("1"));
   }
 
-  private static Kv client(String endpoint) {
+  private static KvClient client(String endpoint) {
     return KvClient.builder().transport(NettyTransport.client()).endpoints(endpoint).build();
   }
 }
