@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import jnr.constants.platform.Errno;
+import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
@@ -24,6 +26,9 @@ import org.lmdbjava.Txn;
  * fail, because the operating system may have dropped dirty pages.
  */
 final class Committer {
+  /** An invalid table name. */
+  private static final Bytes NO_TABLE = Bytes.utf8("?");
+
   private final Environment environment;
   private final DiskSpaceGuard space;
   private final Clock clock;
@@ -33,8 +38,13 @@ final class Committer {
   private final AtomicLong writes = new AtomicLong();
   private final FailureLatch latch;
   private final BackgroundTask backgroundSync;
+  private final Runnable onFull;
 
-  Committer(Environment environment, LmdbOptions options, DiskSpaceGuard space) {
+  /** Whether a write has been committed since {@link #releaseFreedPages}. */
+  private boolean freedPages = true;
+
+  Committer(Environment environment, LmdbOptions options, DiskSpaceGuard space, Runnable onFull) {
+    this.onFull = onFull;
     Path directory = options.directory;
     this.environment = environment;
     this.space = space;
@@ -73,7 +83,7 @@ final class Committer {
     return writes.get();
   }
 
-  /** Executes a group of requests, storing any failure in the affected requests. */
+  /** Executes a group of requests, storing each expected failure in the affected requests. */
   void execute(List<WriteRequest> group) {
     Runnable exclusive = group.get(0).exclusive();
     if (exclusive != null) {
@@ -83,13 +93,14 @@ final class Committer {
     try {
       commit(group);
     } catch (KvException e) {
+      if (e.code() == ErrorCode.NO_SPACE) {
+        onFull.run();
+      }
       if (group.size() == 1 || e.outcome() != Outcome.NOT_APPLIED || environment.isClosed()) {
         failAll(group, e);
       } else {
         commitEach(group);
       }
-    } catch (Throwable e) {
-      failAll(group, KvException.inDoubt(ErrorCode.INTERNAL, "write failed: " + e, e));
     }
   }
 
@@ -135,8 +146,6 @@ final class Committer {
       request.fail(e);
     } catch (RuntimeException e) {
       request.fail(Failures.of("write", Outcome.IN_DOUBT, e));
-    } catch (Throwable e) {
-      request.fail(KvException.inDoubt(ErrorCode.INTERNAL, "write failed: " + e, e));
     }
   }
 
@@ -159,12 +168,68 @@ final class Committer {
     }
   }
 
-  private void commit(List<WriteRequest> group) {
+  /** Commits a group in one transaction. The caller must be the writer and outside the gate. */
+  void commit(List<WriteRequest> group) {
     checkHealthy();
     space.check(group);
+    boolean essential = true;
+    for (WriteRequest request : group) {
+      essential &= !request.change().addsData();
+    }
+    makeRoomFor(() -> growMapFor(() -> commitOnce(group)), essential);
+  }
+
+  /**
+   * Runs a transaction, and retries it for as long as space can be found on a full disk.
+   *
+   * @param essential whether the transaction may use the reserve
+   */
+  void makeRoomFor(Runnable transaction, boolean essential) {
+    while (!fits(transaction)) {
+      if (freedPages && fits(() -> growMapFor(this::releaseFreedPages))) {
+        freedPages = false;
+      } else if (!essential || !space.releaseReserve()) {
+        throw KvException.notApplied(
+            ErrorCode.NO_SPACE,
+            "cannot commit because the disk is full; free disk space, or close old snapshots and delete entries in small batches");
+      }
+    }
+    freedPages = true;
+  }
+
+  private boolean fits(Runnable transaction) {
+    try {
+      transaction.run();
+      return true;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE || environment.isClosed()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Commits a transaction without effect, as LMDB never reuses what the latest commit freed. */
+  private void releaseFreedPages() {
+    int ticket = environment.enter();
+    try (Txn<NativeBytes> open = environment.env().txnWrite()) {
+      Dbi<NativeBytes> tableNames = environment.env().openDbi(open, null, null, false);
+      tableNames.reserve(open, key.fill(NO_TABLE, NO_TABLE.length()), 0);
+      tableNames.delete(open, key);
+      commitTransaction(open);
+    } catch (Env.MapFullException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw Failures.of("write", Outcome.NOT_APPLIED, e);
+    } finally {
+      environment.leave(ticket);
+    }
+  }
+
+  private void growMapFor(Runnable transaction) {
     while (true) {
       try {
-        commitOnce(group);
+        transaction.run();
         return;
       } catch (Env.MapFullException e) {
         long begin = clock.nanos();
@@ -190,7 +255,7 @@ final class Committer {
         if (written == 0) {
           return;
         }
-        commit(open);
+        commitTransaction(open);
       } catch (Env.MapFullException | KvException e) {
         throw e;
       } catch (RuntimeException e) {
@@ -221,7 +286,7 @@ final class Committer {
   }
 
   /** Commits the transaction. The previous state stays valid until LMDB writes the meta page. */
-  private void commit(Txn<NativeBytes> open) {
+  void commitTransaction(Txn<NativeBytes> open) {
     try {
       open.commit();
     } catch (Env.MapFullException e) {

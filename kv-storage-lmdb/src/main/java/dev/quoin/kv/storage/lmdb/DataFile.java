@@ -42,7 +42,7 @@ final class DataFile {
     try (StorageFile file = files.open(path, readOnly ? OpenMode.READ : OpenMode.WRITE)) {
       MetaPage meta = MetaPage.newest(file);
       if (file.size() < meta.fileBytes()) {
-        new TreeCheck(file, meta, () -> {}).run();
+        new CommitReader(file, meta).checkAll(() -> {});
         if (!readOnly) {
           file.resize(meta.fileBytes());
           file.sync();
@@ -54,7 +54,7 @@ final class DataFile {
   /** Verifies the commit that {@code view} pins and {@code meta} describes. */
   void verify(MetaPage meta, View view) throws IOException {
     try (StorageFile file = files.open(path, OpenMode.READ)) {
-      new TreeCheck(file, meta, view::checkOpen).run();
+      new CommitReader(file, meta).checkAll(view::checkOpen);
     }
   }
 

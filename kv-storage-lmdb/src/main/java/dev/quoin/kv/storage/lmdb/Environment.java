@@ -93,12 +93,14 @@ final class Environment {
     exclusiveLock.lock();
     try {
       checkOpen();
+      // Allocate first: without a new gate, every later call would wait forever.
+      CloseGate reopened = new CloseGate(description);
       gate.close();
       try {
         work.run();
       } finally {
         if (!closed) {
-          gate = new CloseGate(description);
+          gate = reopened;
         }
       }
     } finally {

@@ -19,6 +19,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
   private final Tables tables;
   private final List<Write> writes = new ArrayList<>();
   private long payload;
+  private boolean addsData;
   private boolean closed;
 
   LmdbBatch(Tables tables) {
@@ -44,6 +45,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
     Limits.ALL.checkBatch(sum);
     writes.add(new Write(known, key, head, body));
     payload = sum;
+    addsData |= body != null && !known.mayUseReservedSpace();
   }
 
   @Override
@@ -63,6 +65,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
     checkOpen();
     writes.clear();
     payload = 0;
+    addsData = false;
   }
 
   @Override
@@ -91,6 +94,11 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
         transaction.put(write.table, write.key, write.head, write.body);
       }
     }
+  }
+
+  @Override
+  public boolean addsData() {
+    return addsData;
   }
 
   private void checkOpen() {

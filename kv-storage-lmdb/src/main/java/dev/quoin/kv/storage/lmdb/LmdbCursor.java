@@ -146,6 +146,11 @@ final class LmdbCursor implements Cursor {
         }
       } catch (RuntimeException e) {
         throw Failures.read("scan table " + table.name(), e);
+      } catch (Error e) {
+        // Discard the partial chunk, so that the next call resumes after the last complete one.
+        count = 0;
+        closeNative();
+        throw e;
       } finally {
         view.lock().unlock();
       }
@@ -156,8 +161,8 @@ final class LmdbCursor implements Cursor {
 
   private void fillFromLmdb() {
     if (entries.length < limit) {
-      entries = new byte[limit][];
       keyLengths = new int[limit];
+      entries = new byte[limit][];
     }
     boolean found = position();
     int bytes = 0;

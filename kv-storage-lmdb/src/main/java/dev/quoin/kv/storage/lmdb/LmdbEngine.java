@@ -82,7 +82,8 @@ public final class LmdbEngine implements StorageEngine {
     LmdbTable known = tables.find(name);
     if (known == null) {
       store.checkWritable();
-      queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.create(name))));
+      queue.submit(
+          WriteRequest.exclusive(() -> store.changeTables(() -> tables.create(name), false)));
       known = tables.find(name);
     }
     if (known == null) {
@@ -102,7 +103,7 @@ public final class LmdbEngine implements StorageEngine {
   public void dropTable(Table table) {
     store.checkWritable();
     LmdbTable known = tables.of(table);
-    queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.drop(known))));
+    queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.drop(known), true)));
   }
 
   @Override
@@ -113,6 +114,12 @@ public final class LmdbEngine implements StorageEngine {
   @Override
   public void disableBackgroundSync() {
     store.committer().disableBackgroundSync();
+    store.space().disableHeadroom();
+  }
+
+  @Override
+  public void keepRoomFor(Table table) {
+    tables.of(table).allowReservedSpace();
   }
 
   @Override
@@ -241,9 +248,14 @@ public final class LmdbEngine implements StorageEngine {
     environment.checkOpen();
     LmdbTable known = tables.of(table);
     View view = views.open();
-    LmdbCursor cursor = new LmdbCursor(view, known, range, true);
-    view.add(cursor);
-    return cursor;
+    try {
+      LmdbCursor cursor = new LmdbCursor(view, known, range, true);
+      view.add(cursor);
+      return cursor;
+    } catch (Error e) {
+      view.close();
+      throw e;
+    }
   }
 
   /**
@@ -263,13 +275,13 @@ public final class LmdbEngine implements StorageEngine {
   }
 
   /**
-   * Does nothing. LMDB reuses free pages and keeps entries in key order by itself, and could shrink
-   * the file only by rewriting all data with writes paused. {@link EngineStatistics#pendingBytes}
-   * reports the size of the free pages.
+   * Repacks sparse pages, which frees pages for reuse but does not shrink the file. {@link
+   * EngineStatistics#pendingBytes} reports the size of the free pages.
    */
   @Override
   public void compact() {
     store.checkWritable();
+    store.repacker().run();
   }
 
   @Override

@@ -1,13 +1,17 @@
 package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
+import dev.quoin.kv.spi.storage.Damage;
+import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Opens an {@link LmdbEngine} from named settings, which correspond to the methods of {@link
@@ -30,6 +34,22 @@ public final class LmdbEngineFactory implements StorageEngineFactory {
     LmdbOptions.Builder options =
         LmdbOptions.builder(directory).platform(platform).listener(listener);
     return LmdbEngine.open(read(settings, options));
+  }
+
+  @Override
+  public StorageEngine openDamaged(
+      Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
+    checkSettings(settings);
+    FileStore files = platform.files();
+    return DamagedStore.open(
+        files,
+        EngineDirectory.openDamaged(files, directory, this, Store.FORMAT, findings),
+        findings);
+  }
+
+  @Override
+  public boolean recognizes(FileStore files, Path directory) {
+    return files.exists(directory.resolve(DataFile.NAME));
   }
 
   @Override

@@ -18,6 +18,7 @@ final class LmdbTable implements Table {
 
   private Dbi<NativeBytes> dbi;
   private volatile boolean dropped;
+  private volatile boolean mayUseReservedSpace;
 
   LmdbTable(Tables owner, String name, Dbi<NativeBytes> dbi, long createdBy) {
     this.owner = owner;
@@ -61,5 +62,14 @@ final class LmdbTable implements Table {
 
   void markDropped() {
     dropped = true;
+  }
+
+  /** Allows writes to this table to use the disk space reserved for deletes. */
+  void allowReservedSpace() {
+    mayUseReservedSpace = true;
+  }
+
+  boolean mayUseReservedSpace() {
+    return mayUseReservedSpace;
   }
 }

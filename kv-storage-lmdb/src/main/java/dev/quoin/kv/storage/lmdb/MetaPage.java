@@ -6,6 +6,9 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * One of the two meta pages at the start of the data file, each of which describes a committed
@@ -22,14 +25,23 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
   /**
    * The descriptor of a B+ tree ({@code MDB_db}).
    *
+   * @param flags the options of the tree, of which tables use none
    * @param entries the recorded number of entries
    * @param root the root page number, or -1 if the tree is empty
    */
-  record Tree(long entries, long root) {
+  record Tree(int flags, long entries, long root) {
     static final int BYTES = 48;
 
+    private static final int INTEGER_KEYS = 0x08;
+
+    /** Returns whether keys are sorted as integers, as in the free list, and not bytewise. */
+    boolean hasIntegerKeys() {
+      return (flags & INTEGER_KEYS) != 0;
+    }
+
     static Tree at(ByteBuffer page, int offset) {
-      return new Tree(page.getLong(offset + 32), page.getLong(offset + 40));
+      return new Tree(
+          page.getShort(offset + 4), page.getLong(offset + 32), page.getLong(offset + 40));
     }
   }
 
@@ -49,7 +61,28 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
   static MetaPage newest(StorageFile file) throws IOException {
     MetaPage first = read(file, 0);
     MetaPage second = read(file, first.pageBytes);
+    long distance = Math.abs(first.transaction - second.transaction);
+    if (distance != 1 && !(distance == 0 && first.transaction == 0)) {
+      throw damaged(file, 0, "the two transaction IDs are not consecutive");
+    }
     return second.transaction > first.transaction ? second : first;
+  }
+
+  /** Returns the meta pages that are valid by themselves, the newest first. */
+  static List<MetaPage> readable(StorageFile file) throws IOException {
+    List<MetaPage> found = new ArrayList<>();
+    // The page size is unknown if the first page is damaged, so try every one.
+    for (int at = 0;
+        at <= MAX_PAGE_BYTES && found.size() < 2;
+        at = Math.max(MIN_PAGE_BYTES, 2 * at)) {
+      try {
+        found.add(read(file, at));
+      } catch (KvException e) {
+        // No valid meta page starts here.
+      }
+    }
+    found.sort(Comparator.comparingLong(MetaPage::transaction).reversed());
+    return found;
   }
 
   /** Reads the meta page of the given transaction, or else of the latest earlier one. */
@@ -80,7 +113,8 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
     if (pageBytes < MIN_PAGE_BYTES
         || pageBytes > MAX_PAGE_BYTES
         || Integer.bitCount(pageBytes) != 1
-        || page.getLong(136) < 1) {
+        || page.getLong(136) < 1
+        || page.getLong(136) > Integer.MAX_VALUE) {
       throw damaged(file, position, "the page size or last page number is invalid");
     }
     return new MetaPage(

@@ -23,4 +23,9 @@ record PointWrite(LmdbTable table, Bytes key, Bytes head, @Nullable Bytes body)
       transaction.put(table, key, head, body);
     }
   }
+
+  @Override
+  public boolean addsData() {
+    return body != null && !table.mayUseReservedSpace();
+  }
 }

@@ -30,7 +30,7 @@ import org.lmdbjava.Stat;
  */
 final class Store {
   /** Format 1: an LMDB 0.9 file with one database per table and unmodified keys and values. */
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
 
   private final LmdbOptions options;
   private final FileStore files;
@@ -44,10 +44,13 @@ final class Store {
   private final Views views;
   private final Committer committer;
   private final WriteQueue queue;
+  private final DiskSpaceGuard space;
+  private final Repacker repacker;
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Store(
-      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env) {
+      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env)
+      throws IOException {
     this.options = options;
     this.files = options.platform.files();
     this.directory = directory;
@@ -55,13 +58,15 @@ final class Store {
     this.openMarker = new OpenMarker(directory.path());
     this.environment = env;
     this.dataFile = new DataFile(files, directory.path());
-    this.tables = new Tables(env, options.maxTables);
+
     this.readers =
         new ReaderPool(env, options.platform.clock(), options.maxReaders, options.readerWait);
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
-    this.committer =
-        new Committer(env, options, new DiskSpaceGuard(files, directory.path(), options.writeMap));
+    this.space = new DiskSpaceGuard(options, this::statistics);
+    this.repacker = new Repacker(this, options, space);
+    this.committer = new Committer(env, options, space, repacker::runSoon);
+    this.tables = new Tables(env, options.maxTables, committer);
     this.queue = new WriteQueue(options.platform.scheduler(), committer::execute);
   }
 
@@ -177,6 +182,14 @@ final class Store {
     return committer;
   }
 
+  DiskSpaceGuard space() {
+    return space;
+  }
+
+  Repacker repacker() {
+    return repacker;
+  }
+
   WriteQueue queue() {
     return queue;
   }
@@ -198,8 +211,8 @@ final class Store {
   }
 
   /** Creates or drops a table, and syncs if syncing is enabled. Only the writer may call this. */
-  void changeTables(Runnable change) {
-    change.run();
+  void changeTables(Runnable change, boolean essential) {
+    committer.makeRoomFor(change, essential);
     if (syncs()) {
       committer.sync(0);
     }
@@ -344,6 +357,7 @@ final class Store {
       return;
     }
     committer.disableBackgroundSync();
+    repacker.close();
     try {
       environment.close(this::shutDown);
     } finally {

@@ -27,9 +27,11 @@ final class Tables {
 
   private final Environment environment;
   private final int maxTables;
+  private final Committer committer;
   private final ConcurrentMap<String, LmdbTable> byName = new ConcurrentHashMap<>();
 
-  Tables(Environment environment, int maxTables) {
+  Tables(Environment environment, int maxTables, Committer committer) {
+    this.committer = committer;
     this.environment = environment;
     this.maxTables = maxTables;
   }
@@ -78,7 +80,7 @@ final class Tables {
                 open -> {
                   Dbi<NativeBytes> dbi = openDbi(open, name);
                   long id = open.getId();
-                  open.commit();
+                  committer.commitTransaction(open);
                   byName.put(name, new LmdbTable(this, name, dbi, id));
                 }));
   }
@@ -98,7 +100,7 @@ final class Tables {
                 open -> {
                   table.rebind(openDbi(open, table.name()));
                   table.dbi().drop(open, true);
-                  open.commit();
+                  committer.commitTransaction(open);
                 });
             table.markDropped();
             byName.remove(table.name(), table);

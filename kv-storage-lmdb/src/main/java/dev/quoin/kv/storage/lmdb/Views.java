@@ -44,10 +44,24 @@ final class Views {
           if (reader == null) {
             return null;
           }
-          View view = new View(this, reader, clock.nanos());
-          open.add(view);
-          return view;
+          View view = null;
+          try {
+            view = new View(this, reader, clock.nanos());
+            open.add(view);
+            return view;
+          } catch (RuntimeException | Error e) {
+            // A leaked reader would prevent the reuse of pages until the engine is closed.
+            if (view != null) {
+              open.remove(view);
+            }
+            readers.release(reader);
+            throw e;
+          }
         });
+  }
+
+  boolean anyOlderThan(long transaction) {
+    return open.stream().anyMatch(view -> view.transaction() < transaction);
   }
 
   void remove(View view) {

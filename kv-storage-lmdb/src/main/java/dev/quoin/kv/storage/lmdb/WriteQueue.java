@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Combines concurrent writes into one transaction (flat combining: Hendler, Incze, Shavit, Tzafrir,
@@ -27,6 +28,9 @@ final class WriteQueue {
   /** The size limit of a group. LMDB would start to spill dirty pages in a larger transaction. */
   private static final long MAX_GROUP_BYTES = 16L << 20;
 
+  /** How often a virtual thread asks for a turn again, in case the scheduler failed. */
+  private static final long RETRY_NANOS = 100_000_000;
+
   private final Scheduler scheduler;
   private final Consumer<List<WriteRequest>> committer;
   private final Queue<WriteRequest> waiting = new ConcurrentLinkedQueue<>();
@@ -38,8 +42,11 @@ final class WriteQueue {
 
   private final AtomicLong arrivals = new AtomicLong();
 
-  /** The requests of the current turn. Accessed only by the leader. */
-  private final List<WriteRequest> group = new ArrayList<>();
+  /**
+   * The requests of the current turn. Accessed only by the leader. Preallocated, so that adding the
+   * first cannot fail.
+   */
+  private final List<WriteRequest> group = new ArrayList<>(16);
 
   private final Gathering gathering = new Gathering();
 
@@ -47,7 +54,7 @@ final class WriteQueue {
    * Creates a queue.
    *
    * @param committer receives either one exclusive request or a group to commit together, on one
-   *     thread at a time; it must store failures in the requests instead of throwing
+   *     thread at a time; if it throws, the requests are in doubt
    */
   WriteQueue(Scheduler scheduler, Consumer<List<WriteRequest>> committer) {
     this.scheduler = scheduler;
@@ -58,7 +65,6 @@ final class WriteQueue {
   void submit(WriteRequest request) {
     if (request.isVirtual()) {
       enqueue(request);
-      scheduleTurn();
       park(request);
     } else if (waiting.isEmpty() && busy.compareAndSet(false, true)) {
       group.add(request);
@@ -71,9 +77,9 @@ final class WriteQueue {
   }
 
   private void enqueue(WriteRequest request) {
+    waiting.add(request);
     queued.incrementAndGet();
     arrivals.incrementAndGet();
-    waiting.add(request);
   }
 
   private void join(WriteRequest request) {
@@ -94,7 +100,12 @@ final class WriteQueue {
   private void park(WriteRequest request) {
     boolean interrupted = false;
     while (!request.isDone()) {
-      LockSupport.park(this);
+      Throwable rejection = scheduleTurn();
+      if (rejection != null && busy.compareAndSet(false, true)) {
+        failWaiting(request, rejection);
+        continue;
+      }
+      LockSupport.parkNanos(this, RETRY_NANOS);
       interrupted |= Thread.interrupted();
     }
     if (interrupted) {
@@ -110,17 +121,47 @@ final class WriteQueue {
       if (!group.isEmpty()) {
         committer.accept(group);
       }
+    } catch (RuntimeException | Error e) {
+      for (int i = 0; i < group.size(); i++) {
+        if (!group.get(i).hasFailed()) {
+          group.get(i).fail(e);
+        }
+      }
     } finally {
-      // Copy the group before stepping down, because the next leader reuses the list.
-      WriteRequest[] finished = group.toArray(WriteRequest[]::new);
-      gathering.served(finished.length);
-      group.clear();
-      busy.set(false);
-      for (WriteRequest request : finished) {
+      stepDown();
+    }
+  }
+
+  /** Fails a request for which no thread can be found. The caller must be the leader. */
+  private void failWaiting(WriteRequest request, Throwable cause) {
+    try {
+      if (waiting.remove(request)) {
+        queued.decrementAndGet();
+        request.fail(cause);
         request.finish();
       }
-      wakeNext();
+    } finally {
+      stepDown();
     }
+  }
+
+  /**
+   * Ends the turn and wakes the callers. Needs no memory, so that it works when the heap is full.
+   */
+  private void stepDown() {
+    // Empty the group first, because the next leader reuses the list.
+    WriteRequest finished = null;
+    for (int i = group.size() - 1; i >= 0; i--) {
+      group.get(i).next = finished;
+      finished = group.get(i);
+    }
+    gathering.served(group.size());
+    group.clear();
+    busy.set(false);
+    for (; finished != null; finished = finished.next) {
+      finished.finish();
+    }
+    wakeNext();
   }
 
   /** If the first request needs a sync, waits briefly for more writers to share it. */
@@ -155,16 +196,21 @@ final class WriteQueue {
     if (next == null) {
       return;
     }
-    if (next.isVirtual()) {
-      scheduleTurn();
-    } else {
+    if (!next.isVirtual() || scheduleTurn() != null) {
       next.wake();
     }
   }
 
-  private void scheduleTurn() {
-    if (turnScheduled.compareAndSet(false, true)) {
-      scheduler.execute(this::takeScheduledTurn);
+  /** Requests a turn from the scheduler, and returns what it threw, if anything. */
+  private @Nullable Throwable scheduleTurn() {
+    try {
+      if (turnScheduled.compareAndSet(false, true)) {
+        scheduler.execute(this::takeScheduledTurn);
+      }
+      return null;
+    } catch (RuntimeException | Error e) {
+      turnScheduled.set(false);
+      return e;
     }
   }
 

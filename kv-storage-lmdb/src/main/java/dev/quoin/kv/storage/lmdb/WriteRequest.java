@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Durability;
 import java.lang.invoke.MethodHandle;
@@ -16,6 +17,9 @@ final class WriteRequest {
     void check();
 
     void apply(Transaction transaction);
+
+    /** Returns false if the change may use the space that is kept for deletes. */
+    boolean addsData();
   }
 
   private final Thread caller = Thread.currentThread();
@@ -25,7 +29,10 @@ final class WriteRequest {
   private final long bytes;
   private final Durability durability;
   private volatile boolean done;
-  private @Nullable KvException failure;
+  private @Nullable Throwable failure;
+
+  /** The next request of a finished group. The link lets the leader wake all without allocating. */
+  @Nullable WriteRequest next;
 
   private WriteRequest(
       @Nullable Change change, @Nullable Runnable exclusive, long bytes, Durability durability) {
@@ -73,7 +80,8 @@ final class WriteRequest {
     return failure != null;
   }
 
-  void fail(KvException error) {
+  /** Records a failure. Allocates nothing, so that it works when the heap is full. */
+  void fail(Throwable error) {
     failure = error;
   }
 
@@ -98,9 +106,11 @@ final class WriteRequest {
   }
 
   void throwIfFailed() {
-    KvException error = failure;
+    Throwable error = failure;
     if (error != null) {
-      throw error;
+      throw error instanceof KvException known
+          ? known
+          : KvException.inDoubt(ErrorCode.INTERNAL, "write failed: " + error, error);
     }
   }
 

@@ -1,0 +1,201 @@
+package dev.quoin.kv.storage.lmdb;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.spi.storage.Durability;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the gaps in leaf pages into free pages. LMDB merges a page only when it is less than a
+ * quarter full, so deleting every other key frees nothing by itself.
+ *
+ * <p>A step reads the leaves of one branch page. For each run of sparse leaves, one transaction
+ * deletes the entries and puts them back in key order. LMDB then fills the pages, provided that
+ * each put goes to the end of a page. A run therefore never includes the first leaf of its branch,
+ * which LMDB would refill from its right neighbor. Other writes proceed between steps.
+ */
+final class Repacker {
+  private static final Duration DELAY = Duration.ofMillis(200);
+
+  /** Keeps a transaction small enough for the disk reserve. */
+  private static final int MAX_RUN_PAGES = 128;
+
+  private static final int MAX_DEPTH = 32;
+
+  private final Store store;
+  private final LmdbOptions options;
+  private final DiskSpaceGuard space;
+  private final BackgroundTask task;
+
+  /** The number of commits when the last complete background pass started. */
+  private long repackedAt = -1;
+
+  Repacker(Store store, LmdbOptions options, DiskSpaceGuard space) {
+    this.store = store;
+    this.options = options;
+    this.space = space;
+    this.task =
+        new BackgroundTask(
+            options.platform.scheduler(),
+            DELAY,
+            this::runIfChanged,
+            options.listener::backgroundFailed);
+  }
+
+  void runSoon() {
+    task.request();
+  }
+
+  void close() {
+    task.close();
+  }
+
+  private void runIfChanged() {
+    long commits = store.committer().commits();
+    if (commits != repackedAt && !store.committer().isBroken()) {
+      run();
+      repackedAt = commits;
+    }
+  }
+
+  /** Repacks all tables, and throws NO_SPACE if the disk is too full for that. */
+  void run() {
+    for (LmdbTable table : store.tables().all()) {
+      AtomicReference<@Nullable Bytes> next = new AtomicReference<>();
+      for (Bytes at = Bytes.EMPTY; at != null; at = next.get()) {
+        Bytes from = at;
+        store.queue().submit(WriteRequest.exclusive(() -> next.set(step(table, from))));
+      }
+    }
+  }
+
+  /** Repacks the branch that holds {@code from}, and returns the start of the next one, if any. */
+  private @Nullable Bytes step(LmdbTable table, Bytes from) {
+    store.environment().checkOpen();
+    Path path = options.directory.resolve(DataFile.NAME);
+    try (StorageFile file = options.platform.files().open(path, OpenMode.READ)) {
+      MetaPage meta = MetaPage.newest(file);
+      MetaPage.Tree tree = new CommitReader(file, meta).tables().get(table.name());
+      if (tree == null || tree.root() == -1) {
+        return null;
+      }
+      Bytes next = null;
+      Page page = new Page(file, meta, tree.root());
+      for (int depth = 0; page.isBranch() && depth < MAX_DEPTH; depth++) {
+        int index = 1;
+        while (index < page.nodes() && page.key(index).compareTo(from) <= 0) {
+          index++;
+        }
+        Page child = page.child(index - 1);
+        if (!child.isBranch()) {
+          repack(table, page, meta);
+        } else if (index < page.nodes()) {
+          next = page.key(index);
+        }
+        page = child;
+      }
+      return next;
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot read " + path + ": " + e, e);
+    }
+  }
+
+  private void repack(LmdbTable table, Page branch, MetaPage meta) {
+    // Read every leaf before the first commit, after which LMDB may reuse the pages.
+    List<Run> runs = new ArrayList<>();
+    Run run = null;
+    for (int i = 1; i < branch.nodes(); i++) {
+      Page leaf = branch.child(i);
+      if (IntStream.range(0, leaf.nodes()).anyMatch(leaf::overflows)) {
+        run = null; // Moving a large value would need more space than it saves.
+        continue;
+      }
+      if (run == null || run.pages == MAX_RUN_PAGES) {
+        run = new Run(table, meta.pageBytes() - Page.HEADER_BYTES);
+        runs.add(run);
+      }
+      run.add(leaf);
+    }
+    runs.removeIf(each -> !each.isWorthwhile());
+    if (!runs.isEmpty() && store.views().anyOlderThan(meta.transaction() - 2) && space.isShort()) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "not enough disk space to compact "
+              + options.directory
+              + " while an open snapshot or cursor prevents the reuse of pages");
+    }
+    for (Run each : runs) {
+      store
+          .committer()
+          .commit(
+              List.of(
+                  WriteRequest.of(
+                      each, (long) each.packedPages * meta.pageBytes(), Durability.BUFFERED)));
+    }
+  }
+
+  /** The entries of adjacent leaves. */
+  private static final class Run implements WriteRequest.Change {
+    private final LmdbTable table;
+    private final int capacity;
+    private final List<PointWrite> entries = new ArrayList<>();
+    private int pages;
+    private int packedPages = 1;
+    private int lastPageBytes;
+    private int lastEntryBytes;
+
+    Run(LmdbTable table, int capacity) {
+      this.table = table;
+      this.capacity = capacity;
+    }
+
+    void add(Page leaf) {
+      pages++;
+      for (int i = 0; i < leaf.nodes(); i++) {
+        Bytes key = leaf.key(i);
+        Bytes value = leaf.value(i);
+        entries.add(new PointWrite(table, key, Bytes.EMPTY, value));
+        int bytes = Page.entryBytes(key, value);
+        if (lastPageBytes + bytes > capacity) {
+          packedPages++;
+          lastPageBytes = lastEntryBytes; // A split moves the last entry to the new page.
+        }
+        lastPageBytes += bytes;
+        lastEntryBytes = bytes;
+      }
+    }
+
+    boolean isWorthwhile() {
+      return pages - packedPages >= Math.max(2, pages / 5);
+    }
+
+    @Override
+    public void check() {
+      table.checkNotDropped();
+    }
+
+    @Override
+    public boolean addsData() {
+      return false;
+    }
+
+    @Override
+    public void apply(Transaction transaction) {
+      for (int i = entries.size() - 1; i >= 0; i--) {
+        transaction.delete(table, entries.get(i).key());
+      }
+      entries.forEach(entry -> entry.apply(transaction));
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.quoin.kv.storage.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Damage;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LmdbSalvageTest {
+  @TempDir Path dir;
+  private final Map<Bytes, Bytes> written = new HashMap<>();
+  private final List<Damage> findings = new ArrayList<>();
+
+  private Path data;
+
+  @BeforeEach
+  void write() {
+    data = dir.resolve(DataFile.NAME);
+    try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(dir))) {
+      for (int i = 0; i < 200; i++) {
+        Bytes value = EngineFixture.value(i, i % 70 == 0 ? 9000 : 200);
+        written.put(EngineFixture.key(i), value);
+        engine.put(engine.table("t"), EngineFixture.key(i), value, Durability.BUFFERED);
+      }
+    }
+  }
+
+  @Test
+  void anIntactStoreHasNoFindings() {
+    assertThat(salvage()).isEqualTo(written);
+    assertThat(findings).isEmpty();
+  }
+
+  @Test
+  void aDamagedPageHeaderIsReportedAndLosesOnlyThatPage() throws IOException {
+    Set<Long> branches = new HashSet<>();
+    for (long page = 0; page < Files.size(data); page += 4096) {
+      for (int at : new int[] {0, 10, 12, 13, 16, 17, 19}) {
+        flip(data, page + at);
+        long missing = missingFrom(salvage());
+        // A single entry may have a damaged value, which only kv-core's checksum reveals.
+        if (missing > 1) {
+          assertThat(findings).map(Damage::effect).contains(Damage.Effect.LOST);
+        }
+        if (missing > 20) {
+          branches.add(page);
+        }
+        flip(data, page + at);
+      }
+    }
+    assertThat(branches).as("only the root holds more than one leaf's entries").hasSize(1);
+  }
+
+  @Test
+  void aDamagedTransactionIdDoesNotSilentlyUndoTheLastCommit() throws IOException {
+    for (long at : new long[] {146, 4096 + 146}) {
+      flip(data, at);
+      assertDoesNotOpen();
+      assertThat(missingFrom(salvage())).isLessThan(2);
+      assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.LOST);
+      flip(data, at);
+    }
+  }
+
+  private Map<Bytes, Bytes> salvage() {
+    findings.clear();
+    Map<Bytes, Bytes> saved = new HashMap<>();
+    try (StorageEngine engine =
+        new LmdbEngineFactory().openDamaged(dir, Platform.system(), Map.of(), findings::add)) {
+      for (String table : engine.tableNames()) {
+        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
+          while (cursor.next()) {
+            saved.put(cursor.key(), cursor.value());
+          }
+        }
+      }
+      engine.verify();
+    }
+    return saved;
+  }
+
+  private long missingFrom(Map<Bytes, Bytes> saved) {
+    return written.entrySet().stream()
+        .filter(entry -> !entry.getValue().equals(saved.get(entry.getKey())))
+        .count();
+  }
+
+  private void assertDoesNotOpen() {
+    assertThatThrownBy(
+            () ->
+                LmdbEngine.open(LmdbOptions.builder(dir).listener(StorageListener.NONE).build())
+                    .close())
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+  }
+
+  private static void flip(Path file, long at) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(at);
+      int old = open.read();
+      open.seek(at);
+      open.write(old ^ 0x13);
+    }
+  }
+}
