@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -19,8 +18,10 @@ import org.rocksdb.RocksDBException;
  * deletes, for several seconds.
  *
  * <p>A write that adds data is rejected unless the disk has space for the write, for all unflushed
- * data and for a margin. Deletes may use the margin. If another process fills the disk completely,
- * a {@link SpaceReserve} frees enough space to open the store and delete from it.
+ * data, for a margin and for the {@linkplain TreeShape#headroomBytes headroom} that compaction
+ * needs. Deletes may use both, and the {@link SpaceReclaimer} then turns them into free space. If
+ * another process fills the disk completely, a {@link SpaceReserve} frees enough space to open the
+ * store and delete from it.
  */
 final class DiskSpaceGuard {
   private static final int RESERVE_BYTES = 1 << 20;
@@ -50,19 +51,23 @@ final class DiskSpaceGuard {
   private final Clock clock;
   private final @Nullable SpaceReserve reserve;
 
-  /** Supplies the number of memtable bytes that are not yet flushed. */
-  private final LongSupplier unflushed;
+  private final RocksEngine engine;
+  private final RocksOptions options;
+  private volatile TreeShape shape;
+  private volatile boolean keepsHeadroom = true;
 
   /** Bytes writable before the next disk check. Unsynchronized: the margin covers races. */
   private long credit;
 
   private volatile long nextCheckNanos;
 
-  DiskSpaceGuard(RocksOptions options, LongSupplier unflushed) {
+  DiskSpaceGuard(RocksEngine engine, RocksOptions options, TreeShape shape) {
     this.files = options.platform().files();
     this.directory = options.directory();
     this.clock = options.platform().clock();
-    this.unflushed = unflushed;
+    this.engine = engine;
+    this.options = options;
+    this.shape = shape;
     this.nextCheckNanos = clock.nanos();
     try {
       this.reserve = options.readOnly() ? null : new SpaceReserve(files, directory, RESERVE_BYTES);
@@ -117,6 +122,17 @@ final class DiskSpaceGuard {
       return;
     }
     long start = clock.nanos();
+    long usable = usableBytes();
+    if (usable >= MARGIN_BYTES + shape.headroomBytes()) {
+      return;
+    }
+    long headroom = headroom();
+    if (usable < MARGIN_BYTES + headroom) {
+      engine.reclaimer().runSoon();
+    }
+    if (keepsHeadroom && usable < headroom / 2 && engine.reclaimer().isRunning()) {
+      pause(); // Tombstones must not take the space that their compaction needs.
+    }
     try {
       while (usableBytes() < MIN_FREE_BYTES) {
         if (reserve == null || !reserve.giveWay()) {
@@ -145,15 +161,55 @@ final class DiskSpaceGuard {
 
   /** Returns whether the disk has space to flush all memtables and write {@code bytes} more. */
   boolean hasSpaceToFlushAnd(long bytes) {
-    return usableBytes() >= unflushed.getAsLong() + MIN_FREE_BYTES + bytes;
+    return usableBytes() >= engine.unflushedBytes() + MIN_FREE_BYTES + bytes;
+  }
+
+  /** Like {@link #checkSpaceFor}, for administrative work, which may use the headroom. */
+  void checkMarginFor(long bytes) {
+    long needed = MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes;
+    if (usableBytes() < needed) {
+      throw noSpace(needed);
+    }
+  }
+
+  /** Throws NO_SPACE unless a compaction that keeps {@code liveBytes} has space for one step. */
+  void checkSpaceToCompact(long liveBytes) {
+    long needed = MIN_FREE_BYTES + Math.min(liveBytes, shape.stepBytes());
+    if (usableBytes() < needed) {
+      throw noSpace(needed);
+    }
+  }
+
+  /** Lets writes use the headroom, because a replica must apply every committed entry. */
+  void disableHeadroom() {
+    keepsHeadroom = false;
+  }
+
+  /** Returns a new shape if the space for the store has doubled, and otherwise null. */
+  @Nullable TreeShape grownShape() {
+    TreeShape fitting = TreeShape.of(options, usableBytes() + engine.tableFileBytes());
+    return fitting.unitBytes() >= 2 * shape.unitBytes() ? fitting : null;
+  }
+
+  void reshaped(TreeShape grown) {
+    shape = grown;
+  }
+
+  private long headroom() {
+    return Math.min(shape.headroomBytes(), engine.tableFileBytes());
   }
 
   private synchronized void checkDisk(long bytes) {
-    long needed = MARGIN_BYTES + unflushed.getAsLong() + 2 * bytes;
+    long needed =
+        MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes + (keepsHeadroom ? headroom() : 0);
     long usable = usableBytes();
     if (usable < needed) {
       credit = 0;
+      engine.reclaimer().runSoon();
       throw noSpace(needed);
+    }
+    if (grownShape() != null) {
+      engine.reclaimer().reshapeSoon();
     }
     restoreReserve();
     credit = (usable - needed) / 4;
@@ -174,7 +230,7 @@ final class DiskSpaceGuard {
   private KvException noSpace(long needed) {
     return KvException.notApplied(
         ErrorCode.NO_SPACE,
-        "not enough disk space for %s: %s bytes free, %s needed"
+        "not enough disk space for %s: %s bytes free, %s needed; delete entries or free disk space"
             .formatted(directory, usableBytes(), needed));
   }
 

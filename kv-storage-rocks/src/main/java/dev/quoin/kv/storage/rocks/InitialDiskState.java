@@ -9,18 +9,21 @@ import java.nio.file.Path;
  *
  * @param usableBytes the free space on the disk
  * @param logBytes the total size of the write-ahead logs
+ * @param storeBytes the total size of all files
  */
-record InitialDiskState(long usableBytes, long logBytes) {
+record InitialDiskState(long usableBytes, long logBytes, long storeBytes) {
   private static final long AMPLE_BYTES = 1L << 30;
-  private static final long MIN_BUFFER_BYTES = 1 << 20;
-  private static final int FREE_SPACE_DIVISOR = 16;
 
   static InitialDiskState of(FileStore files, Path directory) throws IOException {
     long logs = 0;
     for (Path log : WriteAheadLogs.list(files, directory)) {
       logs += files.size(log);
     }
-    return new InitialDiskState(files.usableBytes(directory), logs);
+    long all = 0;
+    for (Path file : files.list(directory)) {
+      all += files.size(file);
+    }
+    return new InitialDiskState(files.usableBytes(directory), logs, all);
   }
 
   /**
@@ -31,18 +34,16 @@ record InitialDiskState(long usableBytes, long logBytes) {
     return logBytes > 0 && usableBytes < 2 * logBytes;
   }
 
+  /** Returns the size of the logs that recovery keeps instead of flushing them. */
+  long keptLogBytes() {
+    return isTooFullToFlushLogs() ? logBytes : 0;
+  }
+
   boolean hasAmpleSpace() {
     return usableBytes >= AMPLE_BYTES;
   }
 
-  /**
-   * Returns the memtable size for a table. A nearly full disk gets smaller memtables, because after
-   * a disk-full error RocksDB resumes only once the free space reaches that size.
-   */
-  long bufferBytes(long configured) {
-    if (isTooFullToFlushLogs()) {
-      return Math.max(configured, 2 * logBytes);
-    }
-    return Math.min(configured, Math.max(MIN_BUFFER_BYTES, usableBytes / FREE_SPACE_DIVISOR));
+  TreeShape shape(RocksOptions options) {
+    return TreeShape.of(options, usableBytes + storeBytes);
   }
 }

@@ -23,7 +23,7 @@ record LogExtent(long first, long next, long end) {
 
   static final int BLOCK_BYTES = 32 << 10;
 
-  private static final int HEADER_BYTES = 7;
+  static final int HEADER_BYTES = 7;
   private static final int BATCH_HEADER_BYTES = 12;
   private static final int CRC_MASK = 0xa282ead8;
 
@@ -118,12 +118,11 @@ record LogExtent(long first, long next, long end) {
     return new LogExtent(first == NONE ? sequence : first, sequence + batch.getInt(8), newEnd);
   }
 
-  private static ByteBuffer newBlock() {
+  static ByteBuffer newBlock() {
     return ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private static boolean fill(ByteBuffer block, StorageFile log, long blockStart)
-      throws IOException {
+  static boolean fill(ByteBuffer block, StorageFile log, long blockStart) throws IOException {
     block.clear();
     log.read(block, blockStart);
     block.flip();
@@ -131,15 +130,29 @@ record LogExtent(long first, long next, long end) {
   }
 
   /** Returns the payload length of the fragment at {@code offset}, or -1 if it is not intact. */
-  private static int fragmentLength(ByteBuffer block, int offset) {
+  static int fragmentLength(ByteBuffer block, int offset) {
     int length = block.getShort(offset + 4) & 0xffff;
     int type = block.get(offset + 6);
     if (type == 0 || offset + HEADER_BYTES + length > block.limit()) {
       return -1;
     }
+    return checksumError(block, offset, length) == 0 ? length : -1;
+  }
+
+  /** Returns the bits in which a fragment's recorded and actual checksums differ. */
+  static int checksumError(ByteBuffer block, int offset, int length) {
+    return Integer.rotateLeft(block.getInt(offset) - CRC_MASK, 15)
+        ^ checksum(block, offset, length);
+  }
+
+  /** Returns the value that belongs in a fragment's checksum field. */
+  static int maskedChecksum(ByteBuffer block, int offset, int length) {
+    return Integer.rotateRight(checksum(block, offset, length), 15) + CRC_MASK;
+  }
+
+  private static int checksum(ByteBuffer block, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(block.slice(offset + 6, 1 + length));
-    int masked = Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK;
-    return masked == block.getInt(offset) ? length : -1;
+    return (int) crc.getValue();
   }
 }

@@ -1,8 +1,11 @@
 package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.BuiltinComparator;
@@ -12,6 +15,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.DbPath;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -28,38 +32,54 @@ import org.rocksdb.WALRecoveryMode;
  * @param db the database
  * @param handles the column families that existed at opening, including the unused default one
  * @param tableOptions the options for new column families
+ * @param disk the state of the disk at opening
  * @param natives the owner of the database and its options
  */
 record RocksDatabase(
     RocksDB db,
     List<ColumnFamilyHandle> handles,
     ColumnFamilyOptions tableOptions,
+    InitialDiskState disk,
     NativeObjects natives) {
   /** The table format of RocksDB 8.6 and later. Older formats use more memory and check less. */
   private static final int TABLE_FORMAT = 6;
 
-  /** Limits recovery time, even if a rarely written table would otherwise pin old logs. */
-  private static final long MAX_LOG_BYTES = 256L << 20;
-
   private static final int ARENA_BLOCK_BYTES = 128 << 10;
 
-  /** Opens the database, or creates it if {@code fresh}. */
+  /** Enough to replay a log of the smallest entries without a flush. */
+  private static final int MEMTABLE_BYTES_PER_LOG_BYTE = 4;
+
+  /**
+   * Opens the database, or creates it if {@code fresh}.
+   *
+   * @param manifestToPatch the manifest for a {@link PatchedCopy}, or null to read the store itself
+   */
   static RocksDatabase open(
       RocksOptions options,
       boolean fresh,
       RocksResources resources,
       InitialDiskState disk,
-      WriteAheadLogs logs)
-      throws RocksDBException {
+      WriteAheadLogs logs,
+      @Nullable Path manifestToPatch)
+      throws RocksDBException, IOException {
     NativeObjects natives = new NativeObjects();
     boolean opened = false;
     try {
       ColumnFamilyOptions tables = tableOptions(options, resources, disk, natives);
       DBOptions database = databaseOptions(options, fresh, resources, disk, natives);
-      if (options.readOnly() && logs.needRepair()) {
+      if (!logs.damage().isEmpty()) {
+        database.setWalRecoveryMode(WALRecoveryMode.SkipAnyCorruptedRecords);
+      } else if (options.readOnly() && logs.needRepair()) {
         database.setWalFilter(natives.own(new ReplayFilter(logs)));
       }
       String path = options.directory().toString();
+      if (manifestToPatch != null) {
+        PatchedCopy copy = natives.own(new PatchedCopy(options.platform().files()));
+        copy.addManifest(manifestToPatch);
+        copy.addLogs(logs);
+        database.setDbPaths(List.of(new DbPath(options.directory(), Long.MAX_VALUE)));
+        path = copy.directory().toString();
+      }
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (byte[] name : fresh ? List.of(RocksDB.DEFAULT_COLUMN_FAMILY) : families(path)) {
         families.add(new ColumnFamilyDescriptor(name, tables));
@@ -71,7 +91,7 @@ record RocksDatabase(
                   ? RocksDB.openReadOnly(database, path, families, handles)
                   : RocksDB.open(database, path, families, handles));
       opened = true;
-      return new RocksDatabase(db, handles, tables, natives);
+      return new RocksDatabase(db, handles, tables, disk, natives);
     } finally {
       if (!opened) {
         natives.close();
@@ -106,8 +126,8 @@ record RocksDatabase(
         // A database that has disappeared is damaged; do not replace it with an empty one.
         .setCreateIfMissing(fresh)
         .setErrorIfExists(fresh)
-        .setParanoidChecks(true)
-        // Stop replay where LogRepair ended the log. LogRepair has already rejected damage.
+        .setParanoidChecks(options.findings() == null)
+        // Stop replay where LogRepair ended the log.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setAvoidFlushDuringRecovery(disk.isTooFullToFlushLogs())
         // On a nearly full disk, preallocating logs would take space that other files need.
@@ -116,7 +136,7 @@ record RocksDatabase(
         .setMaxBgErrorResumeCount(0)
         // Without a write-ahead log, tables stay consistent only if flushed together.
         .setAtomicFlush(options.externalLog())
-        .setMaxTotalWalSize(MAX_LOG_BYTES)
+        .setMaxTotalWalSize(disk.shape(options).logBytes() + disk.keptLogBytes())
         .setMaxBackgroundJobs(options.backgroundJobs())
         .setMaxOpenFiles(options.maxOpenFiles())
         // Delete obsolete files in the background, not on the thread of their last reader.
@@ -124,7 +144,9 @@ record RocksDatabase(
         .setBytesPerSync(1 << 20)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setKeepLogFileNum(4)
-        .setMaxLogFileSize(4 << 20)
+        .setMaxLogFileSize(disk.shape(options).unitBytes() / 16)
+        // The manifest records every flush and compaction, by default up to 1 GiB.
+        .setMaxManifestFileSize(disk.shape(options).unitBytes() / 4)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
   }
@@ -153,17 +175,19 @@ record RocksDatabase(
         options.compression() == Compression.LZ4
             ? CompressionType.LZ4_COMPRESSION
             : CompressionType.NO_COMPRESSION;
-    return natives
-        .own(new ColumnFamilyOptions())
+    ColumnFamilyOptions table = natives.own(new ColumnFamilyOptions());
+    disk.shape(options).applyTo(table);
+    return table
         .setComparator(BuiltinComparator.BYTEWISE_COMPARATOR)
         .setTableFormatConfig(format)
         .setCompressionType(compression)
         .setBottommostCompressionType(compression)
-        .setWriteBufferSize(disk.bufferBytes(options.tableBufferBytes()))
+        .setWriteBufferSize(
+            table.writeBufferSize() + MEMTABLE_BYTES_PER_LOG_BYTE * disk.keptLogBytes())
         .setMaxWriteBufferNumber(4)
         // A table's first write takes one arena block from the memtable budget. With the default of
         // 1 MiB, a few hundred tables exhaust the budget and every write causes a flush.
-        .setArenaBlockSize(ARENA_BLOCK_BYTES)
+        .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES, disk.shape(options).unitBytes() / 8))
         .setLevelCompactionDynamicLevelBytes(true);
   }
 }

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.EngineLimits;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -56,7 +58,7 @@ public final class RocksEngine implements StorageEngine {
   private final Clock clock;
   private final DiskSpaceGuard space;
   private final RocksMaintenance maintenance;
-  private final TombstoneSweeper sweeper;
+  private final SpaceReclaimer reclaimer;
   private final RocksWriter writer;
   private final RocksSync syncs;
   private final ReadOptions readLatest;
@@ -84,19 +86,27 @@ public final class RocksEngine implements StorageEngine {
     this.openResources = new OpenResources(gate);
     this.syncs = new RocksSync(this, options, db, mark, health);
     this.clock = options.platform().clock();
-    this.space = new DiskSpaceGuard(options, this::unflushedBytes);
+    this.space = new DiskSpaceGuard(this, options, database.disk().shape(options));
     this.writer = new RocksWriter(database, options.externalLog(), health, syncs, space);
     this.readLatest = database.natives().own(new ReadOptions());
     this.tables = new RocksTables(this, database, health, space);
     this.maintenance = new RocksMaintenance(this, options, db, tables, health, syncs, space);
-    this.sweeper = new TombstoneSweeper(this, options, db, tables, maintenance);
+    this.reclaimer = new SpaceReclaimer(this, options, db, tables, maintenance, space);
   }
 
-  private long unflushedBytes() {
+  long unflushedBytes() {
+    return sumOverTables("rocksdb.cur-size-all-mem-tables");
+  }
+
+  long tableFileBytes() {
+    return sumOverTables(RocksMaintenance.LIVE_BYTES);
+  }
+
+  private long sumOverTables(String property) {
     try {
-      return db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+      return db.getAggregatedLongProperty(property);
     } catch (RocksDBException e) {
-      throw health.readFailed("read the memtable size", e);
+      throw health.readFailed("read " + property, e);
     }
   }
 
@@ -154,6 +164,7 @@ public final class RocksEngine implements StorageEngine {
   @Override
   public void disableBackgroundSync() {
     syncs.disableBackgroundSync();
+    space.disableHeadroom();
   }
 
   @Override
@@ -211,6 +222,10 @@ public final class RocksEngine implements StorageEngine {
     RocksTable from = checkOwned(table);
     int ticket = from.enter();
     try {
+      Consumer<Damage> findings = options.findings();
+      if (findings != null && range.equals(ScanRange.all())) {
+        return database.natives().own(new SalvageCursor(from, db, options.directory(), findings));
+      }
       if (snapshot == null) {
         return new RocksCursor(from, db, range, null);
       }
@@ -340,6 +355,7 @@ public final class RocksEngine implements StorageEngine {
   @Override
   public void close() {
     syncs.disableBackgroundSync();
+    reclaimer.close();
     maintenance.cancelCompaction();
     synchronized (closeLock) {
       if (gate.close()) {
@@ -379,13 +395,17 @@ public final class RocksEngine implements StorageEngine {
     gate.checkOpen();
   }
 
+  SpaceReclaimer reclaimer() {
+    return reclaimer;
+  }
+
   Clock clock() {
     return clock;
   }
 
   void onSlowScan(RocksTable table) {
     if (health.isWritable()) {
-      sweeper.sweepSoon(table);
+      reclaimer.sweepSoon(table);
     }
   }
 

@@ -1,14 +1,17 @@
 package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Opens a {@link RocksEngine} from named settings: {@code compression} (none, lz4), {@code
@@ -35,6 +38,18 @@ public final class RocksEngineFactory implements StorageEngineFactory {
     RocksOptions.Builder options =
         RocksOptions.builder(directory).platform(platform).listener(listener);
     return RocksEngine.open(read(settings, options));
+  }
+
+  @Override
+  public StorageEngine openDamaged(
+      Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
+    return RocksEngine.open(
+        read(settings, RocksOptions.builder(directory).platform(platform).salvage(findings)));
+  }
+
+  @Override
+  public boolean recognizes(FileStore files, Path directory) {
+    return files.exists(directory.resolve(Manifest.CURRENT));
   }
 
   @Override

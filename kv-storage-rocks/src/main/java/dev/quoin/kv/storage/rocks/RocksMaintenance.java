@@ -3,24 +3,28 @@ package dev.quoin.kv.storage.rocks;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /**
  * Operations that span all tables: sync, flush, compact, verify and checkpoint. Callers must be
  * inside the engine's gate, except while closing the engine.
  */
 final class RocksMaintenance {
-  private static final String LIVE_BYTES = "rocksdb.live-sst-files-size";
+  static final String LIVE_BYTES = "rocksdb.live-sst-files-size";
 
   /** The file count at which a small table is merged on close; RocksDB's level-0 trigger. */
   private static final int MERGE_FILE_COUNT = 4;
@@ -67,7 +71,7 @@ final class RocksMaintenance {
       syncs.sync();
       return;
     }
-    space.checkSpaceFor(0);
+    space.checkMarginFor(0);
     long start = options.platform().clock().nanos();
     try {
       tables.flush();
@@ -126,13 +130,19 @@ final class RocksMaintenance {
       }
       db.verifyChecksum();
     } catch (RocksDBException e) {
-      throw health.readFailed("verify the table files", e);
+      Consumer<Damage> findings = options.findings();
+      if (findings == null) {
+        throw health.readFailed("verify the table files", e);
+      }
+      // The scans have already reported every entry that this affects.
+      findings.accept(Damage.harmless(String.valueOf(e.getMessage())));
     }
   }
 
   void compact() {
     health.check();
     space.awaitSpaceToDelete();
+    space.checkSpaceToCompact(engine.unflushedBytes());
     try {
       tables.flush();
       long start = options.platform().clock().nanos();
@@ -176,7 +186,7 @@ final class RocksMaintenance {
           ErrorCode.INVALID_ARGUMENT, "checkpoint target " + target + " already exists");
     }
     health.check();
-    space.checkSpaceFor(0);
+    space.checkMarginFor(0);
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(target.toString());
       EngineDirectory.mark(files, target, name, format);
@@ -214,6 +224,7 @@ final class RocksMaintenance {
   /** Compacts a key range of a table. The caller must be inside the table's gate. */
   void compact(RocksTable table, byte @Nullable [] from, byte @Nullable [] to)
       throws RocksDBException {
+    space.checkSpaceToCompact(estimateLiveBytes(table));
     try (CompactRangeOptions all =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -226,11 +237,34 @@ final class RocksMaintenance {
       }
       try {
         db.compactRange(table.handle, from, to, all);
+      } catch (RocksDBException e) {
+        // The Java binding has no code for a compaction that RocksDB rejects as too large for the
+        // disk.
+        if (e.getStatus() == null || e.getStatus().getCode() == Status.Code.Undefined) {
+          throw KvException.notApplied(
+              ErrorCode.NO_SPACE,
+              "not enough disk space to compact " + table + ": " + e.getMessage(),
+              e);
+        }
+        throw e;
       } finally {
         synchronized (compactions) {
           compactions.remove(all);
         }
       }
     }
+  }
+
+  /** Assumes that each tombstone deletes one entry of average size. */
+  private long estimateLiveBytes(RocksTable table) throws RocksDBException {
+    double bytes = 0;
+    long puts = 0;
+    long deletes = 0;
+    for (LiveFileMetaData file : table.files(db)) {
+      bytes += (double) file.size();
+      puts += file.numEntries() - file.numDeletions();
+      deletes += file.numDeletions();
+    }
+    return (long) (bytes * Math.max(0, puts - deletes) / Math.max(1, puts));
   }
 }

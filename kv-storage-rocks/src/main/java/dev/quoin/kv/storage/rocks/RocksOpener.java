@@ -4,10 +4,12 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -20,17 +22,7 @@ final class RocksOpener {
 
   static RocksEngine open(RocksOptions options, String name, int format) {
     FileStore files = options.platform().files();
-    try {
-      if (!options.readOnly()) {
-        DiskSpaceGuard.beforeOpening(files, options.directory());
-      }
-    } catch (IOException e) {
-      throw openFailed(options, e);
-    }
-    EngineDirectory directory =
-        options.readOnly()
-            ? EngineDirectory.openReadOnly(files, options.directory(), name, format)
-            : EngineDirectory.open(files, options.directory(), name, format);
+    EngineDirectory directory = lock(options, name, format);
     boolean opened = false;
     try {
       RocksEngine engine = open(options, directory);
@@ -44,6 +36,24 @@ final class RocksOpener {
         directory.close();
       }
     }
+  }
+
+  private static EngineDirectory lock(RocksOptions options, String name, int format) {
+    FileStore files = options.platform().files();
+    Path path = options.directory();
+    Consumer<Damage> findings = options.findings();
+    if (findings != null) {
+      return EngineDirectory.openDamaged(files, path, new RocksEngineFactory(), format, findings);
+    }
+    if (options.readOnly()) {
+      return EngineDirectory.openReadOnly(files, path, name, format);
+    }
+    try {
+      DiskSpaceGuard.beforeOpening(files, path);
+    } catch (IOException e) {
+      throw openFailed(options, e);
+    }
+    return EngineDirectory.open(files, path, name, format);
   }
 
   private static KvException openFailed(RocksOptions options, IOException e) {
@@ -71,17 +81,22 @@ final class RocksOpener {
       FileStore files = options.platform().files();
       SyncMarker.Content previous = SyncMarker.read(files, options.directory());
       WriteAheadLogs logs = WriteAheadLogs.read(files, options.directory(), previous);
-      logs.damage().forEach(RocksOpener::rejectDamaged);
+      logs.damage().forEach(damage -> report(options, Damage.lost(null, null, damage)));
+      Path toPatch = manifestToPatch(options, logs);
       if (!options.readOnly()) {
         new LogRepair(options).run(logs);
       }
       InitialDiskState disk = InitialDiskState.of(files, options.directory());
-      database = RocksDatabase.open(options, directory.isFresh(), resources, disk, logs);
+      database = RocksDatabase.open(options, directory.isFresh(), resources, disk, logs, toPatch);
       long latest = database.db().getLatestSequenceNumber();
-      if (latest < logs.expected()) {
-        rejectDamaged(
-            "the store in %s was recovered only up to sequence number %s, although it was synced up to %s"
-                .formatted(options.directory(), latest, logs.expected()));
+      if (latest < logs.expected() && logs.damage().isEmpty()) {
+        report(
+            options,
+            Damage.lost(
+                null,
+                null,
+                "the store in %s was recovered only up to sequence number %s, although it was synced up to %s"
+                    .formatted(options.directory(), latest, logs.expected())));
       }
       SyncMarker mark =
           options.readOnly()
@@ -136,8 +151,39 @@ final class RocksOpener {
     return failure;
   }
 
-  private static void rejectDamaged(String damage) {
+  /**
+   * Checks the manifest, and returns it if the store can be read only from a {@link PatchedCopy}.
+   */
+  private static @Nullable Path manifestToPatch(RocksOptions options, WriteAheadLogs logs)
+      throws IOException {
+    FileStore files = options.platform().files();
+    Path current = Manifest.current(files, options.directory());
+    if (current == null) {
+      List<Path> all = Manifest.list(files, options.directory());
+      if (all.isEmpty()) {
+        return null;
+      }
+      String damage = options.directory().resolve(Manifest.CURRENT) + " names no manifest";
+      report(options, all.size() == 1 ? Damage.harmless(damage) : Damage.lost(null, null, damage));
+      return all.get(all.size() - 1);
+    }
+    if (Manifest.hasDamagedByte(files, current)) {
+      report(options, Damage.harmless(current + " has a damaged byte"));
+      return current;
+    }
+    return logs.damage().isEmpty() ? null : current;
+  }
+
+  /** Throws DAMAGED, unless the store is opened for salvage. */
+  private static void report(RocksOptions options, Damage damage) {
+    Consumer<Damage> findings = options.findings();
+    if (findings != null) {
+      findings.accept(damage);
+      return;
+    }
+
     throw KvException.notApplied(
-        ErrorCode.DAMAGED, damage + "; restore the store from a backup, or run kv salvage");
+        ErrorCode.DAMAGED,
+        damage.description() + "; restore the store from a backup, or run kv salvage");
   }
 }

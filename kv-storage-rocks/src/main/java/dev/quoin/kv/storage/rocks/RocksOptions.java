@@ -3,9 +3,11 @@ package dev.quoin.kv.storage.rocks;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
+import dev.quoin.kv.spi.storage.Damage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class RocksOptions {
   private final int backgroundJobs;
   private final boolean readOnly;
   private final Duration syncInterval;
+  private final @Nullable Consumer<Damage> findings;
 
   private RocksOptions(Builder from) {
     directory = from.directory;
@@ -49,8 +52,9 @@ public final class RocksOptions {
     bloomBitsPerKey = from.bloomBitsPerKey;
     maxOpenFiles = from.maxOpenFiles;
     backgroundJobs = from.backgroundJobs;
-    readOnly = from.readOnly;
+    readOnly = from.readOnly || from.findings != null;
     syncInterval = from.syncInterval;
+    findings = from.findings;
   }
 
   /** Returns default options for an engine in {@code directory}, which is created if missing. */
@@ -115,12 +119,18 @@ public final class RocksOptions {
     return syncInterval;
   }
 
+  /** Returns the consumer of damage if the store is opened for salvage, and otherwise null. */
+  @Nullable Consumer<Damage> findings() {
+    return findings;
+  }
+
   /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
     private Platform platform = Platform.system();
     private StorageListener listener = StorageListener.logging();
     private boolean readOnly;
+    private @Nullable Consumer<Damage> findings;
     private Duration syncInterval = Duration.ofSeconds(1);
     private @Nullable RocksResources resources;
     private Compression compression = Compression.LZ4;
@@ -178,7 +188,7 @@ public final class RocksOptions {
 
     /**
      * Sets the size at which a table's memtable is flushed, from 64 KiB to 4 GiB. The engine uses a
-     * smaller size if the disk is nearly full at opening. Default: 64 MiB.
+     * smaller size if it has less than 8 GiB of disk space. Default: 64 MiB.
      */
     public Builder tableBufferBytes(long value) {
       tableBufferBytes = SettingsReader.inRange("tableBufferBytes", value, 64 << 10, 4L << 30);
@@ -230,6 +240,12 @@ public final class RocksOptions {
       SettingsReader.inRange("syncInterval (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
       syncInterval = value;
       return this;
+    }
+
+    /** Makes the engine read-only, and has it report damage and continue instead of failing. */
+    Builder salvage(Consumer<Damage> value) {
+      findings = value;
+      return listener(StorageListener.NONE);
     }
 
     /** Returns options with this builder's current values. */

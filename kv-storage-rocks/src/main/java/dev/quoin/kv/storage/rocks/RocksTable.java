@@ -4,9 +4,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * A table, stored as a column family. Each table has its own {@link CloseGate}, so that a call
@@ -66,6 +71,14 @@ final class RocksTable implements Table {
 
   void leave(int ticket) {
     gate.leave(ticket);
+  }
+
+  /** Returns the table's files. The caller must be inside the gate. */
+  List<LiveFileMetaData> files(RocksDB db) throws RocksDBException {
+    byte[] family = handle.getName();
+    return db.getLiveFilesMetaData().stream()
+        .filter(file -> Arrays.equals(file.columnFamilyName(), family))
+        .toList();
   }
 
   /** Allows writes to this table to use the disk space reserved for deletes. */

@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -104,6 +106,19 @@ final class RocksTables {
     }
   }
 
+  /** Applies a shape to all present and future tables. */
+  synchronized void reshape(TreeShape shape) throws RocksDBException {
+    var changes = MutableColumnFamilyOptions.builder();
+    shape.applyTo(changes);
+    shape.applyTo(database.tableOptions());
+    for (ColumnFamilyHandle handle : handles()) {
+      database.db().setOptions(handle, changes.build());
+    }
+    database
+        .db()
+        .setDBOptions(MutableDBOptions.builder().setMaxTotalWalSize(shape.logBytes()).build());
+  }
+
   /** Closes all tables, waiting for calls in progress. */
   void closeAll() {
     byName.values().forEach(RocksTable::close);
@@ -124,7 +139,7 @@ final class RocksTables {
       return found;
     }
     health.check();
-    space.checkSpaceFor(TABLE_BYTES);
+    space.checkMarginFor(TABLE_BYTES);
     byte[] family = (PREFIX + name).getBytes(StandardCharsets.US_ASCII);
     try {
       ColumnFamilyHandle handle =

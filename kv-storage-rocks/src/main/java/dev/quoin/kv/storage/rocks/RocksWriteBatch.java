@@ -55,9 +55,7 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     RocksEngine.LIMITS.checkBatch(payload + key.length() + length);
     int ticket = target.enter();
     try {
-      if (key.length() + length <= Scratch.BYTES) {
-        putThroughScratch(target, key, head, body);
-      } else {
+      if (key.length() + length > Scratch.BYTES || !putThroughScratch(target, key, head, body)) {
         writes.put(
             target.handle,
             UnsafeBytes.exactArray(key),
@@ -142,9 +140,13 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     natives.close();
   }
 
-  private void putThroughScratch(RocksTable target, Bytes key, Bytes head, Bytes body)
+  /** Adds a put, or returns false if no direct buffer is available. */
+  private boolean putThroughScratch(RocksTable target, Bytes key, Bytes head, Bytes body)
       throws RocksDBException {
     Scratch.Direct scratch = Scratch.acquireDirect();
+    if (scratch == null) {
+      return false;
+    }
     ByteBuffer buffer = scratch.key;
     ByteBuffer value = scratch.value;
     buffer.clear();
@@ -154,8 +156,12 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     int end = buffer.position();
     buffer.limit(key.length()).position(0);
     value.limit(end).position(key.length());
-    writes.put(target.handle, buffer, value);
-    Scratch.releaseDirect(scratch);
+    try {
+      writes.put(target.handle, buffer, value);
+    } finally {
+      Scratch.releaseDirect(scratch);
+    }
+    return true;
   }
 
   private static void append(ByteBuffer buffer, Bytes bytes) {

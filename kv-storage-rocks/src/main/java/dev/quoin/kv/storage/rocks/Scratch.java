@@ -1,6 +1,7 @@
 package dev.quoin.kv.storage.rocks;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ final class Scratch {
       new AtomicReferenceArray<>(STRIPES);
   private static final AtomicReferenceArray<@Nullable Direct> DIRECT =
       new AtomicReferenceArray<>(STRIPES);
+
+  /** Whether each stripe has allocated its direct buffer, which only garbage collection frees. */
+  private static final AtomicIntegerArray ALLOCATED = new AtomicIntegerArray(STRIPES);
 
   private Scratch() {}
 
@@ -42,9 +46,10 @@ final class Scratch {
     }
   }
 
-  static Direct acquireDirect() {
+  /** Returns the stripe's direct buffer, or null if another thread is using it. */
+  static @Nullable Direct acquireDirect() {
     Direct kept = DIRECT.getAndSet(stripe(), null);
-    return kept == null ? new Direct() : kept;
+    return kept == null && ALLOCATED.compareAndSet(stripe(), 0, 1) ? new Direct() : kept;
   }
 
   static void releaseDirect(Direct direct) {

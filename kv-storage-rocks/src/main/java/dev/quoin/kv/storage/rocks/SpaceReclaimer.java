@@ -1,0 +1,166 @@
+package dev.quoin.kv.storage.rocks;
+
+import dev.quoin.kv.spi.runtime.BackgroundTask;
+import dev.quoin.kv.spi.runtime.Closers;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Compacts away tombstones in the background, when the disk is full or they slow down scans.
+ *
+ * <p>RocksDB records a delete as a tombstone, which frees nothing and which a scan has to skip
+ * (about 125 ms per million) until compaction drops it. RocksDB compacts by the size of its levels,
+ * so it leaves the tombstones in a table that receives no more data.
+ */
+final class SpaceReclaimer {
+  /** Lets deletes accumulate, because a run rewrites every file that they touch. */
+  private static final Duration RECLAIM_DELAY = Duration.ofMillis(250);
+
+  /** Minimum time between sweeps, which are futile while an old snapshot pins tombstones. */
+  private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final RocksEngine engine;
+  private final RocksOptions options;
+  private final RocksDB db;
+  private final RocksTables tables;
+  private final RocksMaintenance maintenance;
+  private final DiskSpaceGuard space;
+  private final BackgroundTask reclaim;
+  private final BackgroundTask sweep;
+  private final BackgroundTask reshape;
+  private final AtomicLong nextSweepNanos;
+  private volatile @Nullable RocksTable slowTable;
+  private volatile boolean running;
+
+  private interface Work {
+    void run() throws RocksDBException;
+  }
+
+  SpaceReclaimer(
+      RocksEngine engine,
+      RocksOptions options,
+      RocksDB db,
+      RocksTables tables,
+      RocksMaintenance maintenance,
+      DiskSpaceGuard space) {
+    this.engine = engine;
+    this.options = options;
+    this.db = db;
+    this.tables = tables;
+    this.maintenance = maintenance;
+    this.space = space;
+    this.nextSweepNanos = new AtomicLong(engine.clock().nanos());
+    this.reclaim = task(RECLAIM_DELAY, this::reclaim);
+    this.sweep = task(Duration.ZERO, this::sweep);
+    this.reshape = task(Duration.ZERO, this::reshape);
+  }
+
+  /** Schedules the compaction of all tombstones, because the disk is full. */
+  void runSoon() {
+    reclaim.request();
+  }
+
+  boolean isRunning() {
+    return running;
+  }
+
+  /** Schedules the compaction of a table's files that consist mostly of tombstones. */
+  void sweepSoon(RocksTable table) {
+    long now = engine.clock().nanos();
+    long due = nextSweepNanos.get();
+    if (now - due >= 0 && nextSweepNanos.compareAndSet(due, now + SWEEP_INTERVAL_NANOS)) {
+      slowTable = table;
+      sweep.request();
+    }
+  }
+
+  /** Schedules the change to larger files, because the disk has more space than at opening. */
+  void reshapeSoon() {
+    reshape.request();
+  }
+
+  void close() {
+    reclaim.close();
+    sweep.close();
+    reshape.close();
+  }
+
+  private BackgroundTask task(Duration delay, Work work) {
+    return new BackgroundTask(
+        options.platform().scheduler(),
+        delay,
+        () -> engine.runInGate(() -> run(work)),
+        options.listener()::backgroundFailed);
+  }
+
+  private void run(Work work) {
+    try {
+      if (engine.health().isWritable()) {
+        work.run();
+      }
+    } catch (RocksDBException e) {
+      throw RocksErrors.notApplied("cannot reclaim the disk space of " + engine, e);
+    }
+  }
+
+  private void reclaim() throws RocksDBException {
+    running = true;
+    // One table's lack of space must not stop the others, which may free some.
+    try (Closers steps = new Closers()) {
+      if (space.hasSpaceToFlush()) {
+        tables.flush();
+      }
+      for (RocksTable table : tables.all()) {
+        steps.add(() -> run(() -> compactFiles(table, file -> file.numDeletions() > 0)));
+      }
+    } finally {
+      running = false;
+    }
+  }
+
+  private void sweep() throws RocksDBException {
+    RocksTable table = Objects.requireNonNull(slowTable);
+    tables.flushDeletes(table);
+    compactFiles(
+        table,
+        file ->
+            file.numDeletions() >= RocksTables.MANY_TOMBSTONES
+                && 2 * file.numDeletions() >= file.numEntries());
+  }
+
+  private void reshape() throws RocksDBException {
+    TreeShape grown = space.grownShape();
+    if (grown != null) {
+      tables.reshape(grown);
+      space.reshaped(grown);
+    }
+  }
+
+  private void compactFiles(RocksTable table, Predicate<LiveFileMetaData> wanted)
+      throws RocksDBException {
+    int ticket = table.tryEnter();
+    if (ticket == RocksTable.DROPPED) {
+      return;
+    }
+    try {
+      long pinned = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+      for (LiveFileMetaData file : table.files(db)) {
+        // An earlier step may have consumed the file, and a snapshot may still need its entries.
+        if (wanted.test(file)
+            && (pinned == 0 || file.largestSeqno() <= pinned)
+            && table.files(db).stream().anyMatch(live -> live.fileName().equals(file.fileName()))) {
+          maintenance.compact(table, file.smallestKey(), file.largestKey());
+        }
+      }
+    } finally {
+      table.leave(ticket);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.quoin.kv.storage.rocks;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Damage;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RocksSalvageTest {
+  @TempDir Path dir;
+  private final Map<Bytes, Bytes> written = new HashMap<>();
+  private final List<Damage> findings = new ArrayList<>();
+
+  /** Leaves two overlapping table files, and a log that only the background task has synced. */
+  @BeforeEach
+  void copyARunningStore(@TempDir Path running) throws IOException {
+    VirtualTime time = new VirtualTime(1);
+    Random random = new Random(1);
+    try (RocksEngine engine =
+        RocksEngine.open(
+            RocksOptions.builder(running)
+                .platform(Platform.system().withScheduler(time))
+                .build())) {
+      for (int stride = 1; stride <= 3; stride++) {
+        engine.verify();
+        for (int i = 0; i < 1000; i += stride) {
+          byte[] value = new byte[200];
+          random.nextBytes(value);
+          written.put(utf8("key-" + i), Bytes.copyOf(value));
+          engine.put(engine.table("t"), utf8("key-" + i), Bytes.copyOf(value), Durability.BUFFERED);
+        }
+      }
+      time.advance(Duration.ofSeconds(1));
+      for (Path file : Platform.system().files().list(running)) {
+        try {
+          Files.copy(file, dir.resolve(file.getFileName()));
+        } catch (NoSuchFileException e) {
+          // RocksDB deletes obsolete logs in the background.
+        }
+      }
+    }
+  }
+
+  @AfterEach
+  void noNativeObjectLeaks() {
+    assertThat(NativeObjects.live()).isZero();
+  }
+
+  @Test
+  void anIntactStoreHasNoFindings() {
+    assertThat(salvage()).isEqualTo(written);
+    assertThat(findings).isEmpty();
+  }
+
+  @Test
+  void aDamagedBlockLosesOnlyItsEntries() throws IOException {
+    flip(newest(".sst"), 10);
+    flip(newest(".sst"), 50_000);
+    Map<Bytes, Bytes> saved = salvage();
+    assertThat(missingFrom(saved)).isBetween(2L, 40L);
+    assertRevertedKeysAreNamed(saved);
+  }
+
+  @Test
+  void aMissingFileLeavesTheOthersReadable() throws IOException {
+    Files.delete(newest(".sst"));
+    assertRevertedKeysAreNamed(salvage());
+  }
+
+  @Test
+  void aDamagedLogRecordLosesOnlyItsBatch() throws IOException {
+    Path log = newest(".log");
+    for (long at : new long[] {5, 8, 32_770, Files.size(log) - 1}) {
+      flip(log, at);
+      assertDoesNotOpen();
+      assertThat(missingFrom(salvage())).isOne();
+      assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.LOST);
+      flip(log, at);
+    }
+  }
+
+  @Test
+  void aDamagedByteInTheManifestOrItsPointerLosesNothing() throws IOException {
+    for (Path file : List.of(newest("MANIFEST"), newest("CURRENT"))) {
+      for (long at : new long[] {0, 5, 6, Files.size(file) - 3}) {
+        flip(file, at);
+        assertDoesNotOpen();
+        assertThat(salvage()).isEqualTo(written);
+        assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.HARMLESS);
+        flip(file, at);
+      }
+    }
+  }
+
+  private void assertRevertedKeysAreNamed(Map<Bytes, Bytes> saved) {
+    assertThat(saved.keySet()).isEqualTo(written.keySet());
+    saved.entrySet().removeAll(written.entrySet());
+    assertThat(findings).map(Damage::key).containsAll(saved.keySet());
+    assertThat(findings).map(Damage::effect).contains(Damage.Effect.LOST);
+  }
+
+  private Path newest(String part) throws IOException {
+    return Platform.system().files().list(dir).stream()
+        .filter(file -> file.getFileName().toString().contains(part))
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  private Map<Bytes, Bytes> salvage() {
+    findings.clear();
+    Map<Bytes, Bytes> saved = new HashMap<>();
+    try (StorageEngine engine =
+        new RocksEngineFactory().openDamaged(dir, Platform.system(), Map.of(), findings::add)) {
+      for (String table : engine.tableNames()) {
+        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
+          while (cursor.next()) {
+            saved.put(cursor.key(), cursor.value());
+          }
+        }
+      }
+      engine.verify();
+    }
+    return saved;
+  }
+
+  private long missingFrom(Map<Bytes, Bytes> saved) {
+    return written.entrySet().stream()
+        .filter(entry -> !entry.getValue().equals(saved.get(entry.getKey())))
+        .count();
+  }
+
+  private void assertDoesNotOpen() {
+    assertThatThrownBy(
+            () ->
+                RocksEngine.open(RocksOptions.builder(dir).listener(StorageListener.NONE).build())
+                    .close())
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+  }
+
+  private static void flip(Path file, long at) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(at);
+      int old = open.read();
+      open.seek(at);
+      open.write(old ^ 0x13);
+    }
+  }
+}
