@@ -85,6 +85,16 @@ final class RocksOpener {
       Path toPatch = manifestToPatch(options, logs);
       if (!options.readOnly()) {
         new LogRepair(options).run(logs);
+      } else if (options.findings() != null && logs.needRepair() && logs.damage().isEmpty()) {
+        report(
+            options,
+            new Damage(
+                Damage.Effect.TORN,
+                null,
+                null,
+                "the write-ahead log in "
+                    + options.directory()
+                    + " ends with incomplete, unsynced writes"));
       }
       InitialDiskState disk = InitialDiskState.of(files, options.directory());
       database = RocksDatabase.open(options, directory.isFresh(), resources, disk, logs, toPatch);

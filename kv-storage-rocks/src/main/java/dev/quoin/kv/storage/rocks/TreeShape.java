@@ -36,7 +36,7 @@ record TreeShape(long unitBytes, long bufferBytes) {
 
   /** Returns the limit on all write-ahead logs, which a rarely written table would pin forever. */
   long logBytes() {
-    return 4 * unitBytes;
+    return 4 * Math.min(unitBytes, Math.max(MIN_UNIT_BYTES, bufferBytes));
   }
 
   void applyTo(MutableColumnFamilyOptionsInterface<?> table) {
