@@ -225,7 +225,7 @@ final class Appender {
     synchronized (rollLock) {
       LogFile unused = next;
       if (unused != null) {
-        unused.file.close();
+        unused.close();
       }
     }
   }

@@ -56,7 +56,7 @@ final class LogDirectory {
 
   void initialize() throws IOException {
     FirstFileMarker.write(files, path, nextSequence);
-    create(0, 0, 0).file.close();
+    create(0, 0, 0).close();
     spares.clear();
   }
 
@@ -88,7 +88,7 @@ final class LogDirectory {
       files.syncDirectory(path);
       for (LogFile file : found.values()) {
         if (!chain.contains(file)) {
-          file.file.close();
+          file.close();
           unused.add(file.path());
         }
       }
@@ -98,7 +98,7 @@ final class LogDirectory {
     } finally {
       if (!loaded) {
         for (LogFile file : found.values()) {
-          file.file.close();
+          file.close();
         }
       }
     }
@@ -225,7 +225,7 @@ final class LogDirectory {
   synchronized void retire(List<LogFile> dropped) throws IOException {
     List<Path> paths = new ArrayList<>();
     for (LogFile file : dropped) {
-      file.file.close();
+      file.close();
       paths.add(file.path());
     }
     keepOrDelete(paths);

@@ -1,16 +1,17 @@
 package dev.quoin.kv.storage.mmap.log;
 
 import dev.quoin.kv.spi.runtime.MapFaults;
+import dev.quoin.kv.spi.runtime.MappedRegion;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One use of a log file, from creation until it is dropped. The mapping stays valid afterwards. A
- * late reader cannot mistake the records of a reused file for the old ones, because their positions
- * differ.
+ * One use of a log file, from creation until it is dropped. A late reader finds no record in a
+ * closed file.
  */
 final class LogFile {
   private static final long OPEN_END = Long.MAX_VALUE;
@@ -21,14 +22,33 @@ final class LogFile {
 
   final FileHeader header;
   final StorageFile file;
+  private final MappedRegion region;
   private final ByteBuffer view;
+
+  /** Keeps the file mapped during a read. Recovery is single-threaded, and does not need it. */
+  private final StampedLock mapLock = new StampedLock();
+
+  private boolean closed;
   private volatile long end = OPEN_END;
   private volatile boolean dropped;
 
   LogFile(FileHeader header, StorageFile file) throws IOException {
     this.header = header;
     this.file = file;
-    this.view = file.map(0, Math.toIntExact(header.capacity()));
+    this.region = file.mapRegion(Math.toIntExact(header.capacity()), false);
+    this.view = region.view();
+  }
+
+  /** Unmaps and closes the file, once the reads in progress have returned. */
+  void close() throws IOException {
+    long stamp = mapLock.writeLock();
+    try {
+      closed = true;
+      region.release();
+    } finally {
+      mapLock.unlockWrite(stamp);
+    }
+    file.close();
   }
 
   Path path() {
@@ -100,7 +120,13 @@ final class LogFile {
 
   /** Returns the frame at {@code position}, or {@code null} if there is no valid one. */
   @Nullable Frame read(long position) {
-    Frame frame = Frame.read(view, header.base(), (int) (position - header.base()));
+    Frame frame;
+    long stamp = mapLock.readLock();
+    try {
+      frame = closed ? null : Frame.read(view, header.base(), (int) (position - header.base()));
+    } finally {
+      mapLock.unlockRead(stamp);
+    }
     if (frame == null) {
       MapFaults.surface(); // a failed read must not be mistaken for the end of the log
     }

@@ -310,7 +310,7 @@ public final class MmapLog implements PhysicalLog {
       } finally {
         appender.close();
         for (LogFile file : live.all()) {
-          file.file.close();
+          file.close();
         }
       }
     } catch (IOException e) {

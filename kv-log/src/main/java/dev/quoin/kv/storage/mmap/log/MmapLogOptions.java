@@ -51,7 +51,7 @@ public record MmapLogOptions(
     return new MmapLogOptions(
         directory,
         Platform.system(),
-        StorageListener.NONE,
+        StorageListener.logging(),
         DEFAULT_FILE_BYTES,
         DEFAULT_SPARE_FILES);
   }

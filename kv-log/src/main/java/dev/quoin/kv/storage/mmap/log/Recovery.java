@@ -47,7 +47,7 @@ final class Recovery {
     } finally {
       if (!recovered) {
         for (LogFile file : chain) {
-          file.file.close();
+          file.close();
         }
       }
     }
