@@ -3,6 +3,7 @@ package dev.quoin.kv.cli;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -17,6 +18,8 @@ public final class Main {
   public static void main(String[] arguments) {
     // Make the JDK and libraries format numbers with ASCII digits in every locale.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+    // No application shares this heap.
+    ProcessMemory.setLimitBytes(Runtime.getRuntime().maxMemory() / 5 * 4);
     Terminal terminal = Terminal.ofProcess();
     System.setErr(terminal.err());
     int code;

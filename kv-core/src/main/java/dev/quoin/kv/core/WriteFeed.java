@@ -55,9 +55,7 @@ final class WriteFeed {
   /** {@code now} supplies the hybrid time that decides which entries have expired. */
   WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
     this.group = platform.random().nextLong() >>> 2;
-    this.history =
-        new ChangeHistory(
-            HistoryBudget.defaults(platform.clock()), platform, StoredChange.endOf(0));
+    this.history = new ChangeHistory(HistoryBudget.embedded(), platform, StoredChange.endOf(0));
     this.locks = locks;
     this.revisions = revisions;
     this.now = now;

@@ -47,7 +47,10 @@ public final class CompareEngines {
     for (StorageEngineFactory factory : ServiceLoader.load(StorageEngineFactory.class)) {
       StorageEngine engine =
           factory.open(
-              directory.resolve(factory.name()), Platform.system(), StorageListener.NONE, Map.of());
+              directory.resolve(factory.name()),
+              Platform.system(),
+              StorageListener.logging(),
+              Map.of());
       try (Kv kv = EmbeddedKv.open(engine)) {
         Keyspace keyspace = kv.keyspace("compared");
         Collections.shuffle(records, new Random(1));

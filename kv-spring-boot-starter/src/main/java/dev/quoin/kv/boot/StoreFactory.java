@@ -66,7 +66,10 @@ record StoreFactory(
     try {
       StorageEngine engine =
           factory.open(
-              Path.of(data), Platform.system(), StorageListener.NONE, properties.engineSettings());
+              Path.of(data),
+              Platform.system(),
+              StorageListener.logging(),
+              properties.engineSettings());
       Kv kv =
           EmbeddedKv.open(
               engine,

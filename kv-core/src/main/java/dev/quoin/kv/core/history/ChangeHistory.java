@@ -8,6 +8,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response.Changed;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -60,7 +61,9 @@ public final class ChangeHistory {
   private final Scheduler scheduler;
   private final Clock clock;
   private final AtomicBoolean isNotifyScheduled = new AtomicBoolean();
-  private final AtomicBoolean isTimeoutCheckScheduled = new AtomicBoolean();
+
+  /** Runs while queries wait, so it also makes up for a notification that failed. */
+  private final BackgroundTask timeoutCheck;
 
   // Guarded by this.
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
@@ -90,7 +93,9 @@ public final class ChangeHistory {
     this.clock = platform.clock();
     this.begin = position;
     this.end = position;
-    budget.register(this);
+    this.timeoutCheck =
+        new BackgroundTask(
+            scheduler, TIMEOUT_CHECK_INTERVAL, this::notifyWaiters, ChangeHistory::logFailure);
   }
 
   /** Returns whether writers should record previous values. */
@@ -111,7 +116,9 @@ public final class ChangeHistory {
     boolean isEmpty = block.bytes() == 0;
     boolean isAwaited = false;
     synchronized (this) {
-      end = position;
+      if (closed) {
+        return;
+      }
       if (hasWaiters && !awaitedKeys.isEmpty()) {
         for (StoredChange change : block.changes()) {
           isAwaited |= awaitedKeys.remove(change.changed().key());
@@ -120,12 +127,18 @@ public final class ChangeHistory {
       if (!isEmpty) {
         append(block, position);
       }
+      end = position;
     }
-    budget.evictToLimit();
-    if (isAwaited) {
-      scheduler.execute(this::notifyWaiters);
-    } else if (hasWaiters && !isEmpty) {
-      scheduleNotify();
+    try {
+      budget.evictToLimit();
+      if (isAwaited) {
+        scheduler.execute(this::notifyWaiters);
+      } else if (hasWaiters && !isEmpty) {
+        scheduleNotify();
+      }
+    } catch (OutOfMemoryError | StackOverflowError e) {
+      timeoutCheck.request();
+      logFailure(e);
     }
   }
 
@@ -159,9 +172,16 @@ public final class ChangeHistory {
   }
 
   private void retain(long position, ChangeBlock block) {
+    if (written.isEmpty() && !closed) {
+      budget.register(this); // only now, so that a shared budget does not keep every store alive
+    }
     written.put(position, block);
     bytes += block.bytes();
     budget.add(block.bytes());
+  }
+
+  synchronized int blocks() {
+    return written.size();
   }
 
   synchronized long bytes() {
@@ -316,7 +336,7 @@ public final class ChangeHistory {
         response.complete(new Part(query.group(), end, List.of()));
       }
     } else if (!completeOrEnqueue(response)) {
-      scheduleTimeoutCheck();
+      timeoutCheck.request();
     }
     return response;
   }
@@ -453,18 +473,36 @@ public final class ChangeHistory {
     long from;
     long last;
     List<ChangeBlock> newBlocks;
+    BackgroundTask endWaits;
     synchronized (this) {
+      // Allocate first: once the queries are taken from the list, nothing else would answer them.
       pending = waiting;
-      waiting = new ArrayList<>();
-      hasWaiters = false;
       from = Math.max(begin, waitingFrom);
       last = end;
-      waitingFrom = Long.MAX_VALUE;
       newBlocks =
           pending.size() < MANY_WAITING
               ? List.of()
               : List.copyOf(written.tailMap(from, false).values());
+      endWaits =
+          new BackgroundTask(
+              scheduler,
+              Duration.ZERO,
+              () -> pending.forEach(PendingChanges::stopWaiting),
+              ChangeHistory::logFailure);
+      waiting = new ArrayList<>();
+      hasWaiters = false;
+      waitingFrom = Long.MAX_VALUE;
     }
+    try {
+      answer(pending, from, last, newBlocks);
+    } catch (OutOfMemoryError | StackOverflowError e) {
+      endWaits.request();
+      logFailure(e);
+    }
+  }
+
+  private void answer(
+      List<PendingChanges> pending, long from, long last, List<ChangeBlock> newBlocks) {
     ChangedKeys keys = newBlocks.isEmpty() ? null : new ChangedKeys(newBlocks);
     List<PendingChanges> unaffected = new ArrayList<>(pending.size());
     for (PendingChanges each : pending) {
@@ -486,7 +524,7 @@ public final class ChangeHistory {
       keepWaiting(unaffected, last);
     }
     if (hasWaiters) {
-      scheduleTimeoutCheck();
+      timeoutCheck.request();
     }
   }
 
@@ -503,14 +541,8 @@ public final class ChangeHistory {
     }
   }
 
-  private void scheduleTimeoutCheck() {
-    if (isTimeoutCheckScheduled.compareAndSet(false, true)) {
-      scheduler.schedule(
-          () -> {
-            isTimeoutCheckScheduled.set(false);
-            notifyWaiters();
-          },
-          TIMEOUT_CHECK_INTERVAL);
-    }
+  private static void logFailure(Throwable failure) {
+    System.getLogger(ChangeHistory.class.getName())
+        .log(System.Logger.Level.WARNING, "failed to notify watches; will retry", failure);
   }
 }

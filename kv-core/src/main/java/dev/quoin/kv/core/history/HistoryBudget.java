@@ -2,6 +2,8 @@ package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
@@ -9,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the total memory of a node's change histories. The largest history evicts its oldest
- * changes first, so groups that are rarely written keep theirs. Thread-safe.
+ * Limits the total memory of the change histories of a node, or of all embedded stores of the
+ * process. The limit shrinks as indexes fill {@link ProcessMemory}. The largest history evicts its
+ * oldest changes first, so groups that are rarely written keep theirs. Thread-safe.
  *
  * <p>A node that no watch or backup reads from keeps only what they need to fail over to it.
  */
@@ -25,6 +28,13 @@ public final class HistoryBudget {
 
   /** An eviction frees 1/STEPS of the limit, since finding the largest history is costly. */
   private static final int STEPS = 256;
+
+  /**
+   * Histories keep 1/MAX_SHRINK of their limit, so that watches and locks work with full indexes.
+   */
+  private static final int MAX_SHRINK = 4;
+
+  private static final HistoryBudget EMBEDDED = defaults(Platform.system().clock());
 
   private final long limitBytes;
   private final Clock clock;
@@ -41,6 +51,11 @@ public final class HistoryBudget {
   /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
   public static HistoryBudget defaults(Clock clock) {
     return new HistoryBudget(HeapShare.of(SHARE_OF_HEAP, MAX_BYTES), clock);
+  }
+
+  /** Returns the budget that the embedded stores of this process share. */
+  public static HistoryBudget embedded() {
+    return EMBEDDED;
   }
 
   void register(ChangeHistory history) {
@@ -72,7 +87,9 @@ public final class HistoryBudget {
   }
 
   private long limit(boolean isRead) {
-    return isRead ? limitBytes : Math.min(limitBytes, MAX_UNREAD_BYTES);
+    long limit =
+        Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, ProcessMemory.spareBytes()));
+    return isRead ? limit : Math.min(limit, MAX_UNREAD_BYTES);
   }
 
   void add(long more) {
@@ -87,6 +104,7 @@ public final class HistoryBudget {
     while (evicted && bytes.get() > limit) {
       evicted =
           histories.stream()
+              .filter(history -> history.blocks() > (isRead ? 1 : 0))
               .max(Comparator.comparingLong(ChangeHistory::bytes))
               .map(largest -> largest.evictOldest(limit / STEPS, isRead ? 1 : 0))
               .orElse(false);
