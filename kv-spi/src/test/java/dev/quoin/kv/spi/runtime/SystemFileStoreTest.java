@@ -3,11 +3,14 @@ package dev.quoin.kv.spi.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -266,5 +269,41 @@ class SystemFileStoreTest {
     } finally {
       threads.shutdown();
     }
+  }
+
+  @Test
+  void copyingALockFileKeepsTheOriginalLockedAndTheCopyFree() throws Exception {
+    Path file = directory.resolve("lock");
+    try (AutoCloseable hold = files.lock(file)) {
+      Path copy = Files.copy(file, directory.resolve("copy"));
+      assertThat(attempt(file)).endsWith("is held by process " + ProcessHandle.current().pid());
+      assertThat(attempt(copy)).isEqualTo("held");
+    }
+    assertThat(attempt(file)).isEqualTo("held");
+  }
+
+  @Test
+  void anotherClassLoaderIsRejectedWithoutReleasingThePosixLock() throws Exception {
+    Path file = directory.resolve("lock");
+    URL[] classes = {
+      Platform.class.getProtectionDomain().getCodeSource().getLocation(),
+      KvException.class.getProtectionDomain().getCodeSource().getLocation()
+    };
+    // A shared lock records no owner, so only the POSIX lock keeps the child out.
+    try (AutoCloseable hold = files.lockShared(Files.createFile(file));
+        URLClassLoader loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+      Class<?> platform = loader.loadClass(Platform.class.getName());
+      Object other = platform.getMethod("files").invoke(platform.getMethod("system").invoke(null));
+      assertThatThrownBy(
+              () ->
+                  loader
+                      .loadClass(FileStore.class.getName())
+                      .getMethod("lock", Path.class)
+                      .invoke(other, file))
+          .cause()
+          .isInstanceOf(loader.loadClass(FileInUseException.class.getName()));
+      assertThat(attempt(file)).endsWith("is held by another process");
+    }
+    assertThat(file).isEmptyFile();
   }
 }

@@ -320,7 +320,7 @@ final class CompactionRound {
     if (old.sequenceAt(Address.offset(from)) == copy.sequenceAt(offset)) {
       long address = copy.address(offset);
       table.index.put(hash, address, from);
-      context.delta().append(address);
+      context.delta().append(address, table.id, hash, false);
       context.delta().publish();
       copy.addLive(RecordFormat.size(shape));
       old.addLive(-RecordFormat.size(shape));

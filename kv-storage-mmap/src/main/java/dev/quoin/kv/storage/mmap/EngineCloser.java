@@ -74,8 +74,6 @@ final class EngineCloser {
   }
 
   private void persist(@Nullable Segment unused) throws IOException {
-    parts.overwrites().settleWithLock();
-    View view = parts.merger().current();
     parts.roller().sealAll();
     Segment active = parts.log().active();
     int end = parts.log().end();
@@ -100,6 +98,9 @@ final class EngineCloser {
       parts.files().delete(unused);
     }
 
+    // Only now that the data is durable, because a merge can run out of memory or find damage.
+    parts.overwrites().settleWithLock();
+    View view = parts.merger().current();
     Map<Integer, Node> roots = new TreeMap<>();
     for (MmapTable table : parts.tables().all()) {
       roots.put(table.id, view.root(table.id));

@@ -334,6 +334,7 @@ final class EngineOpener {
             delta,
             listener,
             options.indexMemoryBytes(),
+            manifest.current().seed(),
             view.withSegments(segments.array()));
     merger.current();
     IndexBudget budget =

@@ -191,7 +191,7 @@ final class Writer {
     } else if (previous != 0) {
       index.remove(records.hash(i), previous);
     }
-    delta.append(address);
+    delta.append(address, records.table(i).id, records.hash(i), records.isTombstone(i));
   }
 
   private void enterBatch(RecordBuffer records, Segment segment, int at, BatchInFlight batch) {
@@ -202,7 +202,7 @@ final class Writer {
       long now = records.lookUpAgain(i);
       account(records, i, segment, address);
       records.table(i).index.put(records.hash(i), address, now);
-      delta.append(address);
+      delta.append(address, records.table(i).id, records.hash(i), records.isTombstone(i));
     }
     batchesVisible = Long.MAX_VALUE;
     for (int i = 0; i < records.count(); i++) {

@@ -133,6 +133,20 @@ class UnreadableFileTest {
     succeeds("open", () -> MmapEngine.open(MmapOptions.at(home())).close());
   }
 
+  @Test
+  void aRecordThatIsZeroedBeforeItsMergeIsNotReportedAsMissing() throws IOException {
+    MmapEngine engine = MmapEngine.open(MmapOptions.at(home()));
+    Table table = engine.table("t");
+    for (int i = 0; i < KEYS; i++) {
+      engine.put(table, TestWorld.key(i), value(i), Durability.BUFFERED);
+    }
+    cutSegments();
+    // This extends the file again, so the lost records read as zeros instead of faulting.
+    engine.put(table, TestWorld.key(KEYS), value(KEYS), Durability.BUFFERED);
+    assertThat(succeeds("snapshot", () -> engine.snapshot().close())).isFalse();
+    succeeds("close", engine::close);
+  }
+
   /** All entries, or an exception before one is missing. */
   private static void assertWholeOrFailing(Cursor cursor) {
     try (cursor) {

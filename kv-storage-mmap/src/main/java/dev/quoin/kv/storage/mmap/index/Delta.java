@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.storage.mmap.segment.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,15 @@ public final class Delta {
     return next;
   }
 
+  /**
+   * Appends an address with check bits above it, because its record may be damaged by the time it
+   * is merged.
+   */
+  public void append(long address, int table, long hash, boolean tombstone) {
+    append(address | check(table, hash, tombstone));
+  }
+
+  /** Appends the address of a record that was verified and is about to be merged. */
   public void append(long address) {
     int at = (int) (appended % CHUNK);
     if (at == 0 && appended > 0) {
@@ -45,6 +55,11 @@ public final class Delta {
     }
     last.addresses[at] = address;
     appended++;
+  }
+
+  /** Returns the check bits of a record, which are never all zero. */
+  static long check(int table, long hash, boolean tombstone) {
+    return ((hash ^ table) << 2 | (tombstone ? 1 : 2)) << Address.BITS;
   }
 
   /** Makes the appended addresses visible to the consumer. Call only after a complete batch. */
@@ -61,7 +76,10 @@ public final class Delta {
     return Math.max(0, published - taken);
   }
 
-  /** Removes and returns up to {@code max} addresses that precede position {@code until}. */
+  /**
+   * Removes and returns up to {@code max} addresses, with their check bits, that precede position
+   * {@code until}.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single consumer, under the merger's lock
   long[] take(long until, int max) {
     int count = (int) Math.min(until - taken, max);

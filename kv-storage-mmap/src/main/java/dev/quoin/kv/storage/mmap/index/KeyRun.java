@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.storage.mmap.segment.KeyHash;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.util.Arrays;
@@ -38,6 +39,13 @@ public final class KeyRun {
     addresses[count] = address;
     removals[count] = segment.isTombstone(offset);
     count++;
+  }
+
+  /** Returns the {@link Delta#check} bits of the record that was added last. */
+  long lastCheck(int table, long seed) {
+    int start = keyStart(count - 1);
+    return Delta.check(
+        table, KeyHash.of(keys, start, ends[count - 1] - start, seed), removals[count - 1]);
   }
 
   int keyBytes() {

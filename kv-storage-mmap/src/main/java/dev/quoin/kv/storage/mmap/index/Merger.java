@@ -34,6 +34,7 @@ public final class Merger {
   private final Platform platform;
   private final SegmentSet segments;
   private final Delta delta;
+  private final long seed;
   private final StorageListener listener;
 
   /** Limits the key bytes per slice, because sorting copies the keys into a growing array. */
@@ -57,10 +58,12 @@ public final class Merger {
       Delta delta,
       StorageListener listener,
       long memoryBytes,
+      long seed,
       View first) {
     this.platform = platform;
     this.segments = segments;
     this.delta = delta;
+    this.seed = seed;
     this.listener = listener;
     this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
     this.view = first;
@@ -172,18 +175,18 @@ public final class Merger {
     return next.withPosition(position);
   }
 
-  private static int gather(long[] addresses, Keys keys, Map<Integer, KeyRun> runs) {
+  private int gather(long[] addresses, Keys keys, Map<Integer, KeyRun> runs) {
     int keyBytes = 0;
     KeyRun run = null;
     int runTable = -1;
     // A loop of its own, so that the CPU can overlap its cache misses.
     int[] tables = new int[addresses.length];
     for (int i = 0; i < addresses.length; i++) {
-      tables[i] =
-          RecordFormat.table(keys.segment(addresses[i]).shapeAt(Address.offset(addresses[i])));
+      long address = addresses[i] & Address.MASK;
+      tables[i] = RecordFormat.table(keys.segment(address).shapeAt(Address.offset(address)));
     }
     for (int i = 0; i < addresses.length; i++) {
-      long address = addresses[i];
+      long address = addresses[i] & Address.MASK;
       int table = tables[i];
       if (run == null || table != runTable) {
         run = runs.computeIfAbsent(table, id -> new KeyRun());
@@ -191,6 +194,10 @@ public final class Merger {
       }
       int before = run.keyBytes();
       run.add(keys.segment(address), Address.offset(address), address);
+      if (addresses[i] != address && addresses[i] != (address | run.lastCheck(table, seed))) {
+        throw keys.segment(address)
+            .damaged(Address.offset(address), "the record has changed since it was written");
+      }
       keyBytes += run.keyBytes() - before;
     }
     return keyBytes;

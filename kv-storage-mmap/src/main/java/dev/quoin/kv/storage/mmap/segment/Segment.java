@@ -1,6 +1,7 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.MappedRegion;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -309,6 +310,11 @@ public final class Segment {
       throw damages.at(path, offset, "record header checksum mismatch");
     }
     return record;
+  }
+
+  /** Reports a damaged record, and returns the exception to throw. */
+  public KvException damaged(int offset, String what) {
+    return damages.at(path, offset, what);
   }
 
   /** Writes records at {@code offset}. The segment must not be sealed. */

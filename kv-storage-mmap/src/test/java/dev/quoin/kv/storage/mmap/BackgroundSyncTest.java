@@ -1,0 +1,82 @@
+package dev.quoin.kv.storage.mmap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.fault.FaultyFiles;
+import dev.quoin.kv.tck.fault.FileOperation;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class BackgroundSyncTest {
+  private final CrashableFiles disk = new CrashableFiles();
+  private final FaultyFiles files = new FaultyFiles(disk);
+  private final VirtualTime time = new VirtualTime(1);
+
+  @Test
+  void bufferedWritesSurviveAPowerLossAfterTheInterval() {
+    write(open(Duration.ofSeconds(3)));
+    assertThat(syncsWithin(Duration.ofMillis(2_999))).isZero();
+    assertThat(syncsWithin(Duration.ofMillis(1))).isOne();
+    assertThat(syncsWithin(Duration.ofHours(1))).isZero();
+    assertThat(time.waiting()).as("timers of an idle engine").isZero();
+    try (MmapEngine again = TestWorld.open(disk.afterPowerLoss(1))) {
+      assertThat(TestWorld.contents(again, again.table("t"))).hasSize(20);
+    }
+  }
+
+  @Test
+  void anIntervalOfZeroTurnsItOff() {
+    write(open(Duration.ZERO));
+    assertThat(syncsWithin(Duration.ofHours(1))).isZero();
+  }
+
+  @Test
+  void aReplicaDoesNotSyncInTheBackground() {
+    MmapEngine engine = open(Duration.ofSeconds(1));
+    engine.disableBackgroundSync();
+    write(engine);
+    assertThat(syncsWithin(Duration.ofHours(1))).isZero();
+  }
+
+  @Test
+  void aFailedBackgroundSyncStopsWritesAndIsNotRetried() {
+    MmapEngine engine = open(Duration.ofSeconds(1));
+    write(engine);
+    files.fail(FileOperation.SYNC);
+    assertThat(syncsWithin(Duration.ofHours(1))).isOne();
+    assertThat(time.waiting()).isZero();
+    assertThatThrownBy(() -> write(engine))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR));
+  }
+
+  private MmapEngine open(Duration interval) {
+    MmapEngine engine =
+        MmapEngine.open(
+            TestWorld.options(files, time)
+                .syncInterval(interval)
+                .listener(StorageListener.NONE)
+                .build());
+    time.runAll();
+    return engine;
+  }
+
+  private static void write(MmapEngine engine) {
+    for (int i = 0; i < 20; i++) {
+      engine.put(engine.table("t"), TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+    }
+  }
+
+  private long syncsWithin(Duration duration) {
+    long before = files.count(FileOperation.SYNC);
+    time.advance(duration);
+    return files.count(FileOperation.SYNC) - before;
+  }
+}

@@ -1,0 +1,140 @@
+package dev.quoin.kv.storage.mmap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Table;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs engines in a JVM with a heap of 32 MiB, little direct memory and no explicit collections.
+ */
+class SmallHeapTest {
+  private static final int DELETED_KEYS = 2_000_000;
+
+  @TempDir Path directory;
+
+  @Test
+  void deletedKeysTakeNoMemoryDuringRecovery() throws Exception {
+    run("drain");
+    run("reopen");
+  }
+
+  @Test
+  void enginesShareOneBudgetAndGetBackWhatOthersRelease() throws Exception {
+    run("share");
+  }
+
+  @Test
+  void largeWritesAndClosedEnginesLeaveNoNativeMemory() throws Exception {
+    run("release");
+  }
+
+  private void run(String scenario) throws Exception {
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx32m",
+                "-XX:MaxDirectMemorySize=8m",
+                "-XX:+DisableExplicitGC",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SmallHeapTest.class.getName(),
+                scenario,
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(child.waitFor()).as(output).isZero();
+  }
+
+  public static void main(String[] arguments) {
+    Path home = Path.of(arguments[1]);
+    switch (arguments[0]) {
+      case "drain" -> drain(home);
+      case "reopen" ->
+          assertThat(MmapEngine.open(MmapOptions.at(home)).statistics().entries()).isOne();
+      case "share" -> share(home);
+      case "release" -> release(home);
+      default -> throw new IllegalArgumentException(arguments[0]);
+    }
+  }
+
+  private static void drain(Path home) {
+    MmapEngine engine =
+        MmapEngine.open(MmapOptions.builder(home).compactInBackground(false).build());
+    Table table = engine.table("t");
+    for (int i = 0; i < DELETED_KEYS; i++) {
+      engine.put(table, key(i + 1), Bytes.EMPTY, Durability.BUFFERED);
+      engine.delete(table, key(i), Durability.BUFFERED);
+    }
+  }
+
+  private static void share(Path home) {
+    MmapEngine first = MmapEngine.open(MmapOptions.at(home.resolve("first")));
+    int alone = fill(first);
+    for (int i = 0; i < 5; i++) {
+      assertThat(fill(MmapEngine.open(MmapOptions.at(home.resolve("other" + i)))))
+          .isLessThan(alone / 2);
+    }
+    first.close();
+    first = MmapEngine.open(MmapOptions.at(home.resolve("first")));
+    Table table = first.table("t");
+    for (int i = 0; i < alone; i++) {
+      first.delete(table, key(i), Durability.BUFFERED);
+    }
+    assertThat(fill(MmapEngine.open(MmapOptions.at(home.resolve("last")))))
+        .isGreaterThan(alone / 2);
+  }
+
+  /** Returns the number of keys that fit. */
+  private static int fill(MmapEngine engine) {
+    Table table = engine.table("t");
+    for (int i = 0; ; i++) {
+      try {
+        engine.put(table, key(i), Bytes.EMPTY, Durability.BUFFERED);
+      } catch (KvException e) {
+        assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE);
+        return i;
+      }
+    }
+  }
+
+  private static void release(Path home) {
+    MmapEngine engine = MmapEngine.open(MmapOptions.builder(home).segmentBytes(2 << 20).build());
+    Table table = engine.table("t");
+    Bytes value = TestWorld.value(1, 500_000);
+    for (int i = 0; i < 100; i++) {
+      engine.put(table, key(i % 10), value, Durability.BUFFERED);
+    }
+    Cursor leaked = engine.scan(table, ScanRange.all());
+    engine.compact();
+    assertThat(mappings()).isPositive();
+    engine.close();
+    assertThat(mappings()).isZero();
+    assertThatThrownBy(leaked::next).isInstanceOf(KvException.class);
+  }
+
+  private static long mappings() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("mapped"))
+        .mapToLong(BufferPoolMXBean::getCount)
+        .sum();
+  }
+
+  private static Bytes key(int i) {
+    return Bytes.utf8(Integer.toString(i));
+  }
+}

@@ -1,0 +1,123 @@
+package dev.quoin.kv.storage.mmap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tombstones must go in time, and never while they hide a record. */
+class TombstonesTest {
+  private static final int UNCHANGING = 200;
+
+  private final Map<Bytes, Bytes> model = new TreeMap<>();
+  private CrashableFiles disk = new CrashableFiles();
+  private VirtualTime time = new VirtualTime(1);
+
+  @Test
+  void aQueueBesideSlowlyChangingDataTakesBoundedSpace() {
+    try (MmapEngine engine = open(true)) {
+      fill(engine);
+      for (int round = 0; round < 10; round++) {
+        put(engine, round * 19, 200); // leaves a dead record in an old segment
+        runQueue(engine, 1_000 * (round + 1));
+        time.runAll();
+        assertSmall(engine);
+      }
+    }
+  }
+
+  @Test
+  void aStoreThatHasGrownShrinksWithoutFurtherWrites() {
+    try (MmapEngine engine = open(false)) {
+      fill(engine);
+      runQueue(engine, 1_000);
+      runQueue(engine, 2_000);
+    }
+    try (MmapEngine engine = open(true)) {
+      time.runAll();
+      assertSmall(engine);
+    }
+  }
+
+  @Test
+  void deletesThatFillNoSegmentStillStartACompaction() {
+    try (MmapEngine engine = open(true)) {
+      for (int i = 0; i < 20; i++) {
+        put(engine, i, 3_000);
+      }
+      time.runAll();
+      for (int i = 0; i < 20; i++) {
+        delete(engine, i);
+      }
+      time.runAll();
+      assertThat(engine.statistics().diskBytes()).isLessThan(2 * TestWorld.SEGMENT);
+    }
+  }
+
+  @Test
+  void noDeletedKeyReturnsAfterACrash() {
+    Random random = new Random(TestWorld.seed("tombstones and crashes"));
+    for (int life = 0; life < Seeds.rounds("quoin.mmap.lives", 200); life++) {
+      MmapEngine engine = open(true);
+      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+      for (int i = random.nextInt(800); i > 0; i--) {
+        int key = random.nextInt(1 << (1 + random.nextInt(11))); // low keys change often
+        if (random.nextBoolean()) {
+          delete(engine, key);
+        } else {
+          put(engine, key, random.nextInt(100));
+        }
+        if (random.nextInt(4) == 0) {
+          time.runNext();
+        }
+      }
+      if (random.nextInt(4) == 0) {
+        engine.close();
+      }
+      disk = disk.afterKill();
+      time = new VirtualTime(life);
+    }
+  }
+
+  private MmapEngine open(boolean compacts) {
+    return MmapEngine.open(TestWorld.options(disk, time).compactInBackground(compacts).build());
+  }
+
+  private void fill(MmapEngine engine) {
+    for (int i = 0; i < UNCHANGING; i++) {
+      put(engine, i, 200);
+    }
+  }
+
+  private void runQueue(MmapEngine engine, int from) {
+    for (int i = from; i < from + 1_000; i++) {
+      put(engine, i, 8);
+      delete(engine, i);
+      time.advance(Duration.ofMillis(1));
+    }
+  }
+
+  private void put(MmapEngine engine, int key, int length) {
+    Bytes value = TestWorld.value(key, length);
+    engine.put(engine.table("t"), TestWorld.key(key), value, Durability.BUFFERED);
+    model.put(TestWorld.key(key), value);
+  }
+
+  private void delete(MmapEngine engine, int key) {
+    engine.delete(engine.table("t"), TestWorld.key(key), Durability.BUFFERED);
+    model.remove(TestWorld.key(key));
+  }
+
+  private void assertSmall(MmapEngine engine) {
+    assertThat(engine.statistics().diskBytes()).isLessThan(engine.statistics().liveBytes() * 3 / 2);
+    assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+  }
+}
