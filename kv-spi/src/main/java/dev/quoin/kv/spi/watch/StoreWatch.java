@@ -91,8 +91,10 @@ public final class StoreWatch implements Watch {
 
   /** Buffers the changes in the response to the last poll. */
   void accept(Response.Changes response) {
+    // Computed first, so that running out of memory cannot make the next poll repeat changes.
+    WatchToken reached = fetchedUpTo.after(response);
     buffer.addAll(ToldChanges.of(fetchedUpTo, response));
-    fetchedUpTo = fetchedUpTo.after(response);
+    fetchedUpTo = reached;
     pause = FIRST_PAUSE;
     deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
   }

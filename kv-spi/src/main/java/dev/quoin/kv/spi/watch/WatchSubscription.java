@@ -3,8 +3,8 @@ package dev.quoin.kv.spi.watch;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ final class WatchSubscription implements Flow.Subscription {
   private final Flow.Subscriber<? super Change> subscriber;
   private final Scheduler scheduler;
   private final AtomicLong demand = new AtomicLong();
-  private final SerialTask drainTask;
+  private final BackgroundTask drainTask;
 
   /** Set once onSubscribe has returned. Demand that is signalled earlier must wait until then. */
   private volatile boolean started;
@@ -27,7 +27,7 @@ final class WatchSubscription implements Flow.Subscription {
   private volatile boolean hasInvalidDemand;
   private volatile boolean pausing;
 
-  // Accessed only by the serial task.
+  // Accessed only by the drain task.
   private @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private boolean ended;
 
@@ -36,13 +36,19 @@ final class WatchSubscription implements Flow.Subscription {
     this.watch = watch;
     this.subscriber = subscriber;
     this.scheduler = scheduler;
-    this.drainTask = new SerialTask(scheduler::execute, this::drain);
+    this.drainTask =
+        new BackgroundTask(scheduler, Duration.ZERO, this::drain, WatchSubscription::logFailure);
+  }
+
+  private static void logFailure(Throwable failure) {
+    System.getLogger(WatchSubscription.class.getName())
+        .log(System.Logger.Level.WARNING, "failed to notify the subscriber of a watch", failure);
   }
 
   void begin() {
     subscriber.onSubscribe(this);
     started = true;
-    drainTask.run();
+    drainTask.request();
   }
 
   /** Rejects an additional subscriber in the way that Reactive Streams requires. */
@@ -60,7 +66,7 @@ final class WatchSubscription implements Flow.Subscription {
   }
 
   void wake() {
-    drainTask.run();
+    drainTask.request();
   }
 
   @Override
@@ -70,7 +76,7 @@ final class WatchSubscription implements Flow.Subscription {
     } else {
       demand.accumulateAndGet(count, (now, more) -> now + more < 0 ? Long.MAX_VALUE : now + more);
     }
-    drainTask.run();
+    drainTask.request();
   }
 
   @Override
@@ -99,10 +105,13 @@ final class WatchSubscription implements Flow.Subscription {
         ended = true;
         subscriber.onComplete();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       ended = true;
-      watch.close();
-      subscriber.onError(e);
+      try {
+        watch.close();
+      } finally {
+        subscriber.onError(e);
+      }
     }
   }
 
@@ -118,7 +127,7 @@ final class WatchSubscription implements Flow.Subscription {
     if (response == null) {
       CompletableFuture<Response.Changes> next = watch.sendPoll(StoreWatch.MAX_WAIT);
       pendingPoll = next;
-      var unused = next.whenComplete((changes, failure) -> drainTask.run());
+      var unused = next.whenComplete((changes, failure) -> drainTask.request());
       return;
     }
     try {
@@ -138,6 +147,6 @@ final class WatchSubscription implements Flow.Subscription {
 
   private void resume() {
     pausing = false;
-    drainTask.run();
+    drainTask.request();
   }
 }
