@@ -1,0 +1,146 @@
+package dev.quoin.kv.storage.mmap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.runtime.DiskFullException;
+import dev.quoin.kv.spi.runtime.ForwardingFile;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.StorageFile;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The engine fills a disk that is smaller than one segment. No background task runs. */
+class ReclaimTest {
+  @TempDir Path directory;
+  private final SmallDisk disk = new SmallDisk();
+  private final List<Integer> live = new ArrayList<>();
+  private int written;
+
+  @ParameterizedTest
+  @ValueSource(ints = {30, 1_000})
+  void writesResumeAfterARandomHalfIsDeleted(int valueBytes) {
+    try (MmapEngine engine = open()) {
+      Table table = engine.table("t");
+      fill(engine, valueBytes);
+      int full = live.size();
+      for (int round = 0; round < 2; round++) {
+        Collections.shuffle(live, new Random(round));
+        while (live.size() > full / 2) {
+          engine.delete(table, key(live.remove(live.size() - 1)), Durability.BUFFERED);
+        }
+        fill(engine, valueBytes);
+        assertThat(live.size()).isGreaterThan(full * 9 / 10);
+      }
+      assertThat(engine.statistics().entries()).isEqualTo(live.size());
+      engine.verify();
+    }
+  }
+
+  @Test
+  void compactFailsIfAnotherProgramHasTakenItsRoom() {
+    try (MmapEngine engine = open()) {
+      fill(engine, 1_000);
+      disk.allocated.put(Path.of("other"), disk.usableBytes(directory) - 10_000);
+      assertThatThrownBy(engine::compact)
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE));
+      disk.allocated.remove(Path.of("other"));
+      engine.compact();
+    }
+  }
+
+  private MmapEngine open() {
+    return MmapEngine.open(
+        MmapOptions.builder(directory)
+            .platform(new VirtualTime(1).platform().withFiles(disk))
+            .build());
+  }
+
+  private void fill(MmapEngine engine, int valueBytes) {
+    Table table = engine.table("t");
+    Bytes value = TestWorld.value(1, valueBytes);
+    try {
+      while (true) {
+        engine.put(table, key(written), value, Durability.BUFFERED);
+        live.add(written++);
+      }
+    } catch (KvException e) {
+      assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE);
+      assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    }
+  }
+
+  private static Bytes key(int i) {
+    return Bytes.utf8("event-" + i);
+  }
+
+  /**
+   * A disk of 12 MiB with sparse files, on which a file takes space up to its last written byte.
+   */
+  private static final class SmallDisk extends ForwardingFiles {
+    final Map<Path, Long> allocated = new HashMap<>();
+
+    SmallDisk() {
+      super(Platform.system().files());
+    }
+
+    @Override
+    public long usableBytes(Path path) {
+      return (12 << 20) - allocated.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+      super.delete(path);
+      allocated.remove(path);
+    }
+
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+      super.rename(from, to);
+      allocated.put(to, Objects.requireNonNullElse(allocated.remove(from), 0L));
+    }
+
+    @Override
+    public StorageFile open(Path path, OpenMode mode) throws IOException {
+      return new ForwardingFile(super.open(path, mode)) {
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+          long end = position + source.remaining();
+          if (end - allocated.getOrDefault(path, 0L) > usableBytes(path)) {
+            throw new DiskFullException("no space for " + path);
+          }
+          allocated.merge(path, end, Math::max);
+          super.write(source, position);
+        }
+
+        @Override
+        public void resize(long size) throws IOException {
+          super.resize(size);
+          allocated.computeIfPresent(path, (same, bytes) -> Math.min(bytes, size));
+        }
+      };
+    }
+  }
+}
