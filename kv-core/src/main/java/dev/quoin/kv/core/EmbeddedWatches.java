@@ -7,11 +7,14 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.spi.watch.WatchableStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -54,7 +57,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     CompletableFuture<Response.Changes> response =
         table == null && from != Query.ReadChanges.NOW
             ? part.thenCompose(found -> awaitKeyspace(request, found))
-            : part.thenApply(found -> new Response.Changes(keyspace, List.of(found)));
+            : respond(keyspace, part);
     var unused =
         response.whenComplete(
             (done, failure) -> {
@@ -63,6 +66,44 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
               }
             });
     return response;
+  }
+
+  /**
+   * Wraps a part in a response. A dependent stage would never complete if there was no memory to
+   * record its failure, so this retries instead.
+   */
+  private CompletableFuture<Response.Changes> respond(
+      int keyspace, CompletableFuture<Response.Changes.Part> part) {
+    CompletableFuture<Response.Changes> response = new CompletableFuture<>();
+    Runnable complete =
+        () -> {
+          try {
+            response.complete(new Response.Changes(keyspace, List.of(part.join())));
+          } catch (CompletionException | CancellationException e) {
+            response.completeExceptionally(e);
+          }
+        };
+    BackgroundTask retry =
+        new BackgroundTask(
+            store.options.platform().scheduler(),
+            Duration.ZERO,
+            complete::run,
+            EmbeddedWatches::logFailure);
+    var unused =
+        part.whenComplete(
+            (found, failure) -> {
+              try {
+                complete.run();
+              } catch (Error e) {
+                retry.request();
+              }
+            });
+    return response;
+  }
+
+  private static void logFailure(Throwable failure) {
+    System.getLogger(EmbeddedWatches.class.getName())
+        .log(System.Logger.Level.WARNING, "failed to respond to a watch; will retry", failure);
   }
 
   /** Keeps polling for a missing keyspace. The token advances only while it is still missing. */
