@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -15,6 +16,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.VirtualTime;
@@ -122,6 +124,38 @@ class DamagedLogTest {
   void aTornLastWriteIsNotDamage() throws IOException {
     assertThat(salvaged(damaged(killed(new CrashableFiles(), 9), "value-8.", 8))).hasSize(8);
     assertThat(findings).extracting(Damage::effect).containsExactly(Damage.Effect.TORN);
+  }
+
+  @Test
+  void afterAKillAtAnyPointSalvageAgreesWithRecovery() {
+    boolean finished = false;
+    for (int step = 1; !finished; step++) {
+      CrashableFiles disk = killed(new CrashableFiles(), 1);
+      disk.losePowerAt(disk.operations() + step);
+      try (MmapEngine engine = TestWorld.open(disk)) {
+        for (int i = 0; i < 12; i++) {
+          try (WriteBatch batch = engine.newBatch()) {
+            batch.put(engine.table("t"), TestWorld.key(i), TestWorld.value(i, 900));
+            batch.delete(engine.table("t"), TestWorld.key(i / 3 + 1));
+            engine.write(batch, i % 4 == 0 ? Durability.SYNC : Durability.BUFFERED);
+          }
+          if (i == 7) {
+            engine.compact();
+          }
+        }
+      } catch (KvException e) {
+        assertThat(disk.isLost()).as("%s", e).isTrue();
+      }
+      finished = !disk.isLost();
+      CrashableFiles after = disk.afterKill();
+      Map<Bytes, Bytes> salvaged = salvaged(after);
+      assertThat(findings)
+          .as("step %s", step)
+          .allMatch(found -> found.effect() == Damage.Effect.TORN);
+      try (MmapEngine engine = TestWorld.open(after)) {
+        assertThat(salvaged).isEqualTo(TestWorld.contents(engine, engine.table("t")));
+      }
+    }
   }
 
   @Test
