@@ -25,7 +25,6 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Damage;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.storage.mmap.MmapEngine;
@@ -178,7 +177,6 @@ class RandomDamageTest {
         }
       }
       engine.sync();
-      engine.delete(engine.table("meta"), utf8("filler"), Durability.SYNC);
       if (closed) {
         kv.close();
       }

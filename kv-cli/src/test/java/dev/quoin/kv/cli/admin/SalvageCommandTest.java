@@ -113,7 +113,7 @@ class SalvageCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"mmap"})
+  @ValueSource(strings = {"mmap", "rocks", "lmdb"})
   void salvageKeepsVersionsAndExpiriesDespiteACorruptMarker(String engine) throws IOException {
     load(engine);
     kv.run("put", "session", "x", "--ttl", "1h", "--data", data);
