@@ -85,14 +85,14 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
     progress.end(report.entries());
     ResultPrinter.of(output, terminal().out())
         .result(
-            "saved %s entries in %s keyspaces to %s; %s lost, %s possibly stale, %s unidentified losses"
+            "saved %s entries in %s keyspaces to %s; %s named keys lost, %s unidentified losses, %s keys possibly stale"
                 .formatted(
                     report.entries(),
                     report.keyspaces(),
                     to,
                     report.lost(),
-                    report.stale(),
-                    report.unidentified()),
+                    report.unidentified(),
+                    report.stale()),
             new TreeMap<>(
                 Map.of(
                     "entries", report.entries(),

@@ -120,7 +120,8 @@ class SalvageCommandTest {
     String entries = kv.run("scan", "--data", data, "-w", "json").out();
     Files.writeString(data.resolve(EngineDirectory.MARK), "garbage");
     assertThat(kv.run("verify", "--data", data).code()).isEqualTo(5);
-    assertThat(salvage(saved).out()).contains("saved 101 entries", " 0 lost");
+    assertThat(salvage(saved).out())
+        .contains("saved 101 entries", " 0 named keys lost, 0 unidentified");
     assertThat(kv.run("scan", "--data", saved, "--engine", engine, "-w", "json").out())
         .isEqualTo(entries);
     assertThat(Integer.parseInt(kv.run("ttl", "session", "--data", saved).out().strip()))
