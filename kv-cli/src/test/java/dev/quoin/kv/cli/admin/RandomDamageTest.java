@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -269,7 +270,7 @@ class RandomDamageTest {
           });
     }
 
-    private void read(Keyspace keyspace, TreeMap<Bytes, Entry> entries) {
+    private void read(Keyspace keyspace, NavigableMap<Bytes, Entry> entries) {
       List<Entry> all = List.copyOf(entries.values());
       rightOrDamaged(() -> assertThat(keyspace.scan(Scan.all()).entries()).isEqualTo(all));
       rightOrDamaged(() -> assertThat(keyspace.count(KeyRange.all())).isEqualTo(all.size()));
