@@ -62,7 +62,6 @@ final class Compactor {
   /** Also resumes compaction after a failure. */
   private final BackgroundTask idleCheck;
 
-  private final Runnable firstStep = () -> work(null);
   private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
   private volatile @Nullable CompactionRound round;
   private long began;
@@ -163,7 +162,12 @@ final class Compactor {
   private void wake() {
     requested = true;
     if (!closed && scheduled.compareAndSet(false, true)) {
-      queue.add(firstStep);
+      try {
+        queue.add(() -> work(null));
+      } catch (Error e) {
+        scheduled.set(false);
+        throw e;
+      }
     }
   }
 
