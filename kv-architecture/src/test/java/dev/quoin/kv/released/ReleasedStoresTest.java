@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,7 +127,10 @@ final class ReleasedStoresTest {
         if (release == Release.THIRD) {
           Awaits.until(
               "the quota of orders",
-              () -> kv.admin().describe("n1").containsKey(ClusterStatus.QUOTA_FACT + "orders"));
+              () ->
+                  Stream.of("n1", "n2", "n3")
+                      .map(kv.admin()::describe)
+                      .anyMatch(facts -> facts.containsKey(ClusterStatus.QUOTA_FACT + "orders")));
         }
         for (String name : List.of("default", "orders", "carts")) {
           Path dump = directory.resolve("cluster." + name + ".jsonl");

@@ -13,6 +13,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -110,6 +111,9 @@ final class Aftermath {
           });
     } catch (AssertionError e) {
       keyspace.put(PROBE, PROBE); // Throws if the store has stopped meanwhile, which is allowed.
+      Thread.getAllStackTraces()
+          .forEach(
+              (thread, stack) -> System.err.println(thread.getName() + Arrays.toString(stack)));
       throw e;
     }
   }

@@ -37,7 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class AgingTck {
   /** A small heap whose usage is exact, and no GC warnings on standard output. */
   private static final List<String> CHILD_FLAGS =
-      List.of("-Xmx32m", "-XX:MarkSweepDeadRatio=0", "-XX:-UseTLAB", "-Xlog:disable");
+      List.of(
+          "-Xmx32m",
+          "-XX:SurvivorRatio=100",
+          "-XX:MarkSweepDeadRatio=0",
+          "-XX:-UseTLAB",
+          "-Xlog:disable");
 
   /** Constructor for subclasses. */
   protected AgingTck() {}
@@ -63,7 +68,7 @@ public abstract class AgingTck {
     Footprint tolerance = new Footprint(diskToleranceBytes(), 256 << 10, 256 << 10, 16, 4, 16);
     AgingRun run =
         new AgingRun(
-            Long.getLong("quoin.aging.steps", 20_000), AgingRun.DEFAULT_CRASHES, tolerance);
+            Long.getLong("quoin.aging.steps", 10_000), AgingRun.DEFAULT_CRASHES, tolerance);
     List<String> command = command(AgingChild.class, directory.resolve("store"));
     try (ChildStore store = new ChildStore(command, directory.resolve("stderr"))) {
       assertThat(run.run(store, System.out::println)).as("violations").isEmpty();

@@ -20,19 +20,20 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process in which {@link AgingTck} exhausts the heap. It fills the heap, then frees a little
- * more before each batch, so that successive batches fail further along the write path. Background
- * tasks run on real threads meanwhile. Finally it prints its ledger and waits to be killed.
+ * The process in which {@link AgingTck} exhausts the heap. It frees memory after a batch has failed
+ * and takes some back after one has succeeded, so that batches run out of memory late in the write
+ * path. Background tasks run on real threads meanwhile. Finally it prints its ledger and waits to
+ * be killed.
  */
 final class FullHeapChild {
   private static final int KEYS_PER_BATCH = 200;
-  private static final int CRUMB_BYTES = 128;
-  private static final int CRUMBS = 2048;
+  private static final int CRUMB_BYTES = 1024;
+  private static final int CRUMBS = 1024;
 
   private final BatchLedger ledger = new BatchLedger(KEYS_PER_BATCH);
 
   /** Begins with the crumbs, which are freed gradually. */
-  private final @Nullable Object[] ballast = new Object[2 * CRUMBS];
+  private final @Nullable Object[] ballast = new Object[4 * CRUMBS];
 
   private int failures;
 
@@ -84,19 +85,32 @@ final class FullHeapChild {
   }
 
   private void writeWithFullHeap(Runnable[] writes, SplittableRandom random) {
-    int[] crumbs = random.ints(writes.length, 1, 128).toArray();
-    // Resolves the classes that this method needs, because that takes memory too.
-    Arrays.fill(ballast, List.of(KvException.class, OutOfMemoryError.class, Outcome.NOT_APPLIED));
+    int minStep = random.nextInt(8, 32);
+    // Resolves the classes that are needed with a full heap, because that takes memory too.
+    ballast[CRUMBS] =
+        List.of(
+            KvException.class,
+            OutOfMemoryError.class,
+            InternalError.class,
+            Math.class,
+            Outcome.NOT_APPLIED);
     try {
       fillHeap();
-      int freed = 0;
+      int free = CRUMBS / 16;
+      int step = free;
       for (int group = 0; group < writes.length; group++) {
+        leaveFree(free);
         try {
           ledger.write(group, writes[group]);
-        } catch (OutOfMemoryError | KvException e) {
+          if (free == 0) {
+            fillHeap(); // The store has released memory, such as its history.
+          }
+          step = Math.max(step / 2, minStep);
+          free = Math.max(0, free - step);
+        } catch (OutOfMemoryError | InternalError | KvException e) {
+          // The JDK wraps the error in an InternalError if it occurs while a lambda is linked.
           failures++;
-          freed += crumbs[group];
-          Arrays.fill(ballast, 0, freed, null);
+          free = Math.min(CRUMBS, free + step);
         }
       }
     } finally {
@@ -104,10 +118,24 @@ final class FullHeapChild {
     }
   }
 
+  private void leaveFree(int crumbs) {
+    Arrays.fill(ballast, 0, crumbs, null);
+    try {
+      for (int i = CRUMBS - 1; i >= crumbs; i--) {
+        if (ballast[i] == null) {
+          ballast[i] = new byte[CRUMB_BYTES];
+        }
+      }
+    } catch (OutOfMemoryError e) {
+      // The store has taken the memory, so the heap is full already.
+    }
+  }
+
   private void fillHeap() {
-    int used = 0;
-    while (used < CRUMBS) {
-      ballast[used++] = new byte[CRUMB_BYTES];
+    leaveFree(0);
+    int used = CRUMBS;
+    while (used < ballast.length && ballast[used] != null) {
+      used++;
     }
     for (int size = 64 << 10; size >= CRUMB_BYTES && used < ballast.length; ) {
       try {
