@@ -74,14 +74,22 @@ final class Aftermath {
     await(
         "the watch to deliver every change or to fail",
         () -> mirror.hasEnded() || mirror.entries().equals(contents));
-    if (mirror.hasEnded()) {
-      mirror = WatchMirror.of(keyspace);
-    }
   }
 
   private void checkExpiry() throws Exception {
-    keyspace.put(PROBE, PROBE, PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(1)));
-    await("the watch to deliver an expiry", () -> !mirror.entries().containsKey(PROBE));
+    PutOptions expiring = PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(1));
+    keyspace.put(PROBE, PROBE, expiring);
+    await(
+        "a watch to deliver an expiry",
+        () -> {
+          // Even a new watch may fail, until the store has repaired its history.
+          if (mirror.hasEnded()) {
+            keyspace.put(PROBE, PROBE);
+            mirror = WatchMirror.of(keyspace);
+            keyspace.put(PROBE, PROBE, expiring);
+          }
+          return !mirror.entries().containsKey(PROBE);
+        });
   }
 
   private void checkCompaction(LongSupplier fileBytes) throws Exception {

@@ -84,10 +84,12 @@ public abstract class AgingTck {
   @Test
   void survivesBriefHeapExhaustion(@TempDir(factory = MemoryDirectories.class) Path directory) {
     Path store = directory.resolve("store");
+    int rounds = Seeds.rounds("quoin.heap.rounds", 2);
     BatchLedger ledger;
     try (ChildJvm child =
-        ChildJvm.start(command(FullHeapChild.class, store), directory.resolve("stderr"))) {
-      child.send(Seeds.next("heap exhaustion") + " " + Seeds.rounds("quoin.heap.rounds", 2));
+        ChildJvm.start(
+            command(FullHeapChild.class, store), directory.resolve("stderr"), 200L * rounds)) {
+      child.send(Seeds.next("heap exhaustion") + " " + rounds);
       ledger = BatchLedger.parse(child.receive());
     }
     try (Kv kv = open(store, Platform.system())) {

@@ -48,7 +48,7 @@ final class ChildJvm implements AutoCloseable {
    */
   static ChildJvm startToKill(
       List<String> before, Class<?> main, List<String> arguments, Path errors) {
-    return start(command(before, flagsWithoutCoverage(), main, arguments), errors);
+    return start(command(before, flagsWithoutCoverage(), main, arguments), errors, TIMEOUT_SECONDS);
   }
 
   /** Returns the command line of a child without a coverage agent, and with additional flags. */
@@ -63,7 +63,7 @@ final class ChildJvm implements AutoCloseable {
 
   /** Starts a process that exits on its own. See {@link #startToKill} for the parameters. */
   static ChildJvm start(List<String> before, Class<?> main, List<String> arguments, Path errors) {
-    return start(command(before, flags(), main, arguments), errors);
+    return start(command(before, flags(), main, arguments), errors, TIMEOUT_SECONDS);
   }
 
   private static Stream<String> flags() {
@@ -84,11 +84,11 @@ final class ChildJvm implements AutoCloseable {
     return command;
   }
 
-  static ChildJvm start(List<String> command, Path errors) {
+  static ChildJvm start(List<String> command, Path errors, long timeoutSeconds) {
     try {
       Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
       ChildJvm child = new ChildJvm(process, errors);
-      child.killAfterTimeout();
+      child.killAfterTimeout(timeoutSeconds);
       return child;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -96,12 +96,12 @@ final class ChildJvm implements AutoCloseable {
   }
 
   /** Kills the process after the timeout, so that a hung child cannot block the test forever. */
-  private void killAfterTimeout() {
+  private void killAfterTimeout(long seconds) {
     Thread watch =
         new Thread(
             () -> {
               try {
-                if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
                   hung = true;
                   process.toHandle().destroyForcibly();
                 }

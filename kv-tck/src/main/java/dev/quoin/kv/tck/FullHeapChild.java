@@ -30,6 +30,9 @@ final class FullHeapChild {
   private static final int CRUMB_BYTES = 1024;
   private static final int CRUMBS = 1024;
 
+  /** Limits a round, because nearly every allocation in it causes a full collection. */
+  private static final long FULL_NANOS = 2_000_000_000L;
+
   private final BatchLedger ledger = new BatchLedger(KEYS_PER_BATCH);
 
   /** Begins with the crumbs, which are freed gradually. */
@@ -95,6 +98,7 @@ final class FullHeapChild {
             Math.class,
             Outcome.NOT_APPLIED);
     try {
+      long began = System.nanoTime();
       fillHeap();
       int free = CRUMBS / 16;
       int step = free;
@@ -111,6 +115,9 @@ final class FullHeapChild {
           // The JDK wraps the error in an InternalError if it occurs while a lambda is linked.
           failures++;
           free = Math.min(CRUMBS, free + step);
+          if (System.nanoTime() - began > FULL_NANOS) {
+            return;
+          }
         }
       }
     } finally {
