@@ -203,6 +203,13 @@ final class DiskSpaceGuard {
     long needed =
         MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes + (keepsHeadroom ? headroom() : 0);
     long usable = usableBytes();
+    if (keepsHeadroom
+        && usable >= needed
+        && usable < Math.min(PLENTY_BYTES, needed + engine.tableFileBytes())) {
+      // When writes outrun compaction, its next step is larger than usual.
+      needed += Math.max(0, engine.backlogBytes() - shape.stepBytes());
+    }
+
     if (usable < needed) {
       credit = 0;
       engine.reclaimer().runSoon();

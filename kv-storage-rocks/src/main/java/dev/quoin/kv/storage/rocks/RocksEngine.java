@@ -98,6 +98,10 @@ public final class RocksEngine implements StorageEngine {
     return sumOverTables("rocksdb.cur-size-all-mem-tables");
   }
 
+  long backlogBytes() {
+    return tables.backlogBytes();
+  }
+
   long tableFileBytes() {
     return sumOverTables(RocksMaintenance.LIVE_BYTES);
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,8 +14,10 @@ import java.util.regex.Pattern;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -104,6 +107,33 @@ final class RocksTables {
             > MANY_TOMBSTONES) {
       flush();
     }
+  }
+
+  /** Returns the largest input of a level-0 compaction, which RocksDB cannot split into steps. */
+  long backlogBytes() {
+    RocksDB db = database.db();
+    Map<String, Long> backlogs = new HashMap<>();
+    Map<String, Long> baseLevels = new HashMap<>();
+    for (RocksTable table : all()) {
+      int ticket = table.tryEnter();
+      if (ticket != RocksTable.DROPPED) {
+        try {
+          baseLevels.put(
+              PREFIX + table.name(), db.getLongProperty(table.handle, "rocksdb.base-level"));
+        } catch (RocksDBException e) {
+          throw health.readFailed("read the levels of " + table, e);
+        } finally {
+          table.leave(ticket);
+        }
+      }
+    }
+    for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+      String family = new String(file.columnFamilyName(), StandardCharsets.US_ASCII);
+      if (file.level() <= baseLevels.getOrDefault(family, -1L)) {
+        backlogs.merge(family, file.size(), Long::sum);
+      }
+    }
+    return backlogs.values().stream().reduce(0L, Math::max);
   }
 
   /** Applies a shape to all present and future tables. */

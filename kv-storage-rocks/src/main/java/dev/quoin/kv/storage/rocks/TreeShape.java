@@ -44,9 +44,10 @@ record TreeShape(long unitBytes, long bufferBytes) {
     table.setWriteBufferSize(bufferBytes);
     table.setTargetFileSizeBase(unitBytes);
     table.setMaxBytesForLevelBase(4 * unitBytes);
-    table.setMaxCompactionBytes(stepBytes());
-    // All of level 0 is compacted at once, so it must not outgrow a small disk's headroom.
-    table.setLevel0SlowdownWritesTrigger(small ? 8 : 20);
-    table.setLevel0StopWritesTrigger(small ? 8 : 36);
+    table.setMaxCompactionBytes(stepBytes() / 2); // RocksDB widens a step to twice this.
+    // On a small disk, slow writers down early but never stop them: they would wait forever for a
+    // compaction that lacks space.
+    table.setLevel0SlowdownWritesTrigger(small ? 12 : 20);
+    table.setLevel0StopWritesTrigger(small ? 1 << 20 : 36);
   }
 }
