@@ -85,7 +85,7 @@ class RocksReclaimTest {
     assertThatThrownBy(engine::compact)
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE));
-    diskBytes += 7 << 20;
+    diskBytes = 16 << 20;
     engine.compact();
   }
 
