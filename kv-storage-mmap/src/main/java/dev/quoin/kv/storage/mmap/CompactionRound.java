@@ -63,6 +63,10 @@ final class CompactionRound {
   private Phase phase;
   private int outputIndex;
   private int retired;
+
+/** The victim that is being read. */
+private @Nullable Segment source;
+
   private int switchOffset = SegmentHeader.BYTES;
 
   private enum Phase {
@@ -120,6 +124,9 @@ final class CompactionRound {
     return victims;
   }
 
+/** Returns the victims that may have caused the failure of a step. */
+List<Segment> suspects() { return source == null ? victims : List.of(source); }
+
   long written() {
     return output.written();
   }
@@ -176,7 +183,7 @@ final class CompactionRound {
       }
       Segment segment = view.keys().segment(address);
       if (victimSet.contains(segment)) {
-        output.append(segment.read(Address.offset(address)));
+        source = segment; output.append(segment.read(Address.offset(address)));
       }
     }
   }
@@ -201,7 +208,7 @@ final class CompactionRound {
         phase = Phase.INSTALL;
         return;
       }
-      Segment victim = victims.get(victimIndex);
+      Segment victim = victims.get(victimIndex); source = victim;
       if (victim.tombstones() == 0
           || victim.lastSequence() <= droppableSequence
           || tombstoneOffset >= victim.limit()) {
@@ -232,7 +239,7 @@ final class CompactionRound {
   }
 
   private void install() throws IOException {
-    output.finish();
+    source = null; output.finish();
     context.syncer().syncTo(context.log().appended());
     output.segments().forEach(context.segments()::add);
     context

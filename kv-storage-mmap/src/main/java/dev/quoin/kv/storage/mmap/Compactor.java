@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import java.util.Map;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class Compactor {
   private static final Duration PAUSE = Duration.ofNanos(500_000);
 
+/** A damaged segment pins tombstones, and may be compactable once its bad entry is deleted. */
+private static final Duration DAMAGE_RETRY_DELAY = Duration.ofMinutes(1);
+
   /** A throttled writer runs one step per this many bytes; a step usually frees much more. */
   private static final long BYTES_PER_WRITER_STEP = 64 << 10;
 
@@ -62,7 +66,11 @@ final class Compactor {
   /** Also resumes compaction after a failure. */
   private final BackgroundTask idleCheck;
 
-  private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
+  
+
+/** When the compaction of a segment last failed because of its content. */
+private final Map<Segment, Long> damaged = new ConcurrentHashMap<>();
+
   private volatile @Nullable CompactionRound round;
   private long began;
 
@@ -143,7 +151,7 @@ final class Compactor {
   private void onIdleCheck() throws IOException {
     idle = idleDetector.checkIdle();
     deleteSpares(idle ? 0 : SpareSegments.MAX);
-    context.leakDetector().check();
+    context.leakDetector().check(); damaged.values().removeIf(at -> platform.clock().nanos() - at > DAMAGE_RETRY_DELAY.toNanos());
     maybeCompact();
   }
 
@@ -293,10 +301,6 @@ final class Compactor {
    * Starts reclaiming the space of a dropped table. If the disk is nearly full, first seals the
    * active segment, because only sealed segments are compacted.
    */
-  /**
-   * Starts reclaiming the space of a dropped table. If the disk is nearly full, first seals the
-   * active segment, because only sealed segments are compacted.
-   */
   void tableDropped() throws IOException {
     if (platform.files().usableBytes(options.directory()) < 2L * context.segmentBytes()) {
       try {
@@ -396,7 +400,7 @@ final class Compactor {
       current.abort();
       scheduleIdleCheck();
       if (isPermanent(e)) {
-        damaged.addAll(current.victims()); // skip these segments until the engine is reopened
+        current.suspects().forEach(segment -> damaged.put(segment, platform.clock().nanos()));
       }
       if (current.isAborted() ? !current.step() : isPermanent(e)) {
         round = null;
@@ -428,7 +432,7 @@ final class Compactor {
     long otherBytes = 0;
     long otherBirth = Long.MAX_VALUE;
     for (Segment segment : context.segments().all()) {
-      if (sealedIds.contains(segment.id) && !damaged.contains(segment)) {
+      if (sealedIds.contains(segment.id) && !damaged.containsKey(segment)) {
         sealed.add(segment);
       } else {
         otherBytes += segment.limit() < segment.capacity() ? segment.limit() : 0;

@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import dev.quoin.kv.tck.Awaits;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -309,4 +311,14 @@ class CompactionTest {
       engine.verify();
     }
   }
+
+@Test void aCheckpointThatWaitsForACompactionMissesNoKey() throws Exception {
+Path copy = dir.resolve("copy"); CompletableFuture<Void> inRound = new CompletableFuture<>();
+StorageListener listener = new StorageListener() { @Override public void compactionStarted(long bytes) { inRound.complete(null); } };
+try (MmapEngine engine = MmapEngine.open(MmapOptions.builder(dir.resolve("store")).compactInBackground(false).listener(listener).build())) {
+ Table table = engine.table("t"); engine.put(table, TestWorld.key(1), TestWorld.key(1), Durability.SYNC);
+ Thread checkpoint = new Thread(() -> engine.checkpoint(copy));
+ CompletableFuture<Void> overwritten = inRound.thenRun(() -> { checkpoint.start(); Awaits.until("the checkpoint to wait", () -> checkpoint.getState() == Thread.State.WAITING); engine.put(table, TestWorld.key(1), TestWorld.key(2), Durability.SYNC); });
+ engine.compact(); checkpoint.join(); assertThat(overwritten).isCompleted(); }
+try (MmapEngine engine = MmapEngine.open(MmapOptions.at(copy))) { assertThat(engine.get(engine.table("t"), TestWorld.key(1))).isEqualTo(TestWorld.key(2)); } }
 }

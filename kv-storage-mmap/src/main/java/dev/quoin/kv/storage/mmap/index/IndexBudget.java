@@ -114,6 +114,6 @@ public final class IndexBudget {
             limit,
             limit == ownLimit
                 ? ""
-                : ", which is what other stores leave of the process's memory budget");
+                : " within the memory budget of the process");
   }
 }

@@ -231,7 +231,7 @@ public final class SegmentFiles {
   /** Unmaps and deletes a segment that has no readers. Idempotent. */
   public void delete(Segment segment) throws IOException {
     segment.release();
-    if (files.exists(segment.path) && !(segment.isShared() && files.hasOtherNames(segment.path))) {
+    if (files.exists(segment.path) && !files.hasOtherNames(segment.path)) {
       // Truncation frees the space even if the file store leaves its mappings to the garbage
       // collector.
       try (StorageFile file = files.open(segment.path, OpenMode.WRITE)) {
