@@ -171,6 +171,17 @@ class ExpiriesTest {
   }
 
   @Test
+  void theSearchForStaleRecordsOvertakesALongQueue() {
+    Keyspace jobs = kv.keyspace("jobs");
+    int live = 60_000;
+    for (int i = 1_000_000; i < 1_000_000 + 6 * live; i++) {
+      jobs.put(utf8("job" + i), VALUE, HOUR);
+      jobs.delete(utf8("job" + (i - live)));
+    }
+    assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(3 * live);
+  }
+
+  @Test
   void aReopenedStoreRemovesStaleRecordsBehindLiveOnes() {
     Keyspace users = kv.keyspace("users");
     for (int i = 0; i < 10_000; i++) {

@@ -22,20 +22,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Like an incremental garbage collector, the search cycles through the index at a pace set by
  * allocation. Passing a live record costs credit, which is earned by records added to the index, by
- * stale records found, and by time. One pass thus takes about two additions per live record, which
- * bounds the stale records, while an index without any costs one read per two additions.
+ * stale records found, and by time. The search passes three live records for every two that are
+ * added. It must outrun the writers, or it would trail the end of a queue forever. One pass thus
+ * takes at most two additions per live record, which bounds the stale records.
  *
  * <p>Not thread-safe.
  */
 public final class StaleRecords {
-  /** The price of passing a live record. An added record earns 1. */
+  /** The price of passing a live record. */
   private static final int LIVE_COST = 2;
+
+  private static final int ADDED_REWARD = 3;
 
   /** Lets the search pay for itself wherever a fifth of the records are stale. */
   private static final int STALE_REWARD = 4 * LIVE_COST;
 
   /** The price of starting a pass, which on some engines must skip the last pass's tombstones. */
-  private static final int PASS_COST = 32_768;
+  private static final int PASS_COST = 32_768 * ADDED_REWARD;
 
   private static final int CREDIT_PER_PERIOD = 256 * LIVE_COST;
 
@@ -55,7 +58,7 @@ public final class StaleRecords {
 
   /** Reports that records were added to the index. */
   public void added(long records) {
-    credit += records;
+    credit += ADDED_REWARD * records;
   }
 
   /** Reports that an {@link ExpirySweep#PERIOD} has passed. */
