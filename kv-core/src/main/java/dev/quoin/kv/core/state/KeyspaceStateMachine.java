@@ -172,6 +172,21 @@ public final class KeyspaceStateMachine {
     return new KeyspaceStateMachine(engine, durability);
   }
 
+  /**
+   * Removes the empty tables that dropped keyspaces leave. No other thread may be using the engine.
+   */
+  public void dropEmptyTables() {
+    try {
+      tables.dropEmpty();
+    } catch (KvException e) {
+      System.getLogger(KeyspaceStateMachine.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot remove empty tables; will retry at the next start",
+              e);
+    }
+  }
+
   /** Returns the index of the last applied log entry, or 0. */
   public long appliedIndex() {
     return appliedIndex;

@@ -11,6 +11,8 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.List;
@@ -61,6 +63,23 @@ final class Tables {
   void dropChanged() {
     if (engine.tableNames().contains(CHANGED)) {
       engine.dropTable(changed());
+    }
+  }
+
+  /** Drops the tables of keyspaces that have no entries. A later write creates its table again. */
+  void dropEmpty() {
+    for (int keyspace : keyspaces()) {
+      if (keyspace != ExpiryIndex.KEYSPACE && isEmpty(of(keyspace))) {
+        engine.sync(); // the drop must not become durable before the deletes
+        engine.dropTable(of(keyspace));
+        forget(keyspace);
+      }
+    }
+  }
+
+  private boolean isEmpty(Table table) {
+    try (Cursor cursor = engine.scan(table, ScanRange.all().withoutValues())) {
+      return !cursor.next();
     }
   }
 

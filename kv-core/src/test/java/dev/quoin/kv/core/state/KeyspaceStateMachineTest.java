@@ -399,4 +399,16 @@ class KeyspaceStateMachineTest {
               keyspace, key, utf8("v" + random.nextInt()), condition, random.nextInt(3) * 100L);
     };
   }
+
+  @Test
+  void onlyEmptyTablesAreDropped() {
+    apply(put(A, "1"));
+    machine.dropEmptyTables();
+    assertThat(value(A)).isEqualTo("1");
+    apply(new Command.Purge(KEYSPACE, 10));
+    machine.dropEmptyTables();
+    assertThat(engine.tableNames()).doesNotContain("d" + KEYSPACE);
+    apply(put(A, "2"));
+    assertThat(value(A)).isEqualTo("2");
+  }
 }

@@ -44,7 +44,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     boolean usable = false;
     try {
       KeyspaceStateMachine loaded = KeyspaceStateMachine.open(opened, StoreLayout.unlogged(opened));
-      usable = true;
+      loaded.dropEmptyTables(); usable = true;
       return loaded;
     } finally {
       if (!usable) {
