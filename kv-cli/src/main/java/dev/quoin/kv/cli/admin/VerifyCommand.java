@@ -54,8 +54,7 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
     terminal()
         .err()
         .printf(
-            "kv: '%s salvage --data DIR --to DIR' saves everything readable to a new store%n",
-            Terminal.commandName());
+            "kv: any damage can keep the store from opening after a crash; save everything readable with '%s salvage --data %s --to NEW_DIR'%n", Terminal.commandName(), store.data == null ? "DIR" : store.data);
     return Failures.DAMAGED;
   }
 

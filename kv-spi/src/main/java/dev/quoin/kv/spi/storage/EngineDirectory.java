@@ -249,7 +249,7 @@ public final class EngineDirectory implements AutoCloseable {
           ErrorCode.INVALID_ARGUMENT,
           "directory %s is not a Quoin store and contains other files, such as %s;"
                   .formatted(path, others.get(0).getFileName())
-              + " choose an existing store or an empty directory");
+              + " choose an existing store or an empty directory, or run kv salvage if a store has lost its file QUOIN");
     }
   }
 

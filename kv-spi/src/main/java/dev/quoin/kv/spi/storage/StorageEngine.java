@@ -56,10 +56,9 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   default void keepRoomFor(Table table) {}
 
   /**
-   * Turns off the background sync of buffered writes, until the engine is closed. Use this if
-   * another log already makes the writes durable.
+   * Declares, until the engine is closed, that its writes are already committed to a replication log. The engine then need not sync them in the background, and must not reject them merely to keep disk space or shared memory in reserve.
    */
-  default void disableBackgroundSync() {}
+  default void markAsReplica() {}
 
   /**
    * Returns whether the engine was opened read-only. It then changes no file, and every call that

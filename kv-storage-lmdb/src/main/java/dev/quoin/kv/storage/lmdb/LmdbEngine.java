@@ -112,7 +112,7 @@ public final class LmdbEngine implements StorageEngine {
   }
 
   @Override
-  public void disableBackgroundSync() {
+  public void markAsReplica() {
     store.committer().disableBackgroundSync();
     store.space().disableHeadroom();
   }

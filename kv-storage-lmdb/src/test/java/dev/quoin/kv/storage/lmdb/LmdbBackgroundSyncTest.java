@@ -47,7 +47,7 @@ class LmdbBackgroundSyncTest {
       assertThat(syncs).hasValue(1);
       assertThat(time.waiting()).isZero();
 
-      engine.disableBackgroundSync();
+      engine.markAsReplica();
       engine.delete(table, utf8("a"), Durability.BUFFERED);
       assertThat(time.waiting()).isZero();
     }

@@ -74,7 +74,7 @@ class LmdbReclaimTest {
 
   @Test
   void aReplicaMayUseTheHeadroom() {
-    engine.disableBackgroundSync();
+    engine.markAsReplica();
     for (int i = 0; i < 10; i++) {
       assertThat(tryWrite()).isTrue();
     }

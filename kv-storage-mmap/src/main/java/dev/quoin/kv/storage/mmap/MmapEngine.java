@@ -150,7 +150,7 @@ public final class MmapEngine implements StorageEngine {
   }
 
   @Override
-  public void disableBackgroundSync() {
+  public void markAsReplica() {
     parts.syncer().stopBackgroundSyncs();
     parts.budget().useOwnLimitOnly();
     parts.spaceGuard().admitAll();

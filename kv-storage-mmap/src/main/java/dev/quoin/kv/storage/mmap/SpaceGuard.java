@@ -78,9 +78,7 @@ final class SpaceGuard {
         } else {
           throw KvException.notApplied(
               ErrorCode.NO_SPACE,
-              ("the disk that holds %s is full: %s bytes are free, and %s are reserved for deletes and compaction;"
-                      + " delete entries or free disk space")
-                  .formatted(options.directory(), room.usableBytes(), room.reservedBytes(false)));
+              "the disk that holds %s is full: the write needs %s free bytes, including the reserve for deletes and compaction, and only %s are free".formatted(options.directory(), room.reservedBytes(false) + records.length(), room.usableBytes()));
         }
       }
     } catch (IOException e) {

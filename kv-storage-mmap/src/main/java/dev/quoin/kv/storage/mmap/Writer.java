@@ -132,14 +132,13 @@ final class Writer {
   }
 
   private long apply(RecordBuffer records) {
-    int newKeys = 0;
+    int newKeys = 0; boolean onlyEssentialKeys = true;
     for (int i = 0; i < records.count(); i++) {
       records.table(i).checkNotDropped();
-      if (records.lookUpAgain(i) == 0 && !records.isEssential(i)) {
-        newKeys++;
+      if (records.lookUpAgain(i) == 0 && !records.isTombstone(i)) { newKeys++; onlyEssentialKeys &= records.isEssential(i);
       }
     }
-    budget.admit(newKeys);
+    if (newKeys > 0 && !records.isEssential()) { budget.admit(newKeys, onlyEssentialKeys); }
     makeRoom(records);
     Segment segment = log.reserve(records.length());
     long sequence = log.takeSequences(records.count());

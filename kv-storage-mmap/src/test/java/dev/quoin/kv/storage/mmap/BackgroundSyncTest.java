@@ -40,7 +40,7 @@ class BackgroundSyncTest {
   @Test
   void aReplicaDoesNotSyncInTheBackground() {
     MmapEngine engine = open(Duration.ofSeconds(1));
-    engine.disableBackgroundSync();
+    engine.markAsReplica();
     write(engine);
     assertThat(syncsWithin(Duration.ofHours(1))).isZero();
   }

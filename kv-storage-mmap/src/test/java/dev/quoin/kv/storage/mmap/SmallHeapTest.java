@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import java.util.List;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,8 +91,8 @@ class SmallHeapTest {
       assertThat(fill(MmapEngine.open(MmapOptions.at(home.resolve("other" + i)))))
           .isLessThan(alone / 2);
     }
-    first.close();
-    first = MmapEngine.open(MmapOptions.at(home.resolve("first")));
+    List<MmapEngine> closed = new ArrayList<>(); while (closed.size() < 3) { closed.add(first); first.close();
+    first = MmapEngine.open(MmapOptions.at(home.resolve("first"))); }
     Table table = first.table("t");
     for (int i = 0; i < alone; i++) {
       first.delete(table, key(i), Durability.BUFFERED);

@@ -166,7 +166,7 @@ public final class RocksEngine implements StorageEngine {
   }
 
   @Override
-  public void disableBackgroundSync() {
+  public void markAsReplica() {
     syncs.disableBackgroundSync();
     space.disableHeadroom();
   }

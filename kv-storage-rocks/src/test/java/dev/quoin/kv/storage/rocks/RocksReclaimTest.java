@@ -73,7 +73,7 @@ class RocksReclaimTest {
 
   @Test
   void aReplicaMayUseTheHeadroom() {
-    engine.disableBackgroundSync();
+    engine.markAsReplica();
     for (int i = 0; i < 10; i++) {
       assertThat(tryWrite()).isTrue();
     }

@@ -128,8 +128,7 @@ public final class Replication implements AutoCloseable {
                     given
                         .engine()
                         .open(at, given.platform(), given.storage(), given.engineSettings());
-                // The node's log makes the writes durable.
-                engine.disableBackgroundSync();
+                engine.markAsReplica();
                 return engine;
               },
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),

@@ -72,8 +72,11 @@ public final class IndexBudget {
         cause);
   }
 
-  /** Accounts for {@code newKeys} new keys, or throws NO_SPACE if they would exceed the limit. */
-  public void admit(int newKeys) {
+  /** Accounts for {@code newKeys} new keys, or throws NO_SPACE if they would exceed the limit.
+ *
+ * @param essential whether the keys are metadata of an overwrite, such as the record of a renewed expiry. They may exceed the limit by an eighth
+ */
+public void admit(int newKeys, boolean essential) {
     if (newKeys <= allowance) {
       allowance -= newKeys;
       return;
@@ -84,7 +87,7 @@ public final class IndexBudget {
     long used = own + merger.latest().bytes();
     warn(used, limit);
     long needed = used + (long) newKeys * BYTES_PER_NEW_KEY;
-    if (needed > limit) {
+    if (needed - limit > (essential ? limit / 8 : 0)) {
       throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used, limit));
     }
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
@@ -106,14 +109,13 @@ public final class IndexBudget {
   private String refusal(long used, long limit) {
     long keys = Math.max(1, tables.entries());
     return ("the index of %s keys needs %s bytes of memory (%s per key) and has reached its limit"
-            + " of %s bytes%s; to store more keys, raise index-memory-bytes or the heap size")
+            + " of %s bytes; delete entries, or raise the heap size or %s")
         .formatted(
             keys,
             used,
             used / keys,
             limit,
             limit == ownLimit
-                ? ""
-                : " within the memory budget of the process");
+                ? "index-memory-bytes" : "the budget of the process (ProcessMemory)");
   }
 }

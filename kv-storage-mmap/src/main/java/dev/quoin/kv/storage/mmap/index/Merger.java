@@ -238,4 +238,7 @@ public final class Merger {
       lock.unlock();
     }
   }
+
+/** Releases the trees of a closed engine. */
+public void clear() { working = new View(delta.published(), Map.of(), segments.array()); view = working; }
 }
