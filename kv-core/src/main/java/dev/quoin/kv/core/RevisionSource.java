@@ -125,7 +125,10 @@ final class RevisionSource {
       save(engine, meta, higher, time.next());
       ceiling = higher;
     } catch (KvException e) {
-      if (engine.isReadOnly()) { throw e; } throw KvException.notApplied(
+      if (engine.isReadOnly()) {
+        throw e;
+      }
+      throw KvException.notApplied(
           e.code(), "cannot reserve revisions for further writes: " + e.getMessage(), e);
     } finally {
       reserveLock.unlock();

@@ -103,7 +103,9 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
                     "unidentified", report.unidentified(),
                     "harmless", report.harmless())));
     terminal().out().flush();
-    return report.entries() == 0 && report.lost() + report.unidentified() > 0 ? Failures.DAMAGED : 0;
+    return report.entries() == 0 && report.lost() + report.unidentified() > 0
+        ? Failures.DAMAGED
+        : 0;
   }
 
   /** Replaces the usual advice, which would be to verify and salvage. */

@@ -54,7 +54,8 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
     terminal()
         .err()
         .printf(
-            "kv: any damage can keep the store from opening after a crash; save everything readable with '%s salvage --data %s --to NEW_DIR'%n", Terminal.commandName(), store.data == null ? "DIR" : store.data);
+            "kv: any damage can keep the store from opening after a crash; save everything readable with '%s salvage --data %s --to NEW_DIR'%n",
+            Terminal.commandName(), store.data == null ? "DIR" : store.data);
     return Failures.DAMAGED;
   }
 

@@ -118,8 +118,8 @@ public final class BackgroundTask {
       if (!closed) {
         failures.accept(failure);
       }
-    } catch (OutOfMemoryError e) {
-      // Logging needs memory too. The retry reports the failure if it persists.
+    } catch (RuntimeException | Error e) {
+      // Logging needs memory, and stays broken if its classes were initialized without any.
     }
   }
 }

@@ -56,7 +56,9 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   default void keepRoomFor(Table table) {}
 
   /**
-   * Declares, until the engine is closed, that its writes are already committed to a replication log. The engine then need not sync them in the background, and must not reject them merely to keep disk space or shared memory in reserve.
+   * Declares, until the engine is closed, that its writes are already committed to a replication
+   * log. The engine then need not sync them in the background, and must not reject them merely to
+   * keep disk space or shared memory in reserve.
    */
   default void markAsReplica() {}
 

@@ -42,17 +42,22 @@ final class CheckpointWriter {
           ErrorCode.INVALID_ARGUMENT,
           "the parent directory " + parent + " of the checkpoint target does not exist");
     }
-    parts.compactor().runPaused(() -> copy(target)); }
+    parts.compactor().runPaused(() -> copy(target));
+  }
 
-/** Compaction must be paused before the roll, or it could drop a record that only a later write replaces. */
-private void copy(Path target) throws IOException { parts.writeLock().lock();
+  /**
+   * Compaction must be paused before the roll, or it could drop a record that only a later write
+   * replaces.
+   */
+  private void copy(Path target) throws IOException {
+    parts.writeLock().lock();
     try {
       parts.log().checkWritable();
       parts.log().rollIfWritten();
     } finally {
       parts.writeLock().unlock();
     }
-    
+
     parts.roller().sealAll();
     Manifest manifest = parts.manifest().current();
     files.createDirectories(target);

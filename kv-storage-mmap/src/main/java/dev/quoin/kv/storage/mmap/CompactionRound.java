@@ -64,8 +64,8 @@ final class CompactionRound {
   private int outputIndex;
   private int retired;
 
-/** The victim that is being read. */
-private @Nullable Segment source;
+  /** The victim that is being read. */
+  private @Nullable Segment source;
 
   private int switchOffset = SegmentHeader.BYTES;
 
@@ -124,8 +124,10 @@ private @Nullable Segment source;
     return victims;
   }
 
-/** Returns the victims that may have caused the failure of a step. */
-List<Segment> suspects() { return source == null ? victims : List.of(source); }
+  /** Returns the victims that may have caused the failure of a step. */
+  List<Segment> suspects() {
+    return source == null ? victims : List.of(source);
+  }
 
   long written() {
     return output.written();
@@ -183,7 +185,8 @@ List<Segment> suspects() { return source == null ? victims : List.of(source); }
       }
       Segment segment = view.keys().segment(address);
       if (victimSet.contains(segment)) {
-        source = segment; output.append(segment.read(Address.offset(address)));
+        source = segment;
+        output.append(segment.read(Address.offset(address)));
       }
     }
   }
@@ -208,7 +211,8 @@ List<Segment> suspects() { return source == null ? victims : List.of(source); }
         phase = Phase.INSTALL;
         return;
       }
-      Segment victim = victims.get(victimIndex); source = victim;
+      Segment victim = victims.get(victimIndex);
+      source = victim;
       if (victim.tombstones() == 0
           || victim.lastSequence() <= droppableSequence
           || tombstoneOffset >= victim.limit()) {
@@ -239,7 +243,8 @@ List<Segment> suspects() { return source == null ? victims : List.of(source); }
   }
 
   private void install() throws IOException {
-    source = null; output.finish();
+    source = null;
+    output.finish();
     context.syncer().syncTo(context.log().appended());
     output.segments().forEach(context.segments()::add);
     context

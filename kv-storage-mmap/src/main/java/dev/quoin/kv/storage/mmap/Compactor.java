@@ -1,6 +1,5 @@
 package dev.quoin.kv.storage.mmap;
 
-import java.util.Map;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class Compactor {
   private static final Duration PAUSE = Duration.ofNanos(500_000);
 
-/** A damaged segment pins tombstones, and may be compactable once its bad entry is deleted. */
-private static final Duration DAMAGE_RETRY_DELAY = Duration.ofMinutes(1);
+  /** A damaged segment pins tombstones, and may be compactable once its bad entry is deleted. */
+  private static final Duration DAMAGE_RETRY_DELAY = Duration.ofMinutes(1);
 
   /** A throttled writer runs one step per this many bytes; a step usually frees much more. */
   private static final long BYTES_PER_WRITER_STEP = 64 << 10;
@@ -66,10 +66,8 @@ private static final Duration DAMAGE_RETRY_DELAY = Duration.ofMinutes(1);
   /** Also resumes compaction after a failure. */
   private final BackgroundTask idleCheck;
 
-  
-
-/** When the compaction of a segment last failed because of its content. */
-private final Map<Segment, Long> damaged = new ConcurrentHashMap<>();
+  /** When the compaction of a segment last failed because of its content. */
+  private final Map<Segment, Long> damaged = new ConcurrentHashMap<>();
 
   private volatile @Nullable CompactionRound round;
   private long began;
@@ -151,7 +149,8 @@ private final Map<Segment, Long> damaged = new ConcurrentHashMap<>();
   private void onIdleCheck() throws IOException {
     idle = idleDetector.checkIdle();
     deleteSpares(idle ? 0 : SpareSegments.MAX);
-    context.leakDetector().check(); damaged.values().removeIf(at -> platform.clock().nanos() - at > DAMAGE_RETRY_DELAY.toNanos());
+    context.leakDetector().check();
+    damaged.values().removeIf(at -> platform.clock().nanos() - at > DAMAGE_RETRY_DELAY.toNanos());
     maybeCompact();
   }
 

@@ -146,9 +146,12 @@ final class EngineCloser {
           segment.closeFile();
         }
       }
-      parts.budget().close(); if (stopped) {
-// The application may reopen the store while it still refers to this engine.
-parts.tables().all().forEach(table -> table.index.clear()); parts.merger().clear(); }
+      parts.budget().close();
+      if (stopped) {
+        // The application may reopen the store while it still refers to this engine.
+        parts.tables().all().forEach(table -> table.index.clear());
+        parts.merger().clear();
+      }
     } catch (IOException e) {
       parts.options().listener().backgroundFailed(e);
     } finally {

@@ -78,7 +78,11 @@ final class SpaceGuard {
         } else {
           throw KvException.notApplied(
               ErrorCode.NO_SPACE,
-              "the disk that holds %s is full: the write needs %s free bytes, including the reserve for deletes and compaction, and only %s are free".formatted(options.directory(), room.reservedBytes(false) + records.length(), room.usableBytes()));
+              "the disk that holds %s is full: the write needs %s free bytes, including the reserve for deletes and compaction, and only %s are free"
+                  .formatted(
+                      options.directory(),
+                      room.reservedBytes(false) + records.length(),
+                      room.usableBytes()));
         }
       }
     } catch (IOException e) {

@@ -132,13 +132,18 @@ final class Writer {
   }
 
   private long apply(RecordBuffer records) {
-    int newKeys = 0; boolean onlyEssentialKeys = true;
+    int newKeys = 0;
+    boolean onlyEssentialKeys = true;
     for (int i = 0; i < records.count(); i++) {
       records.table(i).checkNotDropped();
-      if (records.lookUpAgain(i) == 0 && !records.isTombstone(i)) { newKeys++; onlyEssentialKeys &= records.isEssential(i);
+      if (records.lookUpAgain(i) == 0 && !records.isTombstone(i)) {
+        newKeys++;
+        onlyEssentialKeys &= records.isEssential(i);
       }
     }
-    if (newKeys > 0 && !records.isEssential()) { budget.admit(newKeys, onlyEssentialKeys); }
+    if (newKeys > 0 && !records.isEssential()) {
+      budget.admit(newKeys, onlyEssentialKeys);
+    }
     makeRoom(records);
     Segment segment = log.reserve(records.length());
     long sequence = log.takeSequences(records.count());

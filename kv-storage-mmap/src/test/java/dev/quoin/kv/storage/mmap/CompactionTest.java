@@ -1,7 +1,5 @@
 package dev.quoin.kv.storage.mmap;
 
-import dev.quoin.kv.tck.Awaits;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -22,6 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -312,13 +311,41 @@ class CompactionTest {
     }
   }
 
-@Test void aCheckpointThatWaitsForACompactionMissesNoKey() throws Exception {
-Path copy = dir.resolve("copy"); CompletableFuture<Void> inRound = new CompletableFuture<>();
-StorageListener listener = new StorageListener() { @Override public void compactionStarted(long bytes) { inRound.complete(null); } };
-try (MmapEngine engine = MmapEngine.open(MmapOptions.builder(dir.resolve("store")).compactInBackground(false).listener(listener).build())) {
- Table table = engine.table("t"); engine.put(table, TestWorld.key(1), TestWorld.key(1), Durability.SYNC);
- Thread checkpoint = new Thread(() -> engine.checkpoint(copy));
- CompletableFuture<Void> overwritten = inRound.thenRun(() -> { checkpoint.start(); Awaits.until("the checkpoint to wait", () -> checkpoint.getState() == Thread.State.WAITING); engine.put(table, TestWorld.key(1), TestWorld.key(2), Durability.SYNC); });
- engine.compact(); checkpoint.join(); assertThat(overwritten).isCompleted(); }
-try (MmapEngine engine = MmapEngine.open(MmapOptions.at(copy))) { assertThat(engine.get(engine.table("t"), TestWorld.key(1))).isEqualTo(TestWorld.key(2)); } }
+  @Test
+  void aCheckpointThatWaitsForACompactionMissesNoKey() throws Exception {
+    Path copy = dir.resolve("copy");
+    CompletableFuture<Void> inRound = new CompletableFuture<>();
+    StorageListener listener =
+        new StorageListener() {
+          @Override
+          public void compactionStarted(long bytes) {
+            inRound.complete(null);
+          }
+        };
+    try (MmapEngine engine =
+        MmapEngine.open(
+            MmapOptions.builder(dir.resolve("store"))
+                .compactInBackground(false)
+                .listener(listener)
+                .build())) {
+      Table table = engine.table("t");
+      engine.put(table, TestWorld.key(1), TestWorld.key(1), Durability.SYNC);
+      Thread checkpoint = new Thread(() -> engine.checkpoint(copy));
+      CompletableFuture<Void> overwritten =
+          inRound.thenRun(
+              () -> {
+                checkpoint.start();
+                while (checkpoint.isAlive() && checkpoint.getState() != Thread.State.WAITING) {
+                  Thread.onSpinWait();
+                }
+                engine.put(table, TestWorld.key(1), TestWorld.key(2), Durability.SYNC);
+              });
+      engine.compact();
+      checkpoint.join();
+      assertThat(overwritten).isCompleted();
+    }
+    try (MmapEngine engine = MmapEngine.open(MmapOptions.at(copy))) {
+      assertThat(engine.get(engine.table("t"), TestWorld.key(1))).isEqualTo(TestWorld.key(2));
+    }
+  }
 }

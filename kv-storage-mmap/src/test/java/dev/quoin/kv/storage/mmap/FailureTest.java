@@ -379,10 +379,30 @@ class FailureTest {
     }
   }
 
-@Test void theMetadataOfOverwritesCannotExceedTheMemoryLimitByMuch() {
-MmapOptions options = TestWorld.options(new CrashableFiles(), new VirtualTime(1)).segmentBytes(4 << 20).indexMemoryBytes(256 << 10).build();
-try (MmapEngine engine = MmapEngine.open(options); WriteBatch batch = engine.newBatch()) { Table data = engine.table("t"); Table metadata = engine.table("m"); engine.keepRoomFor(metadata);
-KvException failure = failureOf(() -> { for (int i = 0; i < 20_000; i++) { batch.clear(); batch.put(data, TestWorld.key(0), Bytes.EMPTY); batch.put(metadata, TestWorld.key(i), Bytes.EMPTY); engine.write(batch, Durability.BUFFERED); } });
-assertThat(failure.code()).isEqualTo(ErrorCode.NO_SPACE);
-engine.put(metadata, Bytes.utf8("lease"), Bytes.EMPTY, Durability.BUFFERED); } }
+  @Test
+  void theMetadataOfOverwritesCannotExceedTheMemoryLimitByMuch() {
+    MmapOptions options =
+        TestWorld.options(new CrashableFiles(), new VirtualTime(1))
+            .segmentBytes(4 << 20)
+            .indexMemoryBytes(256 << 10)
+            .build();
+    try (MmapEngine engine = MmapEngine.open(options);
+        WriteBatch batch = engine.newBatch()) {
+      Table data = engine.table("t");
+      Table metadata = engine.table("m");
+      engine.keepRoomFor(metadata);
+      KvException failure =
+          failureOf(
+              () -> {
+                for (int i = 0; i < 20_000; i++) {
+                  batch.clear();
+                  batch.put(data, TestWorld.key(0), Bytes.EMPTY);
+                  batch.put(metadata, TestWorld.key(i), Bytes.EMPTY);
+                  engine.write(batch, Durability.BUFFERED);
+                }
+              });
+      assertThat(failure.code()).isEqualTo(ErrorCode.NO_SPACE);
+      engine.put(metadata, Bytes.utf8("lease"), Bytes.EMPTY, Durability.BUFFERED);
+    }
+  }
 }

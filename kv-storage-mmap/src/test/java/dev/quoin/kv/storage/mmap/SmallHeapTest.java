@@ -1,7 +1,5 @@
 package dev.quoin.kv.storage.mmap;
 
-import java.util.List;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,8 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,8 +91,12 @@ class SmallHeapTest {
       assertThat(fill(MmapEngine.open(MmapOptions.at(home.resolve("other" + i)))))
           .isLessThan(alone / 2);
     }
-    List<MmapEngine> closed = new ArrayList<>(); while (closed.size() < 3) { closed.add(first); first.close();
-    first = MmapEngine.open(MmapOptions.at(home.resolve("first"))); }
+    List<MmapEngine> closed = new ArrayList<>();
+    while (closed.size() < 3) {
+      closed.add(first);
+      first.close();
+      first = MmapEngine.open(MmapOptions.at(home.resolve("first")));
+    }
     Table table = first.table("t");
     for (int i = 0; i < alone; i++) {
       first.delete(table, key(i), Durability.BUFFERED);

@@ -44,7 +44,8 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     boolean usable = false;
     try {
       KeyspaceStateMachine loaded = KeyspaceStateMachine.open(opened, StoreLayout.unlogged(opened));
-      loaded.dropEmptyTables(); usable = true;
+      loaded.dropEmptyTables();
+      usable = true;
       return loaded;
     } finally {
       if (!usable) {

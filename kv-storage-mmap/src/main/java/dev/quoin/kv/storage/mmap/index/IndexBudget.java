@@ -72,11 +72,13 @@ public final class IndexBudget {
         cause);
   }
 
-  /** Accounts for {@code newKeys} new keys, or throws NO_SPACE if they would exceed the limit.
- *
- * @param essential whether the keys are metadata of an overwrite, such as the record of a renewed expiry. They may exceed the limit by an eighth
- */
-public void admit(int newKeys, boolean essential) {
+  /**
+   * Accounts for {@code newKeys} new keys, or throws NO_SPACE if they would exceed the limit.
+   *
+   * @param essential whether the keys are metadata of an overwrite, such as the record of a renewed
+   *     expiry. They may exceed the limit by an eighth
+   */
+  public void admit(int newKeys, boolean essential) {
     if (newKeys <= allowance) {
       allowance -= newKeys;
       return;
@@ -115,7 +117,6 @@ public void admit(int newKeys, boolean essential) {
             used,
             used / keys,
             limit,
-            limit == ownLimit
-                ? "index-memory-bytes" : "the budget of the process (ProcessMemory)");
+            limit == ownLimit ? "index-memory-bytes" : "the budget of the process (ProcessMemory)");
   }
 }

@@ -239,6 +239,9 @@ public final class Merger {
     }
   }
 
-/** Releases the trees of a closed engine. */
-public void clear() { working = new View(delta.published(), Map.of(), segments.array()); view = working; }
+  /** Releases the trees of a closed engine. */
+  public void clear() {
+    working = new View(delta.published(), Map.of(), segments.array());
+    view = working;
+  }
 }
