@@ -61,6 +61,9 @@ final class DiskSpaceGuard {
 
   private volatile long nextCheckNanos;
 
+  /** The size of the table files at the last check. A change means that there are new ones. */
+  private long tidiedFileBytes;
+
   DiskSpaceGuard(RocksEngine engine, RocksOptions options, TreeShape shape) {
     this.files = options.platform().files();
     this.directory = options.directory();
@@ -217,6 +220,11 @@ final class DiskSpaceGuard {
     }
     if (grownShape() != null) {
       engine.reclaimer().reshapeSoon();
+    }
+    long fileBytes = engine.tableFileBytes();
+    if (fileBytes != tidiedFileBytes) {
+      tidiedFileBytes = fileBytes;
+      engine.reclaimer().tidySoon();
     }
     restoreReserve();
     credit = (usable - needed) / 4;

@@ -101,9 +101,7 @@ final class RocksMaintenance {
     try {
       tables.flush();
       for (RocksTable table : tables.all()) {
-        if (isSmallAndFragmented(table) && space.hasSpaceToFlushAnd(SMALL_BYTES)) {
-          mergeFiles(table);
-        }
+        mergeIfFragmented(table);
       }
     } catch (RocksDBException e) {
       KvException failure = health.writeFailed("flush the tables on close", e);
@@ -199,6 +197,15 @@ final class RocksMaintenance {
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR, "cannot finish checkpoint " + target + ": " + e, e);
+    }
+  }
+
+  /**
+   * Merges a table that consists of many tiny files. The caller must be inside the table's gate.
+   */
+  void mergeIfFragmented(RocksTable table) throws RocksDBException {
+    if (isSmallAndFragmented(table) && space.hasSpaceToFlushAnd(SMALL_BYTES)) {
+      mergeFiles(table);
     }
   }
 

@@ -13,7 +13,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Compacts away tombstones in the background, when the disk is full or they slow down scans.
+ * Compacts away tombstones in the background, when the disk is full, when they slow down scans, and
+ * periodically during writes.
  *
  * <p>RocksDB records a delete as a tombstone, which frees nothing and which a scan has to skip
  * (about 125 ms per million) until compaction drops it. RocksDB compacts by the size of its levels,
@@ -22,6 +23,8 @@ import org.rocksdb.RocksDBException;
 final class SpaceReclaimer {
   /** Lets deletes accumulate, because a run rewrites every file that they touch. */
   private static final Duration RECLAIM_DELAY = Duration.ofMillis(250);
+
+  private static final Duration TIDY_DELAY = Duration.ofSeconds(1);
 
   /** Minimum time between sweeps, which are futile while an old snapshot pins tombstones. */
   private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -35,6 +38,7 @@ final class SpaceReclaimer {
   private final BackgroundTask reclaim;
   private final BackgroundTask sweep;
   private final BackgroundTask reshape;
+  private final BackgroundTask tidy;
   private final AtomicLong nextSweepNanos;
   private volatile @Nullable RocksTable slowTable;
   private volatile boolean running;
@@ -60,11 +64,17 @@ final class SpaceReclaimer {
     this.reclaim = task(RECLAIM_DELAY, this::reclaim);
     this.sweep = task(Duration.ZERO, this::sweep);
     this.reshape = task(Duration.ZERO, this::reshape);
+    this.tidy = task(TIDY_DELAY, this::tidy);
   }
 
   /** Schedules the compaction of all tombstones, because the disk is full. */
   void runSoon() {
     reclaim.request();
+  }
+
+  /** Schedules the cleanup of the files that flushes have left. */
+  void tidySoon() {
+    tidy.request();
   }
 
   boolean isRunning() {
@@ -90,6 +100,7 @@ final class SpaceReclaimer {
     reclaim.close();
     sweep.close();
     reshape.close();
+    tidy.close();
   }
 
   private BackgroundTask task(Duration delay, Work work) {
@@ -128,11 +139,31 @@ final class SpaceReclaimer {
   private void sweep() throws RocksDBException {
     RocksTable table = Objects.requireNonNull(slowTable);
     tables.flushDeletes(table);
-    compactFiles(
-        table,
-        file ->
-            file.numDeletions() >= RocksTables.MANY_TOMBSTONES
-                && 2 * file.numDeletions() >= file.numEntries());
+    compactFiles(table, SpaceReclaimer::isMostlyTombstones);
+  }
+
+  private static boolean isMostlyTombstones(LiveFileMetaData file) {
+    return file.numDeletions() >= RocksTables.MANY_TOMBSTONES
+        && 2 * file.numDeletions() >= file.numEntries();
+  }
+
+  /**
+   * RocksDB moves files that overlap no other to its last level as they are, so a queue would leave
+   * one with every flush.
+   */
+  private void tidy() throws RocksDBException {
+    int lastLevel = db.numberLevels() - 1;
+    for (RocksTable table : tables.all()) {
+      compactFiles(table, file -> file.level() == lastLevel && isMostlyTombstones(file));
+      int ticket = table.tryEnter();
+      if (ticket != RocksTable.DROPPED) {
+        try {
+          maintenance.mergeIfFragmented(table);
+        } finally {
+          table.leave(ticket);
+        }
+      }
+    }
   }
 
   private void reshape() throws RocksDBException {
