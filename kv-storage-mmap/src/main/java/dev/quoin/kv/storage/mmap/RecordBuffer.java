@@ -186,7 +186,7 @@ final class RecordBuffer {
   }
 
   boolean isTombstone(int i) {
-    return (bytes.get(starts[i] + 15) & RecordFormat.TOMBSTONE) != 0;
+    return hasTombstones && (bytes.get(starts[i] + 15) & RecordFormat.TOMBSTONE) != 0;
   }
 
   /** Returns whether every record may use the disk space reserve; see {@link SpaceGuard}. */
@@ -214,7 +214,6 @@ final class RecordBuffer {
   void clear() {
     bytes.clear();
     Arrays.fill(keys, 0, count, Bytes.EMPTY);
-    Arrays.fill(tables, 0, count, null); // a pooled buffer must not keep a closed engine alive
 
     count = 0;
     end = 0;

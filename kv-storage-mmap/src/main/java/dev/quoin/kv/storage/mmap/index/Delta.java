@@ -1,6 +1,7 @@
 package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.storage.mmap.segment.Address;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ public final class Delta {
 
   private Chunk last = new Chunk();
   private long appended;
-  private volatile long published;
+  private final AtomicLong published = new AtomicLong();
 
   private Chunk first = last;
   private volatile long taken;
@@ -64,16 +65,16 @@ public final class Delta {
 
   /** Makes the appended addresses visible to the consumer. Call only after a complete batch. */
   public void publish() {
-    published = appended;
+    published.setRelease(appended);
   }
 
   long published() {
-    return published;
+    return published.get();
   }
 
   /** Returns the number of published addresses that have not been taken. */
   public long pending() {
-    return Math.max(0, published - taken);
+    return Math.max(0, published() - taken);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ public final class HashIndex {
   private final int[] used = new int[PARTITIONS];
   private final int[] live = new int[PARTITIONS];
   private final int[] announced = new int[PARTITIONS];
-  private volatile long entries;
+  private final AtomicLong entryCount = new AtomicLong();
   private volatile long slotsTotal;
 
   HashIndex(SegmentSet segments, int table, long seed) {
@@ -200,7 +201,7 @@ public final class HashIndex {
       used[p] = 0;
       live[p] = 0;
     }
-    entries = 0;
+    entryCount.set(0);
     slotsTotal = 0;
   }
 
@@ -209,7 +210,7 @@ public final class HashIndex {
   }
 
   public long entries() {
-    return entries;
+    return entryCount.get();
   }
 
   public long bytes() {
@@ -281,6 +282,10 @@ public final class HashIndex {
     int p = partition(hash);
     int inserts = announced[p];
     announced[p] = 0;
+    grow(p, inserts);
+  }
+
+  private void grow(int p, int inserts) {
     if (inserts > 0 && !hasRoom(p, inserts)) {
       resize(p, live[p] + inserts);
     }
@@ -302,9 +307,7 @@ public final class HashIndex {
 
   private void insert(long hash, long address) {
     int p = partition(hash);
-    if (!hasRoom(p, 1)) {
-      resize(p, live[p] + 1);
-    }
+    grow(p, 1);
     place(p, entry(hash, address));
   }
 
@@ -367,9 +370,8 @@ public final class HashIndex {
     return i;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   private void count(int more) {
-    entries += more;
+    entryCount.setRelease(entries() + more);
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Chooses the segments to compact. It reads only counters, so it is cheap to use.
@@ -63,14 +62,17 @@ public final class CompactionPlan {
     return segment.lastSequence() <= otherBirth ? 0 : segment.tombstones();
   }
 
-  /** Returns the segments whose tombstones are pinned only by segments that can be rewritten. */
-  private Stream<Segment> pinnedSegments() {
-    return sealed.stream()
-        .filter(segment -> pinned(segment) > 0 && segment.lastSequence() <= logBirth);
+  /** Returns whether a segment has tombstones that rewriting other segments would release. */
+  private boolean awaitsRewrite(Segment segment) {
+    return pinned(segment) > 0 && segment.lastSequence() <= logBirth;
   }
 
   private long pinnedBytes() {
-    return pinnedSegments().mapToLong(Segment::tombstones).sum();
+    long bytes = 0;
+    for (Segment segment : sealed) {
+      bytes += awaitsRewrite(segment) ? segment.tombstones() : 0;
+    }
+    return bytes;
   }
 
   /** Returns the number of bytes that rewriting only this segment would free. */
@@ -80,7 +82,11 @@ public final class CompactionPlan {
 
   /** Returns the number of bytes that compaction could free. */
   public long garbage() {
-    return sealed.stream().mapToLong(this::garbage).sum() + pinnedBytes();
+    long garbage = pinnedBytes();
+    for (Segment segment : sealed) {
+      garbage += garbage(segment);
+    }
+    return garbage;
   }
 
   /** Returns whether garbage exceeds both {@code ratio} of all bytes and {@code minBytes}. */
@@ -132,7 +138,13 @@ public final class CompactionPlan {
   /** Returns the oldest segments that pin tombstones up to {@code lastSequence}. */
   private List<Segment> pinning(long lastSequence) {
     long newest =
-        Math.min(lastSequence, pinnedSegments().mapToLong(Segment::lastSequence).max().orElse(0));
+        Math.min(
+            lastSequence,
+            sealed.stream()
+                .filter(this::awaitsRewrite)
+                .mapToLong(Segment::lastSequence)
+                .max()
+                .orElse(0));
     return sealed.stream()
         .filter(segment -> pinsAfter(segment) < newest)
         .sorted(Comparator.comparingLong(Segment::birthSequence))

@@ -29,6 +29,11 @@ public final class LogSyncer {
   private final CloseGate gate;
   private final BackgroundTask background;
 
+  /**
+   * Whether the next sync is more than a background sync, which is too rare to stop mapped appends.
+   */
+  private volatile boolean hasCaller;
+
   public LogSyncer(
       SegmentLog log,
       SegmentRoller roller,
@@ -64,7 +69,9 @@ public final class LogSyncer {
   private void syncInBackground() {
     int ticket = gate.enter();
     try {
-      syncTo(log.appended());
+      writeLock.lock(); // the write that found this run pending may not be visible yet
+      writeLock.unlock();
+      group.syncTo(log.appended());
     } finally {
       gate.leave(ticket);
     }
@@ -72,6 +79,7 @@ public final class LogSyncer {
 
   /** Blocks until the log is durable up to {@code position}. */
   public void syncTo(long position) {
+    hasCaller = true;
     group.syncTo(position);
   }
 
@@ -83,7 +91,10 @@ public final class LogSyncer {
     writeLock.lock();
     try {
       checkNotFailed();
-      log.stopMappedAppends();
+      if (hasCaller) {
+        hasCaller = false;
+        log.stopMappedAppends();
+      }
 
       target = log.appended();
       active = log.active();

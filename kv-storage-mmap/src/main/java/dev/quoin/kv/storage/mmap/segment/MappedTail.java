@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * returns to file writes, which report the error.
  *
  * <p>A sync write-protects the pages, and after that a store costs more than a file write. So every
- * sync stops the mapped appends, and they start again only when {@link #START_STEPS} steps have
- * been appended without one. A small store therefore never allocates ahead.
+ * sync that a caller asks for stops the mapped appends, and they start again only when {@link
+ * #START_STEPS} steps have been appended without one. A small store therefore never allocates
+ * ahead.
  *
  * <p>All methods require the write lock, which the background task does not take.
  */

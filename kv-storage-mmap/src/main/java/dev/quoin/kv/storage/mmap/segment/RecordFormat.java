@@ -113,14 +113,15 @@ public final class RecordFormat {
     return (int) crc.getValue() == (int) INTS.get(record, at + 4);
   }
 
-  /** Writes the sequence number, flags and header checksum into the header at {@code at}. */
+  /**
+   * Writes the sequence number, flags and header checksum into the header at {@code at} of a heap
+   * buffer.
+   */
   public static void finish(
       ByteBuffer records, int at, long sequence, int flags, int salt, CRC32C crc) {
     records.putLong(at + 8, (sequence << 8) | flags);
     crc.reset();
-    records.limit(at + HEADER).position(at + 4);
-    crc.update(records);
-    records.clear();
+    crc.update(records.array(), at + 4, HEADER - 4);
     records.putInt(at, (int) crc.getValue() ^ salt);
   }
 }

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * stays valid until {@link #release}, even if the file is deleted.
  *
  * <p>The counters are updated under the write lock. Other threads may read them as estimates.
+ * Release stores spare each write a memory fence.
  */
 public final class Segment {
   private static final int SMALL_RECORD_BYTES = 512;
@@ -51,14 +53,14 @@ public final class Segment {
   private volatile int limit;
 
   /** Total size of the records that hold the current value of their key. */
-  private volatile long live;
+  private final AtomicLong live = new AtomicLong();
 
-  private volatile long tombstones;
+  private final AtomicLong tombstones = new AtomicLong();
 
   /** {@link SegmentHeader#birthSequence}, or a higher value if a tighter bound is known. */
   private volatile long birthSequence;
 
-  private volatile long lastSequence;
+  private final AtomicLong lastSequence = new AtomicLong();
 
   Segment(
       Path path,
@@ -421,29 +423,27 @@ public final class Segment {
 
   /** Returns the size of the obsolete records and control records of a full segment. */
   public long dead() {
-    return limit - SegmentHeader.BYTES - live - tombstones;
+    return limit - SegmentHeader.BYTES - live() - tombstones();
   }
 
   public long live() {
-    return live;
+    return live.get();
   }
 
   public long tombstones() {
-    return tombstones;
+    return tombstones.get();
   }
 
   public long lastSequence() {
-    return lastSequence;
+    return lastSequence.get();
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public void addLive(long bytes) {
-    live += bytes;
+    live.setRelease(live() + bytes);
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public void addTombstone(long bytes) {
-    tombstones += bytes;
+    tombstones.setRelease(tombstones() + bytes);
   }
 
   public long birthSequence() {
@@ -456,17 +456,17 @@ public final class Segment {
   }
 
   public void observeSequence(long sequence) {
-    if (sequence > lastSequence) {
-      lastSequence = sequence;
+    if (sequence > lastSequence()) {
+      lastSequence.setRelease(sequence);
     }
   }
 
   /** Sets all counters, to load them from the index file or to reset them before recovery. */
   public void restore(long liveBytes, long tombstoneBytes, long firstSequence, long sequence) {
     birthSequence = firstSequence;
-    live = liveBytes;
-    tombstones = tombstoneBytes;
-    lastSequence = sequence;
+    live.set(liveBytes);
+    tombstones.set(tombstoneBytes);
+    lastSequence.setRelease(sequence);
   }
 
   /** Returns whether the file has only zeros where a record header at {@code offset} would be. */

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FailureLatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class SegmentLog {
   private Segment active;
   private int end;
   private long lastSequence;
-  private volatile long appended;
+  private final AtomicLong appended = new AtomicLong();
   private final FailureLatch failure = new FailureLatch("the engine");
 
   /** What interrupted an update of shared state. Setting it needs no memory, unlike the latch. */
@@ -56,7 +57,7 @@ public final class SegmentLog {
 
   /** Returns the number of bytes appended since the log was opened, without watermarks. */
   public long appended() {
-    return appended;
+    return appended.get();
   }
 
   public Segment active() {
@@ -131,10 +132,9 @@ public final class SegmentLog {
   }
 
   /** Appends encoded records, for which space has been reserved, and returns their offset. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public int append(ByteBuffer records) {
     int at = write(records);
-    appended += end - at;
+    appended.setRelease(appended() + end - at);
     return at;
   }
 
