@@ -370,6 +370,9 @@ final class Compactor {
       return false;
     }
     waitingForSpace = false;
+    if (room.usableBytes() - plan.bytesToCopy(chosen) > room.reservedBytes(false)) {
+      chosen = plan.withSmall(chosen, room.segmentBytes() / 8);
+    }
     listener.compactionStarted(plan.bytesToCopy(chosen));
     began = platform.clock().nanos();
     round = new CompactionRound(context, chosen, room.segmentBytes());

@@ -48,6 +48,17 @@ class TombstonesTest {
   }
 
   @Test
+  void theSmallOutputsOfRoundsAreMerged() {
+    try (MmapEngine engine = open(false)) {
+      for (int i = 0; i < 40; i++) {
+        put(engine, i, 1);
+        engine.compact();
+      }
+      assertThat(engine.statistics().details().get("segments")).isLessThan(10);
+    }
+  }
+
+  @Test
   void deletesThatFillNoSegmentStillStartACompaction() {
     try (MmapEngine engine = open(true)) {
       for (int i = 0; i < 20; i++) {

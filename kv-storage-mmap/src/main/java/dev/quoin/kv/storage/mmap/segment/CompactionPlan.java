@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Chooses the segments to compact. It reads only counters, so it is cheap to use.
@@ -206,6 +207,15 @@ public final class CompactionPlan {
       }
     }
     return fitting;
+  }
+
+  /** Adds up to two segments below {@code bytes} to a round, because each round may leave one. */
+  public List<Segment> withSmall(List<Segment> chosen, int bytes) {
+    return Stream.concat(
+            chosen.stream(), sealed.stream().filter(segment -> segment.limit() < bytes))
+        .distinct()
+        .limit(chosen.size() + 2L)
+        .toList();
   }
 
   private static List<Segment> oldest(List<Segment> segments) {
