@@ -49,9 +49,7 @@ final class Compactor {
   private final Platform platform;
   private final StorageListener listener;
   private final MmapOptions options;
-
   private final IdleDetector idleDetector;
-
   private final DisorderCounter disorder;
 
   private final ReentrantLock stepLock = new ReentrantLock();
@@ -73,7 +71,7 @@ final class Compactor {
   private long began;
 
   /** Whether compaction is blocked by lack of disk space; used to report that only once. */
-  private volatile boolean waitingForSpace;
+  private boolean waitingForSpace;
 
   private volatile boolean closed;
 
@@ -91,9 +89,7 @@ final class Compactor {
     this.context = context;
     this.platform = options.platform();
     this.listener = options.listener();
-
     this.idleDetector = new IdleDetector(context.log()::appended, context.segmentBytes() / 16);
-
     this.disorder = disorder;
     this.queue = queue;
     this.options = options;
@@ -239,16 +235,27 @@ final class Compactor {
     long lastId = context.manifest().current().nextSegment() - 1;
     long lastSequence = context.log().lastSequence();
     Selector selector = plan -> plan.forFullCompaction(lastId, lastSequence);
-    while (step(selector)) {
+    while (stepOrFail(selector)) {
       // Other threads can take the step lock in between.
     }
     deleteSpares(0);
-    if (waitingForSpace && !closed) {
-      throw KvException.notApplied(
-          ErrorCode.NO_SPACE,
-          "the disk has no room to compact "
-              + options.directory()
-              + "; free disk space, drop a keyspace, or close old cursors and snapshots");
+  }
+
+  /** Like {@link #step}, but throws NO_SPACE if no selected segment fits on the disk. */
+  private boolean stepOrFail(Selector selector) throws IOException {
+    stepLock.lock();
+    try {
+      boolean stepped = step(selector);
+      if (!stepped && waitingForSpace && !closed) {
+        throw KvException.notApplied(
+            ErrorCode.NO_SPACE,
+            "the disk has no room to compact "
+                + options.directory()
+                + "; free disk space, drop a keyspace, or close old cursors and snapshots");
+      }
+      return stepped;
+    } finally {
+      stepLock.unlock();
     }
   }
 

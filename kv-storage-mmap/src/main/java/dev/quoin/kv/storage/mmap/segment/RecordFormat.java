@@ -121,7 +121,7 @@ public final class RecordFormat {
       ByteBuffer records, int at, long sequence, int flags, int salt, CRC32C crc) {
     records.putLong(at + 8, (sequence << 8) | flags);
     crc.reset();
-    crc.update(records.array(), at + 4, HEADER - 4);
+    crc.update(records.array(), records.arrayOffset() + at + 4, HEADER - 4);
     records.putInt(at, (int) crc.getValue() ^ salt);
   }
 }
