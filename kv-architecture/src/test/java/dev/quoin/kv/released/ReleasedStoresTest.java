@@ -4,8 +4,10 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
@@ -127,10 +129,7 @@ final class ReleasedStoresTest {
         if (release == Release.THIRD) {
           Awaits.until(
               "the quota of orders",
-              () ->
-                  Stream.of("n1", "n2", "n3")
-                      .map(kv.admin()::describe)
-                      .anyMatch(facts -> facts.containsKey(ClusterStatus.QUOTA_FACT + "orders")));
+              () -> Stream.of("n1", "n2", "n3").anyMatch(node -> reportsQuota(kv, node)));
         }
         for (String name : List.of("default", "orders", "carts")) {
           Path dump = directory.resolve("cluster." + name + ".jsonl");
@@ -148,6 +147,18 @@ final class ReleasedStoresTest {
       }
     } finally {
       nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  /** The shard map has a node's old port until the node has announced its new one. */
+  private static boolean reportsQuota(KvClient kv, String node) {
+    try {
+      return kv.admin().describe(node).containsKey(ClusterStatus.QUOTA_FACT + "orders");
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      return false;
     }
   }
 

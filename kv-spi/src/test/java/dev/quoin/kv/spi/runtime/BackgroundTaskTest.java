@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import java.time.Duration;
@@ -86,5 +87,33 @@ class BackgroundTaskTest implements Scheduler {
     task.request();
     task.close();
     assertThat(runAll()).isZero();
+  }
+
+  @Test
+  void aTaskContinuesIfItsFailureCannotBeLogged() {
+    rejections = 1;
+    new BackgroundTask(
+            this,
+            Duration.ZERO,
+            this::work,
+            failure -> {
+              throw new NoClassDefFoundError();
+            })
+        .request();
+    assertThat(runAll()).isOne();
+  }
+
+  @Test
+  void theOtherExecutorsAlsoRecoverFromARejection() {
+    SerialTask serial = new SerialTask(this::execute, this::work);
+    BoundedExecutor bounded = new BoundedExecutor(this::execute, 1);
+    for (Runnable request : List.<Runnable>of(serial::run, () -> bounded.execute(this::work))) {
+      rejections = 1;
+      assertThatThrownBy(request::run).isInstanceOf(OutOfMemoryError.class);
+      request.run();
+    }
+    rejections = 1;
+    new Callbacks(Platform.system().withScheduler(this)).execute(this::work);
+    assertThat(runAll()).isEqualTo(3);
   }
 }

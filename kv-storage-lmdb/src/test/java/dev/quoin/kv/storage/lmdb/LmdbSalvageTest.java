@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -13,6 +14,7 @@ import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +86,47 @@ class LmdbSalvageTest {
     }
   }
 
+  @Test
+  void aStoreOpenedForSalvageRejectsEverythingButFullScans() {
+    try (StorageEngine engine =
+        new LmdbEngineFactory().openDamaged(dir, Platform.system(), Map.of(), findings::add)) {
+      assertThat(engine.isReadOnly()).isTrue();
+      assertThat(engine.name()).isEqualTo(LmdbEngine.NAME);
+      Table table = engine.table("t");
+      Bytes key = EngineFixture.key(1);
+      List<ThrowingCallable> writes =
+          List.of(
+              () -> engine.table("new"),
+              () -> engine.put(table, key, key, Durability.BUFFERED),
+              () -> engine.delete(table, key, Durability.BUFFERED),
+              () -> engine.dropTable(table),
+              engine::newBatch,
+              engine::compact);
+      writes.forEach(call -> assertFails(call, ErrorCode.UNSUPPORTED));
+      List<ThrowingCallable> reads =
+          List.of(
+              () -> engine.get(table, key),
+              () -> engine.scan(table, ScanRange.forward(KeyRange.single(key))),
+              () -> engine.checkpoint(dir.resolve("copy")),
+              engine::snapshot,
+              engine::statistics);
+      reads.forEach(call -> assertFails(call, ErrorCode.DAMAGED));
+    }
+  }
+
+  @Test
+  void aMissingDataFileIsDamageAndLeavesTheDirectoryUnlocked() throws IOException {
+    Path moved = Files.move(data, dir.resolve("moved"));
+    assertFails(this::salvage, ErrorCode.DAMAGED);
+    Files.move(moved, data);
+    assertThat(salvage()).isEqualTo(written);
+  }
+
+  private static void assertFails(ThrowingCallable call, ErrorCode code) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
   private Map<Bytes, Bytes> salvage() {
     findings.clear();
     Map<Bytes, Bytes> saved = new HashMap<>();
@@ -107,12 +151,11 @@ class LmdbSalvageTest {
   }
 
   private void assertDoesNotOpen() {
-    assertThatThrownBy(
-            () ->
-                LmdbEngine.open(LmdbOptions.builder(dir).listener(StorageListener.NONE).build())
-                    .close())
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+    assertFails(
+        () ->
+            LmdbEngine.open(LmdbOptions.builder(dir).listener(StorageListener.NONE).build())
+                .close(),
+        ErrorCode.DAMAGED);
   }
 
   private static void flip(Path file, long at) throws IOException {
