@@ -49,6 +49,9 @@ final class Overwrites {
   /** With this many records, the background task is too slow and writers settle the list. */
   private static final int MAX_BACKLOG = 8 * BATCH;
 
+  /** The list grows by this many entries at once, so that most puts allocate none. */
+  private static final int GROWTH_STEP = 64;
+
   /** An entry of the list. Entries are reused, so that adding one cannot run out of memory. */
   private static final class Displaced {
     @Nullable MmapTable table;
@@ -102,7 +105,7 @@ final class Overwrites {
 
   /** Allocates the entries for {@code count} calls of {@link #add}. Requires the write lock. */
   void makeRoom(int count) {
-    while (list.size() < size + count) {
+    while (list.size() < size + count || list.size() % GROWTH_STEP != 0) {
       list.add(new Displaced());
     }
   }
