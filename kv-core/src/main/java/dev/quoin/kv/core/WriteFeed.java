@@ -2,6 +2,7 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.ChangeHistory;
@@ -220,24 +221,31 @@ final class WriteFeed {
     }
 
     private @Nullable Bytes previous(KeyspaceTable keyspace, Bytes key, long asOf) {
-      Entry entry = history.keepsPrevious() ? read(keyspace, key, asOf) : null;
-      return entry == null ? null : entry.value();
-    }
-
-    private static @Nullable Entry read(KeyspaceTable keyspace, Bytes key, long asOf) {
       try {
-        return keyspace.reader().get(key, asOf);
+        Entry entry = history.keepsPrevious() ? keyspace.reader().get(key, asOf) : null;
+        return entry == null ? null : entry.value();
       } catch (KvException e) {
         // Neither a damaged entry nor a failed engine read should fail the write.
         return null;
       }
     }
 
-    /** Returns whether a change is in the engine although its write failed. */
+    /**
+     * Returns whether a change is in the engine although its write failed. Throws if the entry is
+     * unreadable, because a guess could report a deletion that never happened.
+     */
     private boolean wasApplied(int index) {
       Response.Changed changed = changes.get(index).changed();
-      Entry entry = read(keyspaces.get(index), changed.key(), KeyspaceReader.NOTHING_EXPIRES);
-      return entry == null ? changed.value() == null : entry.version().equals(changed.version());
+      try {
+        Entry entry =
+            keyspaces.get(index).reader().get(changed.key(), KeyspaceReader.NOTHING_EXPIRES);
+        return entry == null ? changed.value() == null : entry.version().equals(changed.version());
+      } catch (KvException e) {
+        if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.CLOSED) {
+          return false; // the keyspace or the store is gone, which ends its watches
+        }
+        throw e;
+      }
     }
 
     /**

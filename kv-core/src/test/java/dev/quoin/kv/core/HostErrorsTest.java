@@ -50,6 +50,11 @@ class HostErrorsTest {
   private final AtomicInteger failingSyncs = new AtomicInteger();
   private final AtomicInteger failingSubmissions = new AtomicInteger();
 
+  /** If set, a batch fails with this code before it is written, and so does the next read. */
+  private @Nullable ErrorCode rejection;
+
+  private @Nullable KvException readFailure;
+
   private StorageEngine engine;
   private EmbeddedKv kv;
   private Keyspace keyspace;
@@ -67,11 +72,20 @@ class HostErrorsTest {
           @Override
           public @Nullable Bytes get(Table table, Bytes key) {
             failIfArmed(failingReads);
+            KvException failure = readFailure;
+            if (failure != null) {
+              readFailure = null;
+              throw failure;
+            }
             return super.get(table, key);
           }
 
           @Override
           public void write(WriteBatch batch, Durability durability) {
+            if (rejection != null) {
+              readFailure = KvException.notApplied(rejection, "injected");
+              throw readFailure;
+            }
             super.write(batch, durability);
             failIfArmed(failingBatches);
           }
@@ -131,6 +145,34 @@ class HostErrorsTest {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
       CompletableFuture.runAsync(() -> keyspace.put(KEY, utf8("2"))).join();
       assertThat(watch.next(Duration.ZERO).orElseThrow().value()).contains(utf8("2"));
+    }
+  }
+
+  private void failToDelete(ErrorCode code) {
+    rejection = code;
+    assertThatThrownBy(() -> keyspace.batch(Batch.builder().delete(KEY).build()))
+        .isInstanceOf(KvException.class);
+    time.advance(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void aWatchDoesNotMistakeAnUnreadableEntryForADeletedOne() {
+    try (Watch watch = keyspace.watch(KeyRange.all())) {
+      failToDelete(ErrorCode.IO_ERROR);
+      assertThatThrownBy(() -> watch.next(Duration.ZERO))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.HISTORY_GONE));
+    }
+  }
+
+  @Test
+  void aWriteToADroppedTableDoesNotEndOtherWatches() {
+    Keyspace other = kv.keyspace("other");
+    other.put(KEY, utf8("0"));
+    try (Watch watch = other.watch(KeyRange.all())) {
+      failToDelete(ErrorCode.NOT_FOUND);
+      other.put(KEY, utf8("1"));
+      assertThat(watch.next(Duration.ZERO).orElseThrow().value()).contains(utf8("1"));
     }
   }
 
