@@ -1,7 +1,9 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
@@ -30,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Durability.</b> {@link EmbeddedOptions#durability} determines how durable a write is when
  * it returns. A version is never reused, even after a crash.
  *
- * <p><b>Read-only.</b> On a {@linkplain StorageEngine#isReadOnly read-only engine}, writes fail
- * with UNSUPPORTED, and expired entries are hidden but not deleted.
+ * <p><b>Read-only.</b> On a {@linkplain StorageEngine#isReadOnly read-only engine}, writes and
+ * {@link #lease} fail with UNSUPPORTED, and expired entries are hidden but not deleted.
  *
  * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. Reads take no lock. Writes to
  * the same key are serialized, and each step of a range deletion blocks all other writes.
@@ -104,6 +106,11 @@ public final class EmbeddedKv implements Kv {
   @Override
   public Lease lease(Duration time) {
     store.checkOpen();
+    if (store.engine.isReadOnly()) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "cannot start a lease because the store is open read-only; reopen it for writing");
+    }
     return Leases.begin(this, new EmbeddedTransactions(store), store.options.platform(), time);
   }
 

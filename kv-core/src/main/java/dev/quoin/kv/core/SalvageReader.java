@@ -38,11 +38,12 @@ final class SalvageReader {
     this.metadata = findings.metadata;
     this.unread = new TreeSet<>(engine.tableNames());
     if (!unread.isEmpty()) {
-      // A store creates its metadata table first.
-      scan(isUnnamed(unread.first()) ? unread.first() : MetaRecord.TABLE, metadata::add);
+      // A store creates its metadata table first, but all records of that table may be lost.
+      String first = unread.first();
+      scan(isUnnamed(first) && !holdsEntries(first) ? first : MetaRecord.TABLE, metadata::add);
     }
     List<KeyspaceRoute> adopted =
-        metadata.adopt(unread.stream().filter(SalvageReader::mayBeKeyspace).toList());
+        metadata.adopt(unread.stream().filter(this::mayBeKeyspace).toList());
     findings.release();
     for (KeyspaceRoute route : adopted) {
       findings.report(
@@ -58,8 +59,22 @@ final class SalvageReader {
     return table.startsWith(Damage.UNNAMED_TABLE);
   }
 
-  private static boolean mayBeKeyspace(String table) {
-    return isUnnamed(table) || (StoreLayout.isKeyspace(table) && !table.equals(EXPIRY_INDEX));
+  private boolean mayBeKeyspace(String table) {
+    return isUnnamed(table)
+        ? holdsEntries(table)
+        : StoreLayout.isKeyspace(table) && !table.equals(EXPIRY_INDEX);
+  }
+
+  /** Returns whether any value in a table has a valid header, which metadata and sessions lack. */
+  private boolean holdsEntries(String table) {
+    try (Cursor cursor = open(table)) {
+      while (cursor != null && advance(table, cursor)) {
+        if (accepts((key, stored) -> ValueHeader.decode(table, key, stored), cursor)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   /** Passes each intact entry to {@code rows}, and checks the rest of the store. */
@@ -106,16 +121,23 @@ final class SalvageReader {
     }
     try (Cursor cursor = open(table)) {
       while (cursor != null && advance(table, cursor)) {
-        try {
-          visitor.accept(cursor.key(), cursor.value());
-        } catch (KvException e) {
-          if (e.code() != ErrorCode.DAMAGED) {
-            throw e;
-          }
+        if (!accepts(visitor, cursor)) {
           findings.accept(
               Damage.lost(table, cursor.key(), "the key and value do not match their checksum"));
         }
       }
+    }
+  }
+
+  private static boolean accepts(BiConsumer<Bytes, Bytes> visitor, Cursor cursor) {
+    try {
+      visitor.accept(cursor.key(), cursor.value());
+      return true;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      return false;
     }
   }
 

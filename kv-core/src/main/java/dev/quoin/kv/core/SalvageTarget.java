@@ -41,9 +41,18 @@ final class SalvageTarget implements AutoCloseable {
       throw invalid(
           "holds a salvage that has not finished; unless it is still running, empty the directory and try again");
     }
+    checkEmpty();
+  }
+
+  private void checkEmpty() throws IOException {
     try {
       if (files.exists(target)
-          && !files.list(target).stream().allMatch(file -> file.endsWith("lost+found"))) {
+          && !files.list(target).stream()
+              .allMatch(
+                  file ->
+                      file.endsWith("lost+found")
+                          || file.endsWith(CLAIM)
+                          || (claimed && file.endsWith(STAGE)))) {
         throw invalid("is not empty; choose a new directory");
       }
     } catch (NotDirectoryException e) {
@@ -82,6 +91,8 @@ final class SalvageTarget implements AutoCloseable {
 
   /** Durably moves the closed store into place. */
   void publish() throws IOException {
+    // A store may have been created here while the source was read, and renames would replace it.
+    checkEmpty();
     for (Path file : files.list(stage)) {
       if (!file.endsWith(EngineDirectory.MARK)) {
         moveUp(file);

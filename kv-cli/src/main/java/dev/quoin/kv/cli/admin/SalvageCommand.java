@@ -76,12 +76,17 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
     store.engine = engine;
     store.settings = settings;
     Progress progress = new Progress(terminal(), "saved", 0);
+    FindingLines lines =
+        output == OutputFormat.JSON
+            ? new FindingLines(this::printJson, true)
+            : new FindingLines(terminal().out()::println, false);
     SalvageReport report;
     try {
-      report = store.salvage(data).to(to, new Listener(terminal().out(), output, progress));
+      report = store.salvage(data).to(to, new Listener(lines, progress));
     } catch (KvException e) {
       throw withAdvice(e);
     }
+    lines.end();
     progress.end(report.entries());
     ResultPrinter.of(output, terminal().out())
         .result(
@@ -120,8 +125,7 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
     };
   }
 
-  private record Listener(PrintStream out, OutputFormat format, Progress progress)
-      implements VerifyListener {
+  private record Listener(FindingLines lines, Progress progress) implements VerifyListener {
     @Override
     public void progress(String keyspace, long entries, long bytes) {
       progress.at(entries, 0);
@@ -129,28 +133,29 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
 
     @Override
     public void found(Finding finding) {
-      if (format != OutputFormat.JSON) {
-        out.println(finding);
-        return;
+      lines.add(finding);
+    }
+  }
+
+  private void printJson(Finding finding) {
+    PrintStream out = terminal().out();
+    try {
+      JsonGenerator json = JsonOutput.generator(out);
+      json.writeStartObject();
+      json.writeStringField("effect", finding.effect().name().toLowerCase(Locale.ROOT));
+      if (finding.keyspace() != null) {
+        json.writeStringField("keyspace", finding.keyspace());
       }
-      try {
-        JsonGenerator json = JsonOutput.generator(out);
-        json.writeStartObject();
-        json.writeStringField("effect", finding.effect().name().toLowerCase(Locale.ROOT));
-        if (finding.keyspace() != null) {
-          json.writeStringField("keyspace", finding.keyspace());
-        }
-        Bytes key = finding.key();
-        if (key != null) {
-          JsonOutput.field(json, "key", key);
-        }
-        json.writeStringField("description", finding.description());
-        json.writeEndObject();
-        json.flush();
-        out.write('\n');
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+      Bytes key = finding.key();
+      if (key != null) {
+        JsonOutput.field(json, "key", key);
       }
+      json.writeStringField("description", finding.description());
+      json.writeEndObject();
+      json.flush();
+      out.write('\n');
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

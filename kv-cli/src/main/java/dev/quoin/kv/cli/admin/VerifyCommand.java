@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
 import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.ResultPrinter;
 import dev.quoin.kv.cli.command.Terminal;
@@ -35,9 +36,13 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
   @Override
   protected int run() throws IOException {
     Progress progress = new Progress(terminal(), "verified", 0);
-    Listener listener = new Listener(terminal(), progress);
+    FindingLines lines =
+        new FindingLines(
+            finding -> terminal().err().println("kv: " + finding), format == OutputFormat.JSON);
+    Listener listener = new Listener(terminal(), progress, lines);
     VerifyReport report =
         store.data == null ? verifyShared(listener) : verify(store.data, listener);
+    lines.end();
     progress.end(report.entries());
     ResultPrinter.of(format, terminal().out())
         .result(
@@ -87,7 +92,8 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
     }
   }
 
-  private record Listener(Terminal terminal, Progress progress) implements VerifyListener {
+  private record Listener(Terminal terminal, Progress progress, FindingLines lines)
+      implements VerifyListener {
     @Override
     public void progress(String keyspace, long entries, long bytes) {
       progress.at(entries, 0);
@@ -100,7 +106,7 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
 
     @Override
     public void found(Finding finding) {
-      terminal.err().println("kv: " + finding);
+      lines.add(finding);
     }
   }
 }

@@ -11,23 +11,29 @@ import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.Finding;
 import dev.quoin.kv.core.Salvage;
 import dev.quoin.kv.core.VerifyListener;
+import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.ForwardingFiles;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -147,6 +153,112 @@ class SalvageCommandTest {
     assertThat(salvage(saved).out()).contains("lost: keyspace default", "keyspace salvaged-2");
     assertThat(kv.run("count", "--data", saved, "--keyspace", "salvaged-2").out())
         .isEqualTo("100\n");
+  }
+
+  /** Writes keys into small segments, each of which holds about 50. */
+  private void put(String keyspace, int from, int to) {
+    try (EmbeddedKv store = open(Platform.system().files(), data)) {
+      IntStream.range(from, to)
+          .forEach(i -> store.keyspace(keyspace).put(utf8("key" + i), utf8("v".repeat(20))));
+    }
+  }
+
+  @Test
+  void aMissingSegmentIsReportedOnceAndMakesOnlyOlderEntriesStale() throws IOException {
+    put("default", 100, 300);
+    Files.delete(data.resolve("INDEX"));
+    Files.delete(data.resolve(SegmentFiles.name(2)));
+    assertThat(salvage(saved).out())
+        .containsOnlyOnce(".seg")
+        .contains("is missing", " more; ")
+        .hasLineCount(13);
+    assertThat(kv.run("verify", "--data", data).err()).contains(" more; ").doesNotContain("key140");
+    assertThat(kv.run("verify", "--data", data, "-w", "json").err())
+        .contains("key100", "key140")
+        .doesNotContain("key2", " more; ");
+  }
+
+  @Test
+  void everyLostKeyThatIsKnownIsPrinted() throws IOException {
+    put("default", 100, 300);
+    Files.delete(data.resolve(SegmentFiles.name(2)));
+    assertThat(salvage(saved).out())
+        .contains("key key160", "key key190")
+        .doesNotContain("harmless");
+  }
+
+  @Test
+  void withoutManifestAndMetadataTablesAreRecognizedByTheirContent() throws IOException {
+    put("default", 100, 200);
+    try (MmapEngine engine = MmapEngine.open(MmapOptions.at(data))) {
+      engine.put(
+          engine.table(StoreLayout.SESSIONS),
+          utf8("s"),
+          MetaRecord.seal(utf8("s"), utf8("x")),
+          Durability.BUFFERED);
+    }
+    Files.delete(data.resolve("MANIFEST"));
+    Files.delete(data.resolve(SegmentFiles.name(1)));
+    assertThat(salvage(saved).out()).contains("in 1 keyspaces", " 0 named keys lost");
+    assertThat(kv.run("scan", "--data", saved, "--keyspace", "salvaged-1").out())
+        .contains("key199");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOutdatedManifestHidesNoNewerSegmentOrTable(boolean newTable) throws IOException {
+    put("default", 0, 1);
+    byte[] outdated = Files.readAllBytes(data.resolve("MANIFEST"));
+    int entries = newTable ? 5 : 200;
+    put(newTable ? "other" : "default", 0, entries);
+    Files.write(data.resolve("MANIFEST"), outdated);
+    assertFails(kv.run("verify", "--data", data), 5, "older than the segments");
+    assertThat(salvage(saved).code()).isZero();
+    assertThat(
+            kv.run("count", "--data", saved, "--keyspace", newTable ? "salvaged-3" : "default")
+                .out())
+        .isEqualTo(entries + "\n");
+  }
+
+  @Test
+  void aStoreCreatedInTheTargetDuringASalvageIsNotOverwritten() throws IOException {
+    load("mmap");
+    damage("content-110");
+    VerifyListener application =
+        new VerifyListener() {
+          @Override
+          public void found(Finding finding) {
+            assertThat(kv.run("put", "a", "new", "--data", saved).code()).isZero();
+          }
+        };
+    assertThatThrownBy(() -> Salvage.of(new MmapEngineFactory(), data).to(saved, application))
+        .hasMessageContaining("is not empty");
+    assertThat(kv.run("get", "a", "--data", saved).out()).startsWith("new");
+  }
+
+  @Test
+  void aReadOnlyStoreRejectsALease() {
+    put("default", 0, 1);
+    try (EmbeddedKv store =
+        EmbeddedKv.open(MmapEngine.open(MmapOptions.builder(data).readOnly(true).build()))) {
+      assertThatThrownBy(() -> store.lease(Duration.ofSeconds(10)))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    }
+  }
+
+  @Test
+  void openingAnUnwritableStoreSuggestsReadOnly() {
+    FileStore mount =
+        new ForwardingFiles(Platform.system().files()) {
+          @Override
+          public AutoCloseable lock(Path file) throws IOException {
+            throw new FileSystemException(file.toString(), null, "Read-only file system");
+          }
+        };
+    assertThatThrownBy(() -> open(mount, data)).hasMessageNotContaining("readOnly");
+    put("default", 0, 1);
+    assertThatThrownBy(() -> open(mount, data)).hasMessageContaining("readOnly(true)");
   }
 
   @Test

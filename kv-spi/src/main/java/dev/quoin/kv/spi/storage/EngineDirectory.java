@@ -95,8 +95,13 @@ public final class EngineDirectory implements AutoCloseable {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR, e.getFile() + " is a file (expected: a directory)", e);
     } catch (IOException e) {
+      // The JDK has no exception type for a read-only mount.
+      String hint =
+          !readOnly && files.exists(path.resolve(MARK))
+              ? "; to read an embedded store that is not writable, use the engine option readOnly(true) or the setting read-only=true"
+              : "";
       throw KvException.notApplied(
-          DiskFullException.codeOf(e), "directory " + path + " cannot be opened: " + e, e);
+          DiskFullException.codeOf(e), "directory " + path + " cannot be opened: " + e + hint, e);
     }
   }
 

@@ -59,11 +59,12 @@ public final class SalvagedFiles {
     Path path = directory.resolve(SegmentFiles.name(id));
     byte[] bytes = read(path, SegmentHeader.BYTES);
     SegmentHeader header = SegmentHeader.decode(bytes, id);
-    if (header == null) {
-      findings.accept(Damage.harmless(path + ": the segment header is missing or corrupt"));
-      if (bytes.length == SegmentHeader.BYTES
-          && ByteRepair.repair(bytes, 0, SegmentHeader.CHECKSUM_AT, SegmentHeader.CHECKSUM_AT, 0)) {
-        header = SegmentHeader.decode(bytes, id);
+    if (header == null
+        && bytes.length == SegmentHeader.BYTES
+        && ByteRepair.repair(bytes, 0, SegmentHeader.CHECKSUM_AT, SegmentHeader.CHECKSUM_AT, 0)) {
+      header = SegmentHeader.decode(bytes, id);
+      if (header != null) {
+        findings.accept(Damage.harmless(path + ": one byte of the segment header is wrong"));
       }
     }
     return header != null ? header : new SegmentHeader(id, true, true, -1);

@@ -27,6 +27,9 @@ public final class SegmentSurvey {
       Segment segment, int from, int to, @Nullable DamagedRecord record, long before) {
     @Override
     public String toString() {
+      if (segment.capacity() == 0) {
+        return segment.path + " is missing or empty";
+      }
       return segment.path
           + " at offset "
           + from
@@ -56,6 +59,7 @@ public final class SegmentSurvey {
   /** Whether the current batch has a hole, as a crash or a failed write can leave. */
   private boolean holed;
 
+  private long firstSequence = Long.MAX_VALUE;
   private long lastSequence;
   private boolean ended;
   private boolean unreadable;
@@ -116,6 +120,7 @@ public final class SegmentSurvey {
     }
     holed = !whole || (holed && (flags & RecordFormat.BATCHED) != 0);
     reached = at + RecordFormat.size(shape);
+    firstSequence = Math.min(firstSequence, sequence);
     lastSequence = Math.max(lastSequence, sequence);
     ended = whole && (flags & RecordFormat.END) != 0;
     if ((flags & CONTROL) == 0) {
@@ -146,6 +151,20 @@ public final class SegmentSurvey {
     if (reached < offset) {
       addGap(offset, Long.MAX_VALUE);
     }
+  }
+
+  /** Declares that all missing records had sequence numbers below {@code bound}. */
+  void boundGaps(long bound) {
+    flaws.replaceAll(
+        (from, flaw) ->
+            flaw.record() == null && flaw.before() > bound
+                ? new Flaw(segment, from, flaw.to(), null, bound)
+                : flaw);
+  }
+
+  /** Returns the lowest sequence number found, or {@link Long#MAX_VALUE} if there is no record. */
+  long firstSequence() {
+    return firstSequence;
   }
 
   /** Declares that the log continued in another segment. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,37 +36,61 @@ public final class StoreSurvey {
     SalvagedFiles salvaged = new SalvagedFiles(files, directory, findings);
     Manifest saved = salvaged.manifest();
     Map<Long, Manifest.SegmentEntry> listed = new LinkedHashMap<>();
-    if (saved != null) {
+    List<Long> present = SalvagedFiles.segmentIds(files, directory);
+    // The manifest records each ID before it is used, so a higher one proves it outdated.
+    boolean listsSegments =
+        saved != null && present.stream().allMatch(id -> id < saved.nextSegment());
+    if (saved != null && listsSegments) {
       saved.segments().forEach(entry -> listed.put(entry.id(), entry));
     }
-    for (long id : saved == null ? SalvagedFiles.segmentIds(files, directory) : listed.keySet()) {
+    for (long id : listsSegments ? listed.keySet() : present) {
       Segment segment = segmentFiles.openUnchecked(salvaged.header(id));
       segments.add(segment);
       Manifest.SegmentEntry entry = listed.getOrDefault(id, guessEntry(segment));
-      if (entry.sealed() && segment.capacity() != entry.length()) {
-        findings.accept(
-            Damage.harmless(
-                "%s has %s bytes, but the manifest says %s"
-                    .formatted(segment.path, segment.capacity(), entry.length())));
-      }
       bySlot.put(segment.slot, new SegmentSurvey(files, segment, entry));
       segment.closeFile();
     }
-    manifestLost = saved == null;
-    manifest = saved == null ? guessManifest() : saved;
+    Manifest known = saved == null ? Manifest.first(0) : saved;
+    List<Manifest.TableEntry> unnamed = tablesFrom(known.nextTable());
+    manifestLost = !listsSegments || !unnamed.isEmpty();
+    manifest = manifestLost ? guessManifest(known.tables(), unnamed) : known;
+    if (saved != null && manifestLost) {
+      findings.accept(
+          Damage.lost(
+              null,
+              null,
+              directory.resolve(ManifestFile.NAME)
+                  + " is older than the segments, as in a copy of an open store, so files may be missing"));
+    }
     findEnds();
-    for (SegmentSurvey survey : segments()) {
-      if (survey.isTorn()) {
+    boundGaps();
+    segments().forEach(survey -> reportFile(survey, findings));
+  }
+
+  /** Reports what is wrong with a file, unless a gap in its records already stands for that. */
+  private static void reportFile(SegmentSurvey survey, Consumer<Damage> findings) {
+    Segment segment = survey.segment;
+    if (survey.flaws().stream().allMatch(flaw -> flaw.record() != null)) {
+      if (SalvagedFiles.isLost(segment.header)) {
         findings.accept(
-            new Damage(
-                Damage.Effect.TORN,
-                null,
-                null,
-                survey.segment.path
-                    + " at offset "
-                    + survey.end()
-                    + ": the log ends abruptly, as it does after a crash"));
+            Damage.harmless(segment.path + ": the segment header is missing or corrupt"));
+      } else if (survey.entry.sealed() && segment.capacity() != survey.entry.length()) {
+        findings.accept(
+            Damage.harmless(
+                "%s has %s bytes, but the manifest says %s"
+                    .formatted(segment.path, segment.capacity(), survey.entry.length())));
       }
+    }
+    if (survey.isTorn()) {
+      findings.accept(
+          new Damage(
+              Damage.Effect.TORN,
+              null,
+              null,
+              segment.path
+                  + " at offset "
+                  + survey.end()
+                  + ": the log ends abruptly, as it does after a crash"));
     }
   }
 
@@ -75,16 +100,23 @@ public final class StoreSurvey {
         segment.id, sealed, sealed ? segment.capacity() : 0, segment.capacity());
   }
 
-  private Manifest guessManifest() {
-    List<Manifest.TableEntry> tables =
-        segments().stream()
-            .flatMap(survey -> survey.tables().stream())
-            .distinct()
-            .map(
-                id ->
-                    new Manifest.TableEntry(
-                        id, String.format(Locale.ROOT, "%s%08d", Damage.UNNAMED_TABLE, id)))
-            .toList();
+  /** Returns the tables that have records and an ID of at least {@code firstId}. */
+  private List<Manifest.TableEntry> tablesFrom(int firstId) {
+    return segments().stream()
+        .flatMap(survey -> survey.tables().stream())
+        .filter(id -> id >= firstId)
+        .distinct()
+        .map(
+            id ->
+                new Manifest.TableEntry(
+                    id, String.format(Locale.ROOT, "%s%08d", Damage.UNNAMED_TABLE, id)))
+        .toList();
+  }
+
+  private Manifest guessManifest(
+      List<Manifest.TableEntry> named, List<Manifest.TableEntry> unnamed) {
+    List<Manifest.TableEntry> tables = new ArrayList<>(named);
+    tables.addAll(unnamed);
     return new Manifest(
         0, 0, 0, 0, tables, segments().stream().map(survey -> survey.entry).toList());
   }
@@ -112,6 +144,22 @@ public final class StoreSurvey {
         survey.endAsTail();
       } else {
         survey.endAt(Math.max(SegmentHeader.BYTES, survey.entry.length()));
+      }
+    }
+  }
+
+  /**
+   * Limits which entries a gap makes stale. Every record of a segment, even of a compaction output,
+   * is older than those of a log segment with a higher ID.
+   */
+  private void boundGaps() {
+    List<SegmentSurvey> newestFirst = new ArrayList<>(segments());
+    newestFirst.sort(Comparator.comparingLong(survey -> -survey.segment.id));
+    long bound = Long.MAX_VALUE;
+    for (SegmentSurvey survey : newestFirst) {
+      survey.boundGaps(bound);
+      if (!survey.segment.header.ordered()) {
+        bound = Math.min(bound, survey.firstSequence());
       }
     }
   }
