@@ -61,9 +61,6 @@ final class DiskSpaceGuard {
 
   private volatile long nextCheckNanos;
 
-  /** The size of the table files at the last check. A change means that there are new ones. */
-  private long tidiedFileBytes;
-
   DiskSpaceGuard(RocksEngine engine, RocksOptions options, TreeShape shape) {
     this.files = options.platform().files();
     this.directory = options.directory();
@@ -129,7 +126,7 @@ final class DiskSpaceGuard {
     if (usable >= MARGIN_BYTES + shape.headroomBytes()) {
       return;
     }
-    long headroom = headroom();
+    long headroom = headroom(engine.tableFileBytes());
     if (usable < MARGIN_BYTES + headroom) {
       engine.reclaimer().runSoon();
     }
@@ -140,7 +137,7 @@ final class DiskSpaceGuard {
       while (usableBytes() < MIN_FREE_BYTES) {
         if (reserve == null || !reserve.giveWay()) {
           if (clock.nanos() - start > TIMEOUT_NANOS) {
-            throw noSpace(MIN_FREE_BYTES);
+            throw noSpace(usableBytes(), MIN_FREE_BYTES);
           }
           pause();
         }
@@ -169,17 +166,18 @@ final class DiskSpaceGuard {
 
   /** Like {@link #checkSpaceFor}, for administrative work, which may use the headroom. */
   void checkMarginFor(long bytes) {
-    long needed = MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes;
-    if (usableBytes() < needed) {
-      throw noSpace(needed);
-    }
+    checkUsable(MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes);
   }
 
   /** Throws NO_SPACE unless a compaction that keeps {@code liveBytes} has space for one step. */
   void checkSpaceToCompact(long liveBytes) {
-    long needed = MIN_FREE_BYTES + Math.min(liveBytes, shape.stepBytes());
-    if (usableBytes() < needed) {
-      throw noSpace(needed);
+    checkUsable(MIN_FREE_BYTES + Math.min(liveBytes, shape.stepBytes()));
+  }
+
+  private void checkUsable(long needed) {
+    long usable = usableBytes();
+    if (usable < needed) {
+      throw noSpace(usable, needed);
     }
   }
 
@@ -189,8 +187,8 @@ final class DiskSpaceGuard {
   }
 
   /** Returns a new shape if the space for the store has doubled, and otherwise null. */
-  @Nullable TreeShape grownShape() {
-    TreeShape fitting = TreeShape.of(options, usableBytes() + engine.tableFileBytes());
+  @Nullable TreeShape grownShape(long capacity) {
+    TreeShape fitting = TreeShape.of(options, capacity);
     return fitting.unitBytes() >= 2 * shape.unitBytes() ? fitting : null;
   }
 
@@ -198,17 +196,19 @@ final class DiskSpaceGuard {
     shape = grown;
   }
 
-  private long headroom() {
-    return Math.min(shape.headroomBytes(), engine.tableFileBytes());
+  private long headroom(long fileBytes) {
+    return Math.min(shape.headroomBytes(), fileBytes);
   }
 
   private synchronized void checkDisk(long bytes) {
+    long fileBytes = engine.tableFileBytes();
     long needed =
-        MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes + (keepsHeadroom ? headroom() : 0);
+        MARGIN_BYTES
+            + engine.unflushedBytes()
+            + 2 * bytes
+            + (keepsHeadroom ? headroom(fileBytes) : 0);
     long usable = usableBytes();
-    if (keepsHeadroom
-        && usable >= needed
-        && usable < Math.min(PLENTY_BYTES, needed + engine.tableFileBytes())) {
+    if (keepsHeadroom && usable >= needed && usable < Math.min(PLENTY_BYTES, needed + fileBytes)) {
       // When writes outrun compaction, its next step is larger than usual.
       needed += Math.max(0, engine.backlogBytes() - shape.stepBytes());
     }
@@ -216,16 +216,9 @@ final class DiskSpaceGuard {
     if (usable < needed) {
       credit = 0;
       engine.reclaimer().runSoon();
-      throw noSpace(needed);
+      throw noSpace(usable, needed);
     }
-    if (grownShape() != null) {
-      engine.reclaimer().reshapeSoon();
-    }
-    long fileBytes = engine.tableFileBytes();
-    if (fileBytes != tidiedFileBytes) {
-      tidiedFileBytes = fileBytes;
-      engine.reclaimer().tidySoon();
-    }
+    engine.reclaimer().onDiskMeasured(usable, fileBytes);
     restoreReserve();
     credit = (usable - needed) / 4;
     nextCheckNanos =
@@ -242,11 +235,11 @@ final class DiskSpaceGuard {
     }
   }
 
-  private KvException noSpace(long needed) {
+  private KvException noSpace(long usable, long needed) {
     return KvException.notApplied(
         ErrorCode.NO_SPACE,
         "not enough disk space for %s: %s bytes free, %s needed; delete entries or free disk space"
-            .formatted(directory, usableBytes(), needed));
+            .formatted(directory, usable, needed));
   }
 
   private long usableBytes() {

@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 /**
  * Group commit for the write-ahead log. Writes go to RocksDB unsynced, and one sync of the log then
  * covers all waiting writers. RocksDB's built-in group commit forms smaller groups and needs more
- * hand-offs between threads. A background task syncs the writes that nobody waits for.
+ * hand-offs between threads. A background task syncs buffered writes.
  */
 final class RocksSync {
   private final RocksDB db;

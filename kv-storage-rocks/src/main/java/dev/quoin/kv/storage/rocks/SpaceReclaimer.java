@@ -42,6 +42,8 @@ final class SpaceReclaimer {
   private final AtomicLong nextSweepNanos;
   private volatile @Nullable RocksTable slowTable;
   private volatile boolean running;
+  private volatile long capacity;
+  private long lastFileBytes;
 
   private interface Work {
     void run() throws RocksDBException;
@@ -72,9 +74,19 @@ final class SpaceReclaimer {
     reclaim.request();
   }
 
-  /** Schedules the cleanup of the files that flushes have left. */
-  void tidySoon() {
-    tidy.request();
+  /**
+   * Schedules the cleanup of new table files, and the change to larger files if the disk has grown.
+   * Calls must not overlap.
+   */
+  void onDiskMeasured(long usableBytes, long fileBytes) {
+    capacity = usableBytes + fileBytes;
+    if (space.grownShape(capacity) != null) {
+      reshape.request();
+    }
+    if (fileBytes != lastFileBytes) {
+      lastFileBytes = fileBytes;
+      tidy.request();
+    }
   }
 
   boolean isRunning() {
@@ -89,11 +101,6 @@ final class SpaceReclaimer {
       slowTable = table;
       sweep.request();
     }
-  }
-
-  /** Schedules the change to larger files, because the disk has more space than at opening. */
-  void reshapeSoon() {
-    reshape.request();
   }
 
   void close() {
@@ -167,7 +174,7 @@ final class SpaceReclaimer {
   }
 
   private void reshape() throws RocksDBException {
-    TreeShape grown = space.grownShape();
+    TreeShape grown = space.grownShape(capacity);
     if (grown != null) {
       tables.reshape(grown);
       space.reshaped(grown);
