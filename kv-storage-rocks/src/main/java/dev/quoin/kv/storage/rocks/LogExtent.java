@@ -24,13 +24,13 @@ record LogExtent(long first, long next, long end) {
   static final int BLOCK_BYTES = 32 << 10;
 
   static final int HEADER_BYTES = 7;
-  private static final int BATCH_HEADER_BYTES = 12;
+  static final int BATCH_HEADER_BYTES = 12;
   private static final int CRC_MASK = 0xa282ead8;
 
-  private static final int FULL = 1;
+  static final int FULL = 1;
   private static final int FIRST = 2;
   private static final int MIDDLE = 3;
-  private static final int LAST = 4;
+  static final int LAST = 4;
 
   static LogExtent of(StorageFile log) throws IOException {
     ByteBuffer block = newBlock();

@@ -20,8 +20,7 @@ import java.util.Locale;
  * that follow a gap. This class therefore truncates each log at its first invalid byte. If a later
  * log has records although the previous one was truncated, or does not continue with the next
  * sequence number, invalid bytes are appended to the previous log, which makes RocksDB's
- * point-in-time recovery stop there. Only RocksDB knows which logs are obsolete; it ignores those,
- * so truncating them is harmless.
+ * point-in-time recovery stop there.
  *
  * <p>Everything that is cut is first copied to a file, and reported to the listener.
  */

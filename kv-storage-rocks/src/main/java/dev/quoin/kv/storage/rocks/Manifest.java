@@ -45,6 +45,11 @@ final class Manifest {
         .toList();
   }
 
+  static long number(Path manifest) {
+    String name = String.valueOf(manifest.getFileName());
+    return Long.parseLong(name.substring(name.indexOf('-') + 1));
+  }
+
   static boolean hasDamagedByte(FileStore files, Path manifest) throws IOException {
     try (StorageFile file = files.open(manifest, OpenMode.READ)) {
       ByteBuffer block = LogExtent.newBlock();

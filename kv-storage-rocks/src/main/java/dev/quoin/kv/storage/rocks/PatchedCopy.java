@@ -56,7 +56,11 @@ final class PatchedCopy implements AutoCloseable {
     }
   }
 
-  /** Turns the bytes between intact fragments into a fragment that RocksDB skips. */
+  /**
+   * Turns the bytes between intact fragments into fragments that RocksDB skips. The first is a
+   * whole record, too short for a batch. Without it, RocksDB would include the start of the damaged
+   * record in its checksum of the next one, and fail to open.
+   */
   private static void coverDamage(ByteBuffer block) {
     int lastStart = block.limit() - LogExtent.HEADER_BYTES;
     for (int at = 0; at <= lastStart; ) {
@@ -68,11 +72,21 @@ final class PatchedCopy implements AutoCloseable {
           end++;
         }
         length = (end > lastStart ? block.limit() : end) - payload;
-        block.putShort(at + Integer.BYTES, (short) length).put(payload - 1, UNKNOWN_TYPE);
-        block.putInt(at, LogExtent.maskedChecksum(block, at, length));
+        if (length < LogExtent.BATCH_HEADER_BYTES) {
+          putHeader(block, at, length, LogExtent.FULL);
+        } else {
+          putHeader(block, at, 0, LogExtent.FULL);
+          putHeader(block, payload, length - LogExtent.HEADER_BYTES, UNKNOWN_TYPE);
+        }
       }
       at = payload + length;
     }
+  }
+
+  private static void putHeader(ByteBuffer block, int at, int length, int type) {
+    block.putShort(at + Integer.BYTES, (short) length);
+    block.put(at + LogExtent.HEADER_BYTES - 1, (byte) type);
+    block.putInt(at, LogExtent.maskedChecksum(block, at, length));
   }
 
   @Override

@@ -35,37 +35,57 @@ record WriteAheadLogs(List<Log> logs, long synced, long expected, List<String> d
 
   static WriteAheadLogs read(FileStore files, Path directory, SyncMarker.Content mark)
       throws IOException {
+    Path manifest = Manifest.current(files, directory);
+    FlushedState flushed =
+        manifest == null ? FlushedState.UNKNOWN : FlushedState.read(files, manifest);
+    long first = flushed.firstLog(mark);
     List<Log> logs = new ArrayList<>();
     List<String> damage = new ArrayList<>();
     Log last = null;
     long next = LogExtent.NONE;
-    boolean endKnown = false;
     for (Path path : list(files, directory)) {
-      if (number(path) < mark.log()) {
+      if (number(path) < Math.max(mark.log(), flushed.oldestLog())) {
         continue;
       }
-      boolean startKnown = number(path) == mark.log() && mark.start() != LogExtent.NONE;
-      if (startKnown) {
+      if (number(path) == mark.log()) {
         next = mark.start();
       }
       try (StorageFile file = files.open(path, OpenMode.READ)) {
         LogExtent intact = LogExtent.of(file);
         boolean afterGap =
             intact.hasRecords() && last != null && (last.isTorn() || intact.first() != next);
+        boolean gapWasSynced =
+            next == LogExtent.NONE
+                ? first > 0 && intact.first() <= mark.synced() + 1
+                : next < intact.first() && next <= mark.synced();
+        if (afterGap && gapWasSynced && damage.isEmpty()) {
+          damage.add(
+              "the write-ahead log before %s is missing or truncated, although it was synced up to sequence number %s"
+                  .formatted(path, mark.synced()));
+        }
         last = new Log(path, file.size(), intact, afterGap);
         logs.add(last);
         next = intact.hasRecords() ? intact.next() : next;
-        endKnown = intact.hasRecords() || startKnown;
         if (last.isTorn()
-            && (endKnown
+            && (next != LogExtent.NONE
                 ? next <= mark.synced()
                 : LogExtent.hasRecordFrom(file, intact.end(), mark.synced()))) {
           damage.add(describeDamage(last, mark));
         }
       }
     }
-    if (last != null && !last.isTorn() && endKnown && next <= mark.synced()) {
+    boolean endKnown = next != LogExtent.NONE;
+    if (last != null && damage.isEmpty() && endKnown && next <= mark.synced()) {
       damage.add(describeDamage(last, mark));
+    }
+    // The empty log of a closed store may be missing without harm.
+    if (first > 0
+        && (logs.isEmpty()
+            ? flushed.sequence() < mark.synced()
+            : number(logs.get(0).path()) != first)) {
+      damage.add(
+          "write-ahead log number %s is missing, or %s has lost its last records"
+              .formatted(first, manifest));
     }
     return new WriteAheadLogs(logs, mark.synced(), endKnown ? mark.synced() : 0, damage);
   }
