@@ -8,7 +8,9 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -47,7 +49,7 @@ final class CommitReader {
     Map<String, MetaPage.Tree> tables = new TreeMap<>();
     TreeWalk walk = new TreeWalk(file, meta, meta.main(), seen, null, findings);
     TreeWalk.NodeReader<Map.Entry<String, MetaPage.Tree>> reader =
-        (leaf, index) -> Map.entry(leaf.key(index).toUtf8(), leaf.tree(index));
+        (leaf, index) -> Map.entry(tableName(leaf, index), leaf.tree(index));
     for (var table = walk.next(reader); table != null; table = walk.next(reader)) {
       if (table.getValue().flags() != 0) {
         findings.accept(
@@ -57,6 +59,41 @@ final class CommitReader {
       tables.put(table.getKey(), table.getValue());
     }
     return tables;
+  }
+
+  private static String tableName(Page leaf, int index) {
+    String name = leaf.key(index).toUtf8();
+    if (!Tables.NAME.matcher(name).matches()) {
+      throw leaf.damaged("a table name is invalid");
+    }
+    return name;
+  }
+
+  /**
+   * Throws DAMAGED unless the newest commit's list of tables is intact. No checksum covers a
+   * table's name, but no commit renames a table, so the previous commit reveals a changed one.
+   */
+  static void checkTableList(StorageFile file, MetaPage newest) throws IOException {
+    Map<String, MetaPage.Tree> current = new CommitReader(file, newest).tables();
+    // After a power loss, the pages of the previous commit may have been reused.
+    Map<String, MetaPage.Tree> previous =
+        new CommitReader(file, MetaPage.of(file, newest.transaction() - 1), ignored -> {}).tables();
+    List<String> added = nonEmptyOnlyIn(current, previous);
+    List<String> removed = nonEmptyOnlyIn(previous, current);
+    if (!added.isEmpty() && !removed.isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "a table name in %s is damaged: the last commit has %s where the previous one has %s"
+              .formatted(file.path(), added, removed));
+    }
+  }
+
+  private static List<String> nonEmptyOnlyIn(
+      Map<String, MetaPage.Tree> tables, Map<String, MetaPage.Tree> others) {
+    return tables.entrySet().stream()
+        .filter(table -> table.getValue().entries() > 0 && !others.containsKey(table.getKey()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Checks all trees. Calls {@code checkCancelled} often, which can abort by throwing. */

@@ -83,7 +83,7 @@ final class DamagedStore implements StorageEngine {
       throws IOException {
     try {
       MetaPage newest = MetaPage.newest(file);
-      new CommitReader(file, newest).tables();
+      CommitReader.checkTableList(file, newest);
       return newest;
     } catch (KvException e) {
       findings.accept(Damage.lost(null, null, e.getMessage() + "; the last commit may be lost"));

@@ -27,8 +27,8 @@ final class DataFile {
   }
 
   /**
-   * Checks that the file contains every page in use. Must run before LMDB maps the file, because
-   * reading a mapped page beyond the end of a file raises SIGBUS.
+   * Checks the list of tables, and that the file contains every page in use. Must run before LMDB
+   * maps the file, because reading a mapped page beyond the end of a file raises SIGBUS.
    *
    * <p>A valid file can end before LMDB's last page if a transaction allocated and then freed the
    * final pages. Only in that case does this method walk the trees and then extend a writable file.
@@ -41,6 +41,7 @@ final class DataFile {
     }
     try (StorageFile file = files.open(path, readOnly ? OpenMode.READ : OpenMode.WRITE)) {
       MetaPage meta = MetaPage.newest(file);
+      CommitReader.checkTableList(file, meta);
       if (file.size() < meta.fileBytes()) {
         new CommitReader(file, meta).checkAll(() -> {});
         if (!readOnly) {

@@ -23,7 +23,7 @@ import org.lmdbjava.Txn;
  * because LMDB does not protect its list of open databases from concurrent readers.
  */
 final class Tables {
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private final Environment environment;
   private final int maxTables;

@@ -8,7 +8,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
@@ -17,6 +19,8 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,6 +87,24 @@ class LmdbSalvageTest {
       assertThat(missingFrom(salvage())).isLessThan(2);
       assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.LOST);
       flip(data, at);
+    }
+  }
+
+  @Test
+  void aDamagedTableNameIsReported() throws IOException {
+    int root;
+    try (StorageFile file = Platform.system().files().open(data, OpenMode.READ)) {
+      MetaPage meta = MetaPage.newest(file);
+      root = (int) meta.main().root() * meta.pageBytes();
+    }
+    ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(data)).order(ByteOrder.LITTLE_ENDIAN);
+    int name = root + content.getShort(root + Page.HEADER_BYTES) + 8;
+    assertThat(content.get(name)).isEqualTo((byte) 't');
+    for (byte wrong : new byte[] {'u', '?'}) {
+      Files.write(data, content.put(name, wrong).array());
+      assertDoesNotOpen();
+      assertThat(missingFrom(salvage())).isLessThan(2);
+      assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.LOST);
     }
   }
 
