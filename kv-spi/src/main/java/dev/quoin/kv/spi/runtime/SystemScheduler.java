@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * threads exit, so that they do not pin the class loader of a stopped application.
  *
  * <p>The application may exhaust the heap or the threads for a while. The scheduler's own threads
- * wait that out, because a lost timer would end a periodic task for good.
+ * wait that out, because a lost timer would permanently stop a periodic task.
  */
 final class SystemScheduler implements Scheduler {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);

@@ -230,7 +230,8 @@ final class EngineOpener {
     RecoveredIndex index = new RecoveredIndex(tables, segments, manifest.seed());
     // Not the fail-stop files: a copy that cannot be synced must not stop the engine.
     CutTails tails = new CutTails(platform.files(), path, listener, options.readOnly());
-    Recovery recovery = new Recovery(files, segments, index, damages, tails);
+    Recovery recovery =
+        new Recovery(files, segments, index, damages, tails, options.indexMemoryBytes());
     recovery.scan(manifest);
     segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
     MapFaults.surface();

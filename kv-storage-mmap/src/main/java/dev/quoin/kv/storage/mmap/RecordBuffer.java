@@ -85,7 +85,6 @@ final class RecordBuffer {
       bytes = larger;
     }
     if (count == tables.length) { // the array that grows last
-
       int more = count * 2;
       starts = Arrays.copyOf(starts, more);
       hashes = Arrays.copyOf(hashes, more);
@@ -214,7 +213,6 @@ final class RecordBuffer {
   void clear() {
     bytes.clear();
     Arrays.fill(keys, 0, count, Bytes.EMPTY);
-
     count = 0;
     end = 0;
     hasTombstones = false;

@@ -21,8 +21,8 @@ import java.io.IOException;
  * and other writes are rejected until it can be refilled.
  */
 final class SpaceGuard {
-  /** Bounds the time that one write spends compacting. */
-  private static final int MAX_ROUNDS = 4;
+  /** A write stops compacting after this many rounds that gained no space. */
+  private static final int MAX_FUTILE_ROUNDS = 4;
 
   private static final int MIN_MEASURE_INTERVAL_BYTES = 16 << 10;
 
@@ -68,11 +68,13 @@ final class SpaceGuard {
     }
     try {
       DiskRoom room = measure();
-      for (int round = 0;
-          room.usableBytes() - records.length() < room.reservedBytes(essential);
-          round++) {
-        if (round < MAX_ROUNDS && compactor.reclaim()) {
+      long mostBytes = room.usableBytes();
+      int futileRounds = 0;
+      while (room.usableBytes() - records.length() < room.reservedBytes(essential)) {
+        if (futileRounds < MAX_FUTILE_ROUNDS && compactor.reclaim()) {
           room = measure();
+          futileRounds += room.usableBytes() > mostBytes ? 0 : 1;
+          mostBytes = Math.max(mostBytes, room.usableBytes());
         } else if (essential) {
           return;
         } else {
@@ -109,7 +111,7 @@ final class SpaceGuard {
   }
 
   /** Throws NO_SPACE if the write is not essential and the reserve cannot be refilled. */
-  void check(RecordBuffer records) {
+  void checkReserve(RecordBuffer records) {
     if (!reserve.isWhole() && !records.isEssential()) {
       onShortage();
       try {

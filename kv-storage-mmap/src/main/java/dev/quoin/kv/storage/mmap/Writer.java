@@ -109,7 +109,7 @@ final class Writer {
 
   private long lockAndApply(RecordBuffer records, boolean exact) {
     while (true) {
-      spaceGuard.check(records);
+      spaceGuard.checkReserve(records);
       KvException refusal;
       lock.lock();
       try {

@@ -3,10 +3,16 @@ package dev.quoin.kv.storage.mmap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.VirtualTime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -75,8 +81,59 @@ class TombstonesTest {
 
   @Test
   void noDeletedKeyReturnsAfterACrash() {
+    crashRepeatedly(Seeds.rounds("quoin.mmap.lives", 200), () -> {});
+  }
+
+  @Test
+  void recoveryThatIsShortOfMemoryFindsTheSameEntries() {
+    try (MmapEngine engine = open(true)) {
+      for (int i = 0; i < 1_500; i++) {
+        put(engine, 10_000 + i, 1);
+      }
+    }
+    crashRepeatedly(
+        30,
+        () -> {
+          var options =
+              TestWorld.options(disk, new VirtualTime(1)).readOnly(true).indexMemoryBytes(64 << 10);
+          try (MmapEngine copy = MmapEngine.open(options.build())) {
+            assertThat(TestWorld.contents(copy, copy.table("t"))).isEqualTo(model);
+          }
+        });
+  }
+
+  @Test
+  void aDamagedSegmentIsCompactedOnceItsBadEntryIsDeleted() throws IOException {
+    try (MmapEngine engine = open(true)) {
+      fill(engine);
+      time.runAll();
+      Path first =
+          disk.list(TestWorld.HOME).stream()
+              .filter(path -> path.toString().endsWith(".seg"))
+              .sorted()
+              .findFirst()
+              .orElseThrow();
+      try (StorageFile file = disk.open(first, OpenMode.WRITE)) {
+        file.write(ByteBuffer.allocate(8), SegmentHeader.BYTES + 100); // in the value of key 0
+      }
+      for (int i = 1; i < UNCHANGING; i++) {
+        delete(engine, i);
+      }
+      time.advance(Duration.ofSeconds(30));
+      assertThat(disk.exists(first)).isTrue();
+
+      delete(engine, 0);
+      time.advance(Duration.ofMinutes(2));
+      put(engine, 1, 1);
+      time.advance(Duration.ofSeconds(30));
+
+      assertThat(disk.exists(first)).isFalse();
+    }
+  }
+
+  private void crashRepeatedly(int lives, Runnable afterCrash) {
     Random random = new Random(TestWorld.seed("tombstones and crashes"));
-    for (int life = 0; life < Seeds.rounds("quoin.mmap.lives", 200); life++) {
+    for (int life = 0; life < lives; life++) {
       MmapEngine engine = open(true);
       assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
       for (int i = random.nextInt(800); i > 0; i--) {
@@ -95,6 +152,7 @@ class TombstonesTest {
       }
       disk = disk.afterKill();
       time = new VirtualTime(life);
+      afterCrash.run();
     }
   }
 

@@ -164,16 +164,7 @@ final class LogFile {
     return Math.min(Frame.sizeOf(length), header.limit() - position);
   }
 
-  /** Writes in slices, because the JDK caches a direct buffer for each thread's largest write. */
   void write(ByteBuffer bytes, long position) throws IOException {
-    long offset = position - header.base();
-    int limit = bytes.limit();
-    while (bytes.position() < limit) {
-      int from = bytes.position();
-      bytes.limit(Math.min(limit, from + SLICE_BYTES));
-      file.write(bytes, offset);
-      offset += bytes.limit() - from;
-      bytes.limit(limit);
-    }
+    file.write(bytes, position - header.base());
   }
 }

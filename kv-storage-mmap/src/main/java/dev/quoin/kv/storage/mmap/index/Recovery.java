@@ -53,14 +53,20 @@ public final class Recovery {
       SegmentSet segments,
       RecoveredIndex index,
       DamageReports damages,
-      CutTails tails) {
+      CutTails tails,
+      long memoryBytes) {
     this.files = files;
     this.segments = segments;
     this.index = index;
     this.damages = damages;
     this.tails = tails;
     this.order =
-        new ReplayOrder(files, segments.all(), index, output -> scanSealed(output, output.limit()));
+        new ReplayOrder(
+            files,
+            segments.all(),
+            index,
+            memoryBytes,
+            output -> scanSealed(output, output.limit()));
   }
 
   public List<Segment> full() {

@@ -24,8 +24,10 @@ final class ReplayOrder {
   /** The number of log records between two checks of the index's size. */
   private static final int CHECK_INTERVAL = 1 << 14;
 
-  /** With more keys than one per this many bytes of heap, most of them cannot be live. */
-  private static final int HEAP_BYTES_PER_KEY = 64;
+  /**
+   * With more keys than one per this many bytes of the memory limit, most of them cannot be live.
+   */
+  private static final int BYTES_PER_KEY = 45;
 
   /** Adds all records of a compaction output to the index. */
   interface Replay {
@@ -36,10 +38,17 @@ final class ReplayOrder {
   private final RecoveredIndex index;
   private final Replay replay;
   private final Deque<Segment> outputs = new ArrayDeque<>();
-  private long maxEntries = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_KEY;
+  private long maxEntries;
   private long records;
 
-  ReplayOrder(FileStore files, List<Segment> segments, RecoveredIndex index, Replay replay) {
+  ReplayOrder(
+      FileStore files,
+      List<Segment> segments,
+      RecoveredIndex index,
+      long memoryBytes,
+      Replay replay) {
+    this.maxEntries =
+        Math.min(memoryBytes, Runtime.getRuntime().maxMemory() / 10 * 7) / BYTES_PER_KEY;
     this.files = files;
     this.index = index;
     this.replay = replay;

@@ -78,6 +78,7 @@ final class ReplaySalvage {
             files,
             segments,
             index,
+            Long.MAX_VALUE,
             output -> survey.at(output.address(0)).forEachRecord(record -> add(output, record)));
     for (SegmentSurvey each : survey.segments()) {
       if (!each.segment.header.ordered()) {

@@ -134,8 +134,8 @@ public final class LogSyncer {
         log.appendWatermark(segment.id, offset);
       }
     } catch (KvException e) {
-      listener.backgroundFailed(
-          e); // the sync has succeeded; only the detection of damage is weaker
+      // The sync has succeeded; only the detection of damage is weaker.
+      listener.backgroundFailed(e);
     } finally {
       writeLock.unlock();
     }
