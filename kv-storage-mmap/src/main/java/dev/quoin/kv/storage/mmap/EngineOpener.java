@@ -30,6 +30,7 @@ import dev.quoin.kv.storage.mmap.segment.MappedTail;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.PagesAhead;
 import dev.quoin.kv.storage.mmap.segment.ReadOnlyFiles;
+import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
@@ -187,12 +188,27 @@ final class EngineOpener {
   }
 
   private void openSegments(Manifest manifest) throws IOException {
+    for (long id : SalvagedFiles.segmentIds(files, path)) {
+      checkAllocated("segment", id, manifest.nextSegment());
+    }
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       warnIfShort(entry);
       segments.add(
           entry.sealed()
               ? segmentFiles.openSealed(entry)
               : segmentFiles.openUnsealed(entry, !options.readOnly()));
+    }
+  }
+
+  /**
+   * IDs are durable before they are used. Opening with an older manifest would delete newer data.
+   */
+  private void checkAllocated(String kind, long id, long nextId) {
+    if (id >= nextId) {
+      throw damages.at(
+          path.resolve(ManifestFile.NAME),
+          0,
+          "it is older than %s %s, as in a copy of an open store".formatted(kind, id));
     }
   }
 
@@ -233,6 +249,7 @@ final class EngineOpener {
     Recovery recovery =
         new Recovery(files, segments, index, damages, tails, options.indexMemoryBytes());
     recovery.scan(manifest);
+    checkAllocated("table", index.highestUnknownTable(), manifest.nextTable());
     segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
     MapFaults.surface();
     for (long address : index.addresses()) {

@@ -19,6 +19,7 @@ public final class RecoveredIndex {
   private final long seed;
 
   private long lastSequence;
+  private int highestUnknownTable = -1;
 
   public RecoveredIndex(TableCatalog tables, SegmentSet segments, long seed) {
     this.tables = tables;
@@ -28,6 +29,11 @@ public final class RecoveredIndex {
 
   public long lastSequence() {
     return lastSequence;
+  }
+
+  /** Returns the highest ID of a table that has records but is not in the catalog, or -1. */
+  public int highestUnknownTable() {
+    return highestUnknownTable;
   }
 
   public void observeSequence(long sequence) {
@@ -73,6 +79,7 @@ public final class RecoveredIndex {
     long shape = segment.shapeAt(offset);
     MmapTable table = tables.byId(RecordFormat.table(shape));
     if (table == null) {
+      highestUnknownTable = Math.max(highestUnknownTable, RecordFormat.table(shape));
       return; // the table was dropped
     }
     long hash = KeyHash.of(array, keyAt, keyLength, seed);

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * loss, and all further updates are rejected.
  */
 public final class ManifestFile {
-  static final String NAME = "MANIFEST";
+  public static final String NAME = "MANIFEST";
 
   private final FileStore files;
   private final SpaceReserve reserve;
