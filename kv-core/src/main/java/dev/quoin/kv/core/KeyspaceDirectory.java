@@ -2,7 +2,6 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
@@ -24,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,10 +63,15 @@ final class KeyspaceDirectory {
     if (last != null) {
       lastNumber = MetaRecord.open(LAST_NUMBER, last).getInt();
     }
-    try (Cursor cursor = engine.scan(meta, ScanRange.forward(KeyRange.prefix(PREFIX)))) {
+    // Checks every record, because a damaged key would make a keyspace's table look orphaned.
+    try (Cursor cursor = engine.scan(meta, ScanRange.all())) {
       while (cursor.next()) {
-        String name = Objects.requireNonNull(nameOf(cursor.key()));
-        KeyspaceRoute saved = decode(name, MetaRecord.open(cursor.key(), cursor.value()));
+        ByteBuffer fields = MetaRecord.open(cursor.key(), cursor.value());
+        String name = nameOf(cursor.key());
+        if (name == null) {
+          continue;
+        }
+        KeyspaceRoute saved = decode(name, fields);
         // Earlier releases restored an empty keyspace without a table. It still reads as empty.
         if (!engine.isReadOnly()
             || engine.tableNames().contains(StoreLayout.table(saved.number()))) {

@@ -15,7 +15,7 @@ final class LoggingStorageListener implements StorageListener {
 
   @Override
   public void damaged(String place) {
-    log(Level.ERROR, place + " is damaged; run kv verify to list the affected keys", null);
+    log(Level.ERROR, "Damage detected (kv verify lists the affected keys): " + place, null);
   }
 
   @Override
