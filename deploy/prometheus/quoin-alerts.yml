@@ -42,7 +42,7 @@ groups:
           description: >-
             One more failure would make these groups unavailable. Run 'kv status' to see the
             unreachable nodes and the replica moves in progress.
-            - alert: QuoinNodeLost
+      - alert: QuoinNodeLost
         expr: max by (job) (quoin_cluster_nodes_lost) > 0
         for: 1m
         labels:
@@ -173,17 +173,39 @@ groups:
           summary: "The nodes of {{ $labels.job }} run different versions"
           description: Upgrade the remaining nodes, then run 'kv upgrade finish'.
 
-- name: quoin-requests rules: - alert: QuoinSlow expr: >- histogram_quantile(0.99, sum by (job, instance, kind, le)
-(rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch"}[5m]))) > 0.25 for: 10m labels:
-severity: warning annotations: summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{
-$value | humanizeDuration }}" description: >- Check the dashboard from top to bottom for the cause: requests waiting for
-a thread, slow syncs, write stalls or JVM pauses. - alert: QuoinOverloaded expr: sum by (job, instance)
-(rate(quoin_server_refused_total{reason="overloaded"}[5m])) > 1 for: 5m labels: severity: warning annotations: summary:
-"{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second" description: >- Clients
-retry rejected requests and see higher latency. Find the client that is sending more than usual, and add nodes if the
-load is permanent. - alert: QuoinDefect expr: increase(quoin_server_defects_total[10m]) > 0 labels: severity: warning
-annotations: summary: "A {{ $labels.kind }} request on {{ $labels.instance }} failed with an internal error"
-description: >- This is a bug in Quoin. Report it with the stack trace from the node's log.
+  - name: quoin-requests
+    rules:
+      - alert: QuoinSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (job, instance, kind, le)
+          (rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch"}[5m])))
+          > 0.25
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          description: >-
+            Check the dashboard from top to bottom for the cause: requests waiting for a thread,
+            slow syncs, write stalls or JVM pauses.
+      - alert: QuoinOverloaded
+        expr: sum by (job, instance) (rate(quoin_server_refused_total{reason="overloaded"}[5m])) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second"
+          description: >-
+            Clients retry rejected requests and see higher latency. Find the client that is sending
+            more than usual, and add nodes if the load is permanent.
+      - alert: QuoinDefect
+        expr: increase(quoin_server_defects_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A {{ $labels.kind }} request on {{ $labels.instance }} failed with an internal error"
+          description: >-
+            This is a bug in Quoin. Report it with the stack trace from the node's log.
 
   - name: quoin-storage
     rules:

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,32 +55,43 @@ class PrometheusTest {
 
   private Scrape scrape(String node) throws Exception {
     String text = nodes.probe(node).metrics();
-    promtool(text, "check", "metrics");
+    if (hasPromtool()) {
+      promtool(text, "check", "metrics");
+    }
     return new Scrape(text);
   }
 
-  /** Has Prometheus' own tool check something, where it is installed. */
-  private void promtool(String input, String... arguments) throws Exception {
-    boolean isThere =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-            .anyMatch(path -> Files.isExecutable(Path.of(path, "promtool")));
-    if (isThere) {
-      Path in = Files.writeString(directory.resolve("promtool.in"), input);
-      Path out = directory.resolve("promtool.out");
-      List<String> command = Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList();
-      Process process =
-          new ProcessBuilder(command)
-              .redirectInput(in.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(out.toFile())
-              .start();
-      assertThat(process.waitFor()).as(Files.readString(out)).isZero();
-    }
+  private static boolean hasPromtool() {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(path -> Files.isExecutable(Path.of(path, "promtool")));
+  }
+
+  /** Runs promtool, asserts that it succeeds, and returns its output. */
+  private String promtool(String input, String... arguments) throws Exception {
+    assertThat(hasPromtool()).as("promtool is on the PATH; it comes with Prometheus").isTrue();
+    Path in = Files.writeString(directory.resolve("promtool.in"), input);
+    Path out = directory.resolve("promtool.out");
+    List<String> command = Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList();
+    Process process =
+        new ProcessBuilder(command)
+            .redirectInput(in.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(out.toFile())
+            .start();
+    assertThat(process.waitFor()).as(Files.readString(out)).isZero();
+    return Files.readString(out);
   }
 
   @Test
-  void theRulesAreWellFormed() throws Exception {
-    promtool("", "check", "rules", RULES.toString());
+  @Tag("campaign")
+  void prometheusLoadsItsConfigurationAndEveryRule() throws Exception {
+    Path config = directory.resolve("prometheus.yml");
+    Files.copy(Path.of("../deploy/compose/prometheus.yml"), config);
+    Files.copy(RULES, directory.resolve(RULES.getFileName()));
+    // A rule that is indented too far becomes part of the description above it.
+    long rules = Pattern.compile("- alert:").matcher(Files.readString(RULES)).results().count();
+    assertThat(promtool("", "check", "config", config.toString()))
+        .contains("SUCCESS: " + rules + " rules found");
   }
 
   @Test
