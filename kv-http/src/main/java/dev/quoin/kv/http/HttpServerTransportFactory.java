@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
@@ -27,8 +27,8 @@ public final class HttpServerTransportFactory implements ServerTransportFactory 
     HttpOptions.Builder options = HttpOptions.builder().platform(platform);
     new SettingsReader("transport " + name(), settings)
         .smallNumber("threads", options::threads)
-        .number("held-bytes", options::heldBytes)
-        .number("timeout-millis", value -> options.timeout(Duration.ofMillis(value)))
+        .size("held-bytes", options::heldBytes)
+        .duration("timeout-millis", ChronoUnit.MILLIS, options::timeout)
         .text("hosts", names -> options.hosts(List.of(names.split("\\s*,\\s*", -1))))
         .end();
     return HttpTransport.server(options.build());

@@ -1,16 +1,14 @@
 package dev.quoin.kv.cli.command;
 
+import dev.quoin.kv.spi.internal.Units;
 import java.time.Duration;
-import java.util.regex.Matcher;
+import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a duration such as {@code 90s} or {@code 5m}. A number without a unit means seconds. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-  private static final Pattern DURATION =
-      Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h|d|)");
-
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
 
@@ -21,27 +19,15 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
   /** Parses a positive duration. {@code alternatives} names other valid values in the error. */
   public static Duration parse(String text, String alternatives) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches() || millis(matcher) == 0) {
+    Duration time = Units.duration(text, ChronoUnit.SECONDS);
+    if (time == null || time.isNegative() || time.isZero()) {
       throw new TypeConversionException(
           text
               + " (expected: a number followed by ms, s, m, h or d, such as 5m"
               + alternatives
               + ")");
     }
-    return Duration.ofMillis(millis(matcher));
-  }
-
-  private static long millis(Matcher matcher) {
-    Duration unit =
-        switch (matcher.group(2)) {
-          case "ms" -> Duration.ofMillis(1);
-          case "m" -> Duration.ofMinutes(1);
-          case "h" -> Duration.ofHours(1);
-          case "d" -> Duration.ofDays(1);
-          default -> Duration.ofSeconds(1);
-        };
-    return Math.round(Double.parseDouble(matcher.group(1)) * (double) unit.toMillis());
+    return time;
   }
 
   /**

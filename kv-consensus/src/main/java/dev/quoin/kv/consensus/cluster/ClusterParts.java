@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster;
 import dev.quoin.kv.consensus.raft.loop.LoopDriver;
 import dev.quoin.kv.consensus.raft.loop.LoopThreads;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
@@ -29,7 +30,7 @@ public record ClusterParts(
     PeerTransport peers,
     ClusterListener listener) {
   public ClusterParts {
-    engineSettings = Map.copyOf(engineSettings);
+    engineSettings = LocatedSettings.copyOf(engineSettings);
   }
 
   /** Returns parts with the system platform, default engine settings and no listeners. */

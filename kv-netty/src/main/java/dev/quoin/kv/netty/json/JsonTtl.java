@@ -2,10 +2,9 @@ package dev.quoin.kv.netty.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a time to live, given as a number of seconds or as a string such as {@code "5m"}. */
@@ -13,8 +12,6 @@ public final class JsonTtl {
   static final String EXPECTED =
       "a positive number of seconds or a duration such as \"500ms\", \"30s\", \"5m\", \"2h\" or"
           + " \"7d\"";
-
-  private static final Pattern TIME = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)");
 
   private JsonTtl() {}
 
@@ -29,19 +26,9 @@ public final class JsonTtl {
     return time == null || time.isNegative() || time.isZero() ? null : time;
   }
 
-  /** Parses a duration such as {@code "5m"}; returns null if it is malformed. */
+  /** Parses a duration such as {@code "5m"}; returns null if it is malformed or negative. */
   public static @Nullable Duration parse(String text) {
-    Matcher parts = TIME.matcher(text);
-    if (!parts.matches()) {
-      return null;
-    }
-    long count = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    Duration time = Units.duration(text, null);
+    return time == null || time.isNegative() ? null : time;
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.config;
 
+import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import java.util.Map;
@@ -22,7 +23,7 @@ public record ListenerConfig(
     @Nullable TlsFiles tls) {
   /** Copies the settings. */
   public ListenerConfig {
-    settings = Map.copyOf(settings);
+    settings = LocatedSettings.copyOf(settings);
   }
 
   /** Creates a configuration without TLS. */

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.InvalidPathException;
@@ -244,10 +245,16 @@ final class Settings {
   Map<String, String> freeForm(String name) {
     Settings block = block(name);
     Map<String, String> settings = new TreeMap<>();
-    for (String key : block.names()) {
-      settings.put(key, block.text(key));
-    }
-    return settings;
+    Map<String, String> locations = new TreeMap<>();
+    block
+        .config
+        .root()
+        .forEach(
+            (key, value) -> {
+              settings.put(key, block.text(key));
+              locations.put(key, place(value.origin()));
+            });
+    return new LocatedSettings(settings, locations);
   }
 
   /** Rejects any setting that has not been read, suggesting the name that was probably meant. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.storage.Durability;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,7 +28,7 @@ public record StoreConfig(
 
   /** Copies the settings. */
   public StoreConfig {
-    settings = Map.copyOf(settings);
+    settings = LocatedSettings.copyOf(settings);
   }
 
   /** Creates a configuration with the default keyspace limit. */

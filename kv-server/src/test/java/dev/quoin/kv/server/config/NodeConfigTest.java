@@ -1,11 +1,13 @@
 package dev.quoin.kv.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.session.SessionOptions;
+import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -211,5 +213,22 @@ class NodeConfigTest {
   void aNodeWithAPeerEndpointHasFounders() {
     assertThat(invalid("quoin.cluster.peer.endpoint = \"a:1\""))
         .hasMessageContaining("quoin.cluster.peer.endpoint: a:1 (expected: no value unless");
+  }
+
+  @Test
+  void errorsInSettingsBlocksNameTheLine() {
+    NodeConfig config =
+        NodeConfig.parse(
+            "quoin.store.settings.size = big\nquoin.listeners.main.settings.typo = 1",
+            "node.conf",
+            Map.of());
+    SettingsReader engine = new SettingsReader("engine", config.store().settings());
+    SettingsReader transport =
+        new SettingsReader("transport", config.listeners().get(0).settings());
+
+    assertThatThrownBy(() -> engine.size("size", bytes -> {}))
+        .hasMessageMatching("node.conf: ?1: size: big .*");
+    assertThatThrownBy(transport::end)
+        .hasMessageMatching("node.conf: ?2: setting of transport: typo .*");
   }
 }

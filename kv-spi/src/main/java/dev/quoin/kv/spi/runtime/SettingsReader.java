@@ -2,6 +2,10 @@ package dev.quoin.kv.spi.runtime;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.LocatedSettings;
+import dev.quoin.kv.spi.internal.Units;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,10 +17,12 @@ import java.util.function.LongConsumer;
 /**
  * Parses the string settings that an engine or transport factory receives. The factory calls one
  * method for each setting that it supports, and then {@link #end} to reject unknown settings. An
- * invalid setting fails with {@code INVALID_ARGUMENT}. Not thread-safe.
+ * invalid setting fails with {@code INVALID_ARGUMENT}. If the map comes from a node's
+ * configuration, the message starts with the file and line. Not thread-safe.
  */
 public final class SettingsReader {
   private final String owner;
+  private final LocatedSettings settings;
   private final Map<String, String> unread;
   private final TreeSet<String> known = new TreeSet<>();
 
@@ -27,6 +33,7 @@ public final class SettingsReader {
    */
   public SettingsReader(String owner, Map<String, String> settings) {
     this.owner = owner;
+    this.settings = LocatedSettings.copyOf(settings);
     this.unread = new TreeMap<>(settings);
   }
 
@@ -45,9 +52,46 @@ public final class SettingsReader {
 
   /** Passes the setting to {@code target} as an {@code int}, if it is present. */
   public SettingsReader smallNumber(String name, IntConsumer target) {
-    return number(
+    return number(name, narrowing(name, target));
+  }
+
+  private static LongConsumer narrowing(String name, IntConsumer target) {
+    return value -> target.accept((int) inRange(name, value, Integer.MIN_VALUE, Integer.MAX_VALUE));
+  }
+
+  /** Passes a size such as "4096" or "64 MiB" to {@code target} in bytes, if it is present. */
+  public SettingsReader size(String name, LongConsumer target) {
+    return read(
         name,
-        value -> target.accept((int) inRange(name, value, Integer.MIN_VALUE, Integer.MAX_VALUE)));
+        value -> {
+          Long bytes = Units.bytes(value);
+          if (bytes == null) {
+            throw invalid(name, value, "a whole number of bytes, or a size such as 64 MiB");
+          }
+          target.accept(bytes);
+        });
+  }
+
+  /** Like {@link #size}, for a size that must fit an {@code int}. */
+  public SettingsReader smallSize(String name, IntConsumer target) {
+    return size(name, narrowing(name, target));
+  }
+
+  /**
+   * Passes a duration such as "500ms" or "2 minutes" to {@code target}, if it is present.
+   *
+   * @param bareUnit the unit of a number that has none, from milliseconds to days
+   */
+  public SettingsReader duration(String name, ChronoUnit bareUnit, Consumer<Duration> target) {
+    return read(
+        name,
+        value -> {
+          Duration time = Units.duration(value, bareUnit);
+          if (time == null) {
+            throw invalid(name, value, "a duration in ms, s, m, h or d, such as 10s");
+          }
+          target.accept(time);
+        });
   }
 
   /** Passes the setting to {@code target} as a {@code double}, if it is present. */
@@ -90,10 +134,9 @@ public final class SettingsReader {
   /** Throws {@code INVALID_ARGUMENT} if any setting has not been read, listing the known ones. */
   public void end() {
     if (!unread.isEmpty()) {
-      throw invalid(
-          "setting of " + owner,
-          unread.keySet().iterator().next(),
-          "one of " + String.join(", ", known));
+      String name = unread.keySet().iterator().next();
+      throw located(
+          name, invalid("setting of " + owner, name, "one of " + String.join(", ", known)));
     }
   }
 
@@ -117,12 +160,19 @@ public final class SettingsReader {
       try {
         reader.accept(value);
       } catch (KvException e) {
-        throw withSettingName(name, e.code(), e);
+        throw located(name, withSettingName(name, e.code(), e));
       } catch (IllegalArgumentException e) {
-        throw withSettingName(name, ErrorCode.INVALID_ARGUMENT, e);
+        throw located(name, withSettingName(name, ErrorCode.INVALID_ARGUMENT, e));
       }
     }
     return this;
+  }
+
+  private KvException located(String name, KvException e) {
+    String location = settings.location(name);
+    return location == null
+        ? e
+        : KvException.notApplied(e.code(), location + ": " + e.getMessage(), e);
   }
 
   /** Adds the setting's name to an error from an options class, which uses Java property names. */

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsReaderTest {
   private final List<Object> read = new ArrayList<>();
@@ -84,5 +89,55 @@ class SettingsReaderTest {
     refused(() -> SettingsReader.inRange("n", 2, 3, 4), "n: 2 (expected: 3 to 4)");
     refused(() -> SettingsReader.inRange("n", 5, 3, 4), "n: 5 (expected: 3 to 4)");
     refused(() -> SettingsReader.inRange("n", 2, 3, Long.MAX_VALUE), "n: 2 (expected: >= 3)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4096,4096",
+    "4k,4096",
+    "64 MiB,67108864",
+    "1.5Gi,1610612736",
+    "1 TiB,1099511627776",
+    "2 kB,2000",
+    "2mb,2000000",
+    "1 gigabyte,1000000000",
+    "1TB,1000000000000",
+    "9223372036854775807,9223372036854775807"
+  })
+  void sizesAcceptUnits(String text, long bytes) {
+    settings("x", text).size("x", read::add).end();
+    assertThat(read).containsExactly(bytes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0,PT0S",
+    "30,PT30S",
+    "20 ms,PT0.02S",
+    "1.5s,PT1.5S",
+    "2 minutes,PT2M",
+    "1 hour,PT1H",
+    "7d,P7D"
+  })
+  void durationsAcceptUnits(String text, Duration time) {
+    settings("x", text).duration("x", ChronoUnit.SECONDS, read::add).end();
+    assertThat(read).containsExactly(time);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "m", "1,5m", "3 weeks", "0.0001", "9223372036854775807m"})
+  void malformedOrUnrepresentableQuantitiesAreRejected(String text) {
+    refused(
+        () -> settings("x", text).size("x", read::add),
+        "x: " + text + " (expected: a whole number of bytes, or a size such as 64 MiB)");
+    refused(
+        () -> settings("x", text).duration("x", ChronoUnit.SECONDS, read::add),
+        "x: " + text + " (expected: a duration in ms, s, m, h or d, such as 10s)");
+  }
+
+  @Test
+  void smallSizeDoesNotOverflow() {
+    assertThatThrownBy(() -> settings("x", "4 GiB").smallSize("x", read::add))
+        .hasMessageStartingWith("x: 4294967296 (expected:");
   }
 }

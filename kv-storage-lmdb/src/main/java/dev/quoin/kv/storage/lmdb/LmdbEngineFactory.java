@@ -9,7 +9,7 @@ import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -62,13 +62,13 @@ public final class LmdbEngineFactory implements StorageEngineFactory {
         .choice("crash-safety", CRASH_SAFETY, options::crashSafety)
         .flag("write-map", options::writeMap)
         .flag("read-ahead", options::readAhead)
-        .number("map-bytes", options::mapBytes)
+        .size("map-bytes", options::mapBytes)
         .smallNumber("max-readers", options::maxReaders)
         .smallNumber("max-tables", options::maxTables)
-        .number("reader-wait-millis", value -> options.readerWait(Duration.ofMillis(value)))
-        .number("long-read-millis", value -> options.longRead(Duration.ofMillis(value)))
+        .duration("reader-wait-millis", ChronoUnit.MILLIS, options::readerWait)
+        .duration("long-read-millis", ChronoUnit.MILLIS, options::longRead)
         .flag("read-only", options::readOnly)
-        .number("sync-interval-millis", value -> options.syncInterval(Duration.ofMillis(value)))
+        .duration("sync-interval-millis", ChronoUnit.MILLIS, options::syncInterval)
         .end();
     return options.build();
   }

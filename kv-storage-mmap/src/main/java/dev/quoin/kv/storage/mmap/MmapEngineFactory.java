@@ -16,7 +16,7 @@ import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
@@ -92,9 +92,9 @@ public final class MmapEngineFactory implements StorageEngineFactory {
   private MmapOptions read(Map<String, String> settings, MmapOptions.Builder options) {
     new SettingsReader("engine " + name(), settings)
         .flag("read-only", options::readOnly)
-        .smallNumber("segment-bytes", options::segmentBytes)
-        .number("index-memory-bytes", options::indexMemoryBytes)
-        .number("sync-interval-millis", millis -> options.syncInterval(Duration.ofMillis(millis)))
+        .smallSize("segment-bytes", options::segmentBytes)
+        .size("index-memory-bytes", options::indexMemoryBytes)
+        .duration("sync-interval-millis", ChronoUnit.MILLIS, options::syncInterval)
         .decimal("garbage-ratio", options::garbageRatio)
         .decimal("busy-garbage-ratio", options::busyGarbageRatio)
         .flag("compact-in-background", options::compactInBackground)

@@ -9,7 +9,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -61,13 +61,13 @@ public final class RocksEngineFactory implements StorageEngineFactory {
     new SettingsReader("engine " + name(), settings)
         .choice("compression", COMPRESSION, options::compression)
         .flag("external-log", options::externalLog)
-        .number("table-buffer-bytes", options::tableBufferBytes)
-        .smallNumber("block-bytes", options::blockBytes)
+        .size("table-buffer-bytes", options::tableBufferBytes)
+        .smallSize("block-bytes", options::blockBytes)
         .smallNumber("bloom-bits-per-key", options::bloomBitsPerKey)
         .smallNumber("max-open-files", options::maxOpenFiles)
         .smallNumber("background-jobs", options::backgroundJobs)
         .flag("read-only", options::readOnly)
-        .number("sync-interval-millis", value -> options.syncInterval(Duration.ofMillis(value)))
+        .duration("sync-interval-millis", ChronoUnit.MILLIS, options::syncInterval)
         .end();
     return options.build();
   }

@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /**
@@ -26,12 +26,14 @@ public final class GrpcServerTransportFactory implements ServerTransportFactory 
     GrpcOptions[] options = {GrpcOptions.defaults().platform(platform)};
     new SettingsReader("transport " + name(), settings)
         .smallNumber("threads", value -> options[0] = options[0].threads(value))
-        .number(
+        .duration(
             "keep-alive-seconds",
-            value -> options[0] = options[0].keepAlive(Duration.ofSeconds(value)))
-        .number(
+            ChronoUnit.SECONDS,
+            value -> options[0] = options[0].keepAlive(value))
+        .duration(
             "default-timeout-millis",
-            value -> options[0] = options[0].defaultTimeout(Duration.ofMillis(value)))
+            ChronoUnit.MILLIS,
+            value -> options[0] = options[0].defaultTimeout(value))
         .end();
     return GrpcTransport.server(options[0]);
   }

@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /**
@@ -28,8 +28,8 @@ public final class NettyServerTransportFactory implements ServerTransportFactory
         .smallNumber("threads", options::threads)
         .flag("epoll", options::epoll)
         .text("default-keyspace", options::defaultKeyspace)
-        .number("text-timeout-millis", value -> options.textTimeout(Duration.ofMillis(value)))
-        .number("held-bytes", options::heldBytes)
+        .duration("text-timeout-millis", ChronoUnit.MILLIS, options::textTimeout)
+        .size("held-bytes", options::heldBytes)
         .end();
     return NettyTransport.server(options.build());
   }
