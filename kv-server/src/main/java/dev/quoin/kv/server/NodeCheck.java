@@ -3,12 +3,12 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.AccessControl;
-import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.spi.internal.SystemLitter;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.tls.Tls;
@@ -103,7 +103,7 @@ public final class NodeCheck {
     FileStore files = parts.platform().files();
     Path data = config.store().data();
     try {
-      return !files.exists(data) || NewDirectory.content(files, data).isEmpty();
+      return !files.exists(data) || SystemLitter.exclude(files.list(data)).isEmpty();
     } catch (IOException e) {
       // checkDirectory reports this.
       return false;

@@ -32,8 +32,8 @@ enum RecordFormat {
       while (length == 0) {
         length = lines.next();
       }
-      return new String(lines.line(), 0, Math.max(0, length), StandardCharsets.ISO_8859_1)
-              .contains("\t")
+      String first = new String(lines.line(), 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
+      return first.contains("\t") && !CsvRecords.SEPARATOR_LINE.matcher(first).matches()
           ? TSV
           : CSV;
     }

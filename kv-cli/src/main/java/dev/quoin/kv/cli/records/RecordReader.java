@@ -59,7 +59,7 @@ final class RecordReader {
     }
     try {
       return format == RecordFormat.TSV
-          ? parseTsv(length)
+          ? warnIfHeader(parseTsv(length))
           : JsonRecords.parse(Arrays.copyOf(lines.line(), length));
     } catch (UsageException e) {
       throw withLineNumber(e);
@@ -72,7 +72,7 @@ final class RecordReader {
       try {
         FileRecord record = csv.add(lines.line(), length);
         if (record != null) {
-          return record;
+          return warnIfHeader(record);
         }
       } catch (UsageException e) {
         throw withLineNumber(e);
@@ -83,6 +83,16 @@ final class RecordReader {
       throw new UsageException("line " + first + ": unclosed quote");
     }
     return null;
+  }
+
+  /** Such a record may be real data, as in a dump, so it is not skipped. */
+  private FileRecord warnIfHeader(FileRecord record) {
+    if (warning.isEmpty() && Columns.resemblesHeader(record)) {
+      warning =
+          "line %s looks like a header but was loaded as an entry; if it is one, delete the key %s"
+              .formatted(lines(), record.key());
+    }
+    return record;
   }
 
   /** Skips to the offset {@code bytes}. Returns false if no line ends exactly at that offset. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormatsTest {
   @Test
@@ -214,5 +215,44 @@ class RecordFormatsTest {
           .as(broken)
           .hasMessageContaining("line 2");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "value,key\n1,a",
+        "key, value\na , 1 \n  \n",
+        "\"Value\" ; \"KEY\"\r\n\"1\" ; \"a\"\r\n",
+        "sep=,\nkey,value\na,1",
+        "\uFEFF\"sep=|\"\r\na|1\r\n",
+        "sep=\t\nkey\tvalue\na\t1",
+        ",,,\n,key,value,\n,a,1,"
+      })
+  void csvHeaderDeterminesTheLayout(String text) throws IOException {
+    assertThat(read(text.getBytes(UTF_8), RecordFormat.CSV))
+        .containsExactly(new FileRecord(utf8("a"), utf8("1")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a, 1 ", "key,value\na, 1 ", "key, value\na, \" 1 \" "})
+  void csvKeepsSpacesThatAreData(String text) throws IOException {
+    assertThat(read(text.getBytes(UTF_8), RecordFormat.CSV))
+        .containsExactly(new FileRecord(utf8("a"), utf8(" 1 ")));
+  }
+
+  @Test
+  void csvRejectsRowsThatDoNotMatchTheHeader() {
+    assertThatThrownBy(() -> read("key,value,\na,1,5".getBytes(UTF_8), RecordFormat.CSV))
+        .hasMessageStartingWith("line 2: column 3 has data");
+    assertThatThrownBy(() -> read("value,key\n1,".getBytes(UTF_8), RecordFormat.CSV))
+        .hasMessageStartingWith("line 2: the key is empty");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CSV,id;name", "TSV,key\tvalue"})
+  void possibleHeaderIsLoadedWithAWarning(RecordFormat format, String text) throws IOException {
+    RecordReader reader = new RecordReader(new ByteArrayInputStream(text.getBytes(UTF_8)), format);
+    assertThat(reader.next()).isNotNull();
+    assertThat(reader.warning()).startsWith("line 1 looks like a header");
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.spi.internal.SystemLitter;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -19,8 +20,6 @@ import java.util.List;
  * returns it to that state unless {@link #keep} was called. Not thread-safe.
  */
 public final class NewDirectory implements AutoCloseable {
-  /** Present at the root of an otherwise empty file system. */
-  private static final String LOST_AND_FOUND = "lost+found";
 
   private final FileStore files;
   private final Path path;
@@ -35,7 +34,7 @@ public final class NewDirectory implements AutoCloseable {
     this.existed = files.exists(path);
     try {
       files.createDirectories(path);
-      List<Path> found = content(files, path);
+      List<Path> found = SystemLitter.exclude(files.list(path));
       if (!found.isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
@@ -84,11 +83,6 @@ public final class NewDirectory implements AutoCloseable {
     isKept = true;
   }
 
-  /** Lists a directory, ignoring {@code lost+found}. */
-  public static List<Path> content(FileStore files, Path path) throws IOException {
-    return files.list(path).stream().filter(file -> !file.endsWith(LOST_AND_FOUND)).toList();
-  }
-
   private static void remove(FileStore files, Path file) throws IOException {
     try {
       files.delete(file);
@@ -106,7 +100,7 @@ public final class NewDirectory implements AutoCloseable {
       return;
     }
     try {
-      for (Path file : existed ? content(files, path) : List.of(path)) {
+      for (Path file : existed ? SystemLitter.exclude(files.list(path)) : List.of(path)) {
         remove(files, file);
       }
     } catch (IOException e) {

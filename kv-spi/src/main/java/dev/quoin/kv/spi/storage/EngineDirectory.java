@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.SystemLitter;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -35,9 +36,6 @@ public final class EngineDirectory implements AutoCloseable {
   public static final String LOCK = "quoin.lock";
 
   private static final String INITIALIZING = "QUOIN.making";
-
-  /** A directory that even an empty ext4 volume has in its root. */
-  private static final String LOST_AND_FOUND = "lost+found";
 
   private static final Pattern MARK_PATTERN =
       Pattern.compile("(engine: ([^\n]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");
@@ -236,8 +234,8 @@ public final class EngineDirectory implements AutoCloseable {
   }
 
   private static void removeUnfinished(FileStore files, Path path) throws IOException {
-    for (Path file : files.list(path)) {
-      if (!file.endsWith(LOCK) && !file.endsWith(INITIALIZING) && !file.endsWith(LOST_AND_FOUND)) {
+    for (Path file : SystemLitter.exclude(files.list(path))) {
+      if (!file.endsWith(LOCK) && !file.endsWith(INITIALIZING)) {
         files.delete(file);
       }
     }
@@ -245,9 +243,8 @@ public final class EngineDirectory implements AutoCloseable {
 
   private static void rejectForeignFiles(FileStore files, Path path) throws IOException {
     List<Path> others =
-        files.list(path).stream()
+        SystemLitter.exclude(files.list(path)).stream()
             .filter(file -> !file.endsWith(LOCK) && !file.endsWith(INITIALIZING + ".new"))
-            .filter(file -> !file.endsWith(LOST_AND_FOUND))
             .toList();
     if (!others.isEmpty()) {
       throw KvException.notApplied(

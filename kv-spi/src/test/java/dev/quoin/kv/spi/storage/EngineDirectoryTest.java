@@ -200,4 +200,18 @@ class EngineDirectoryTest {
     make();
     assertThat(recovered).hasContent("x");
   }
+
+  @Test
+  void filesOfFileManagersAreIgnoredAndKept() throws IOException {
+    String[] names = {
+      ".DS_Store", "._QUOIN", "Thumbs.db", "Desktop.ini", ".gitkeep", ".Trash-1000"
+    };
+    Files.createDirectories(path);
+    for (String name : names) {
+      Files.writeString(path.resolve(name), "x");
+    }
+    open().close();
+    make();
+    assertThat(names).allSatisfy(name -> assertThat(path.resolve(name)).hasContent("x"));
+  }
 }

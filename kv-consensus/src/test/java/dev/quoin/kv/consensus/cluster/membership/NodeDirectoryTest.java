@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -89,5 +90,17 @@ class NodeDirectoryTest {
     assertThat(new CatalogFile(FILES, file).load()).isEqualTo(state);
     FILES.replace(file, new byte[] {1, 2, 3, 4, 5, 6});
     assertThat(new CatalogFile(FILES, file).load()).isEqualTo(CatalogState.EMPTY);
+  }
+
+  @Test
+  void filesOfFileManagersAreNotTakenForReplicas() throws Exception {
+    open("n1", 7).close();
+    Path replica = Files.createDirectories(path.resolve("groups/1"));
+    Files.createFile(replica.resolve(".DS_Store"));
+    Path kept = Files.createFile(path.resolve("groups/.DS_Store"));
+
+    open("n1", 7).close();
+
+    assertThat(FILES.list(path.resolve("groups"))).containsExactly(kept);
   }
 }

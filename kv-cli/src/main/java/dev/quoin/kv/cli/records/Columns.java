@@ -1,0 +1,68 @@
+package dev.quoin.kv.cli.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.cli.command.UsageException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The number of columns in a table, and the indexes of the key and value. Others must be empty. */
+record Columns(int count, int key, int value) {
+  static final Columns DEFAULT = new Columns(2, 0, 1);
+
+  private static final int MAX_NAME_BYTES = 32;
+  private static final Set<String> COMMON_NAMES =
+      Set.of("key", "keys", "value", "values", "id", "name");
+
+  /** Returns the columns of a row that names only "key" and "value", or null for any other row. */
+  static @Nullable Columns ofHeader(List<Bytes> row) {
+    int key = -1;
+    int value = -1;
+    for (int i = 0; i < row.size(); i++) {
+      String name = name(row.get(i));
+      if (key < 0 && name.equals("key")) {
+        key = i;
+      } else if (value < 0 && name.equals("value")) {
+        value = i;
+      } else if (!name.isEmpty()) {
+        return null;
+      }
+    }
+    return key < 0 || value < 0 ? null : new Columns(row.size(), key, value);
+  }
+
+  /** Returns whether both fields of a record are common column names. */
+  static boolean resemblesHeader(FileRecord record) {
+    return COMMON_NAMES.contains(name(record.key())) && COMMON_NAMES.contains(name(record.value()));
+  }
+
+  private static String name(Bytes field) {
+    return field.length() > MAX_NAME_BYTES
+        ? "?"
+        : field
+            .toUtf8()
+            .replace('\u00A0', ' ')
+            .replace('\uFEFF', ' ')
+            .strip()
+            .toLowerCase(Locale.ROOT);
+  }
+
+  FileRecord record(List<Bytes> row) {
+    if (row.size() != count) {
+      throw new UsageException(
+          "found %s CSV fields instead of %s (key,value); quote any field that contains the separator"
+              .formatted(row.size(), count));
+    }
+    for (int i = 0; i < count; i++) {
+      if (i != key && i != value && !row.get(i).isEmpty()) {
+        throw new UsageException(
+            "column " + (i + 1) + " has data but is neither the key nor the value; remove it");
+      }
+    }
+    if (row.get(key).isEmpty()) {
+      throw new UsageException("the key is empty (expected: key,value)");
+    }
+    return new FileRecord(row.get(key), row.get(value));
+  }
+}
