@@ -91,6 +91,11 @@ final class TextCall implements Responder, Runnable {
   }
 
   @Override
+  public boolean isSheddable() {
+    return false;
+  }
+
+  @Override
   public String wire() {
     return connection.context().wire();
   }

@@ -200,6 +200,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
         }
         hasBegun = true;
         inFlight.begin();
+        until = renewed(until);
         runStep(ctx, step, until);
         callBytes = had - in.readableBytes();
       }
@@ -223,6 +224,14 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       dropInput();
       context.clearInbound();
     }
+  }
+
+  /** Keeps earlier commands from using up a command's timeout. Fast commands share a context. */
+  private RequestContext renewed(RequestContext until) {
+    long deadline = nanos() + timeoutNanos;
+    return deadline - until.deadlineNanos() > timeoutNanos / 100
+        ? RequestContext.until(deadline)
+        : until;
   }
 
   /** Reserves memory for an incomplete command, and shrinks the buffer if it is mostly empty. */

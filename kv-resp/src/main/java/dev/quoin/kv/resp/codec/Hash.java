@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,15 @@ public final class Hash {
    * @throws CommandException if the value is a string or cannot be decoded
    */
   public static Map<Bytes, Bytes> decode(@Nullable Bytes value) {
+    return decode(value, field -> true, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #decode(Bytes)}, but keeps only wanted fields and stops after {@code limit} of
+   * them.
+   */
+  public static Map<Bytes, Bytes> decode(
+      @Nullable Bytes value, Predicate<Bytes> wanted, int limit) {
     Map<Bytes, Bytes> fields = new LinkedHashMap<>();
     if (value == null) {
       return fields;
@@ -60,8 +70,12 @@ public final class Hash {
     try {
       BinaryReader in = new BinaryReader(value.slice(MARKER.length(), value.length()), "hash");
       in.format(FORMAT);
-      while (in.remaining() > 0) {
-        fields.put(in.bytes("field", in.remaining()), in.bytes("value", in.remaining()));
+      while (in.remaining() > 0 && fields.size() < limit) {
+        Bytes field = in.bytes("field", in.remaining());
+        Bytes content = in.bytes("value", in.remaining());
+        if (wanted.test(field)) {
+          fields.put(field, content);
+        }
       }
       return fields;
     } catch (KvException e) {

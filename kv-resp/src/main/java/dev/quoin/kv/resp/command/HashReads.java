@@ -11,10 +11,13 @@ import dev.quoin.kv.resp.command.RespCommand.Keys;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Commands that read a {@link Hash}. Each reads the whole value. */
 final class HashReads {
@@ -47,12 +50,21 @@ final class HashReads {
   /** The reply may throw {@link CommandException} before it writes anything. */
   private static Step read(
       RespArguments arguments, RespSession session, BiConsumer<Map<Bytes, Bytes>, ByteBuf> reply) {
+    return read(arguments, session, field -> true, Integer.MAX_VALUE, reply);
+  }
+
+  private static Step read(
+      RespArguments arguments,
+      RespSession session,
+      Predicate<Bytes> wanted,
+      int limit,
+      BiConsumer<Map<Bytes, Bytes>, ByteBuf> reply) {
     return StringCommands.readAny(
         session.keyspace(),
         arguments.bytes(1),
         (entry, out) -> {
           try {
-            reply.accept(Hash.decode(entry == null ? null : entry.value()), out);
+            reply.accept(Hash.decode(entry == null ? null : entry.value(), wanted, limit), out);
           } catch (CommandException e) {
             RespWriter.error(out, e.error());
           }
@@ -64,14 +76,19 @@ final class HashReads {
     return read(
         arguments,
         session,
+        field::equals,
+        1,
         (fields, out) -> RespWriter.bulkOrNull(out, session, fields.get(field)));
   }
 
   private static Step getSeveral(RespArguments arguments, RespSession session) {
     List<Bytes> names = arguments.bytes(2, arguments.count());
+    Set<Bytes> wanted = new HashSet<>(names);
     return read(
         arguments,
         session,
+        wanted::contains,
+        wanted.size(),
         (fields, out) -> {
           checkReply(
               names.stream()
@@ -108,6 +125,8 @@ final class HashReads {
     return read(
         arguments,
         session,
+        field::equals,
+        1,
         (fields, out) -> RespWriter.integer(out, fields.containsKey(field) ? 1 : 0));
   }
 
@@ -116,6 +135,8 @@ final class HashReads {
     return read(
         arguments,
         session,
+        field::equals,
+        1,
         (fields, out) -> RespWriter.integer(out, fields.getOrDefault(field, Bytes.EMPTY).length()));
   }
 

@@ -61,6 +61,11 @@ final class RoundResponder implements Responder {
   }
 
   @Override
+  public boolean isSheddable() {
+    return false;
+  }
+
+  @Override
   public String wire() {
     return RespVersion.PROTOCOL;
   }

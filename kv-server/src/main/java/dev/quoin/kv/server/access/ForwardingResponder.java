@@ -49,6 +49,11 @@ public class ForwardingResponder implements Responder {
   }
 
   @Override
+  public boolean isSheddable() {
+    return caller.isSheddable();
+  }
+
+  @Override
   public String wire() {
     return caller.wire();
   }

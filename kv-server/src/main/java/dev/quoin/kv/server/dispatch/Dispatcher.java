@@ -188,8 +188,7 @@ public final class Dispatcher implements RequestHandler {
     }
     long now = clock.nanos();
     long waited = responder.waitedNanos(now);
-    // Long requests may stay queued until their deadline.
-    if (!kind.takesLong() && !delay.shouldRun(waited, now)) {
+    if (shouldShed(kind, responder, waited, now)) {
       refuse(kind, responder, waitedTooLong, waited);
       return null;
     }
@@ -210,6 +209,11 @@ public final class Dispatcher implements RequestHandler {
       return call;
     }
     return null;
+  }
+
+  /** Long requests, and those under back-pressure, may stay queued until their deadline. */
+  private boolean shouldShed(RequestKind kind, Responder responder, long waitedNanos, long now) {
+    return !kind.takesLong() && responder.isSheddable() && !delay.shouldRun(waitedNanos, now);
   }
 
   /** Estimates the memory that an in-flight request uses. */
@@ -272,7 +276,7 @@ public final class Dispatcher implements RequestHandler {
 
   private @Nullable KvException refusal(Call call, long now) {
     long waited = call.waitedNanos(now);
-    if (!call.kind().takesLong() && !delay.shouldRun(waited, now)) {
+    if (shouldShed(call.kind(), call.responder(), waited, now)) {
       return new RejectedRequestException(ErrorCode.OVERLOADED, waitedTooLong);
     }
     return call.abandoned(now);

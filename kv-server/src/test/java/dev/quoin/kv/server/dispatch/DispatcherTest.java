@@ -12,6 +12,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -387,5 +388,18 @@ class DispatcherTest {
     }
     all.add(handle(new Request.Count("k", KeyRange.all())));
     assertThat(all).noneMatch(FakeResponder::hasEnded);
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
+  void requestUnderBackPressureRunsAfterALongWait(String model) {
+    FakeResponder late =
+        new FakeResponder()
+            .waitingSince(clock.nanos() - Duration.ofSeconds(2).toNanos())
+            .underBackPressure();
+
+    start(model).handle(context(), GET, new ForwardingResponder(late) {});
+
+    assertThat(late.answer()).isEqualTo(Response.Found.NOTHING);
   }
 }

@@ -20,6 +20,7 @@ public final class FakeResponder implements Responder {
   private int ends;
   private volatile int together;
   private volatile boolean cancelled;
+  private volatile boolean sheddable = true;
   private volatile long arrivedNanos = Long.MIN_VALUE;
 
   /** Makes a caller who reads only so many answers until he is told to read more. */
@@ -68,6 +69,17 @@ public final class FakeResponder implements Responder {
   public FakeResponder waitingSince(long nanos) {
     arrivedNanos = nanos;
     return this;
+  }
+
+  /** Exempts the request from load shedding. */
+  public FakeResponder underBackPressure() {
+    sheddable = false;
+    return this;
+  }
+
+  @Override
+  public boolean isSheddable() {
+    return sheddable && Responder.super.isSheddable();
   }
 
   @Override

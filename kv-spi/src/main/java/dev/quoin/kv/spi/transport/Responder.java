@@ -78,4 +78,13 @@ public interface Responder {
   default long waitedNanos(long nowNanos) {
     return 0;
   }
+
+  /**
+   * Returns whether the node may reject the request just because it has waited long. A transport
+   * returns false if it submits one request per connection at a time and stops reading when input
+   * backs up, which slows its clients down without errors. Deadlines and limits still apply.
+   */
+  default boolean isSheddable() {
+    return true;
+  }
 }

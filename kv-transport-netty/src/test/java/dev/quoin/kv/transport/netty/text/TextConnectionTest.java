@@ -7,9 +7,11 @@ import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -194,5 +196,36 @@ final class TextConnectionTest {
       assertThat(conversation.hear()).hasSize(100 * "+OK\r\n$1\r\n1\r\n$-1\r\n".length());
       assertThat(conversation.inFlight()).isZero();
     }
+  }
+
+  @Test
+  void pipelinedCommandsAreNotShedAndEachGetsItsOwnTimeout() {
+    MemoryHandler store = new MemoryHandler();
+    Clock clock = Platform.system().clock();
+    List<Boolean> sheddable = new ArrayList<>();
+    List<Long> deadlines = new ArrayList<>();
+    RequestHandler slow =
+        (context, request, responder) -> {
+          sheddable.add(responder.isSheddable());
+          deadlines.add(context.deadlineNanos());
+          while (context.remainingNanos(clock.nanos()) > 0) {
+            Thread.onSpinWait();
+          }
+          store.handle(context, request, responder);
+        };
+    try (Conversation conversation =
+        new Conversation(new RespProtocol(Platform.system(), Duration.ofMillis(1)), slow)) {
+      conversation.ask("GET a\r\nGET a\r\n");
+      assertThat(deadlines).hasSize(2).doesNotHaveDuplicates();
+    }
+    try (Conversation conversation =
+        with(
+            (context, request, responder) -> {
+              sheddable.add(responder.isSheddable());
+              store.handle(context, request, responder);
+            })) {
+      assertThat(conversation.ask("HSET h f v\r\n")).isEqualTo(":1\r\n");
+    }
+    assertThat(sheddable).containsOnly(false);
   }
 }
