@@ -8,6 +8,7 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.KeyCounts;
 import dev.quoin.kv.resp.command.RespCommands;
 import dev.quoin.kv.resp.command.RespDialect;
 import dev.quoin.kv.resp.command.RespSession;
@@ -34,6 +35,7 @@ public final class RespProtocol implements WireProtocol {
 
   private final Platform platform;
   private final ScanCursors cursors;
+  private final KeyCounts counts;
   private final Rewrites rewrites = new Rewrites();
   private final Duration timeout;
   private final AtomicLong connections = new AtomicLong();
@@ -41,6 +43,7 @@ public final class RespProtocol implements WireProtocol {
   public RespProtocol(Platform platform, Duration timeout) {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
+    this.counts = new KeyCounts(platform, timeout);
     this.timeout = timeout;
   }
 
@@ -82,7 +85,8 @@ public final class RespProtocol implements WireProtocol {
   public void install(ChannelPipeline pipeline, ConnectionContext context) {
     Subscriptions subscriptions = new Subscriptions(pipeline.channel(), context, platform);
     RespSession session =
-        new RespSession(connections.incrementAndGet(), context, cursors, rewrites, subscriptions);
+        new RespSession(
+            connections.incrementAndGet(), context, cursors, counts, rewrites, subscriptions);
     RespDialect dialect = new RespDialect(session, context.options().maxFrameBytes());
     pipeline.addLast(new TextConnection(dialect, context, timeout));
   }

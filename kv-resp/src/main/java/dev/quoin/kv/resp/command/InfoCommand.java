@@ -39,7 +39,7 @@ final class InfoCommand {
 
   private static final Set<String> ALL = Set.of("all", "default", "everything");
 
-  /** The time limit for counting a database's keys, unless INFO names the keyspace section. */
+  /** The time limit for reading a database's first page, unless INFO names the keyspace section. */
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final RespSession session;
@@ -94,22 +94,22 @@ final class InfoCommand {
 
   /** Counts the keys of the databases from index {@code at} onward, then replies. */
   private Step count(List<String> names, int at) {
-    return at == names.size() ? reply() : new Count(names, at);
+    return at == names.size() ? reply() : new FirstPage(names, at);
   }
 
-  /** Counts the keys of one database, which may be slow. */
-  private final class Count implements Step.Call {
+  /** Reads the first page of one database, which is all of a small one. */
+  private final class FirstPage implements Step.Call {
     private final List<String> names;
     private final int at;
 
-    Count(List<String> names, int at) {
+    FirstPage(List<String> names, int at) {
       this.names = names;
       this.at = at;
     }
 
     @Override
     public Request request() {
-      return new Request.Count(names.get(at), KeyRange.all());
+      return PagedCount.of(names.get(at)).request();
     }
 
     @Override
@@ -117,6 +117,45 @@ final class InfoCommand {
       long deadline = session.clock.nanos() + TIMEOUT_NANOS;
       boolean limitsTime = !sections.contains("keyspace") && context.deadlineNanos() - deadline > 0;
       node.handle(limitsTime ? context.withDeadline(deadline) : context, request(), responder);
+    }
+
+    @Override
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      return response instanceof Response.Page page
+          ? new Total(names, at, PagedCount.of(names.get(at)).plus(page))
+          : count(names, at + 1);
+    }
+  }
+
+  /** Gets the number of keys in one database from {@link KeyCounts}. */
+  private final class Total implements Step.Call {
+    private final List<String> names;
+    private final int at;
+    private final PagedCount begun;
+
+    Total(List<String> names, int at, PagedCount begun) {
+      this.names = names;
+      this.at = at;
+      this.begun = begun;
+    }
+
+    @Override
+    public Request request() {
+      return new Request.Count(begun.keyspace(), KeyRange.all());
+    }
+
+    @Override
+    public boolean isDirect() {
+      return false;
+    }
+
+    @Override
+    public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
+      var unused =
+          session
+              .counts
+              .latest(begun, session.connection)
+              .thenAccept(keys -> responder.answer(new Response.Counted(keys), true));
     }
 
     @Override

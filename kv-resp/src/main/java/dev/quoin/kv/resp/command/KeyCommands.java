@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -96,10 +97,29 @@ final class KeyCommands {
   }
 
   private static Step dbsize(RespArguments arguments, RespSession session) {
-    return counted(new Request.Count(session.keyspace(), KeyRange.all()));
+    Step.Call atOnce = counted(new Request.Count(session.keyspace(), KeyRange.all()));
+    PagedCount inPages = PagedCount.of(session.keyspace());
+    return new RespCall<>(
+        atOnce.request(),
+        Response.class,
+        (response, out) ->
+            mayHaveTimedOut(response) ? count(inPages) : atOnce.onResponse(response, out));
   }
 
-  private static Step counted(Request request) {
+  /** A cluster reports a shard that responds too late as unavailable. */
+  private static boolean mayHaveTimedOut(Response response) {
+    return response instanceof Response.Failed failed
+        && (failed.code() == ErrorCode.DEADLINE_EXCEEDED || failed.code() == ErrorCode.UNAVAILABLE);
+  }
+
+  private static Step count(PagedCount progress) {
+    return progress.isComplete()
+        ? (Step.Reply) out -> RespWriter.integer(out, progress.keys())
+        : new RespCall<>(
+            progress.request(), Response.Page.class, (page, out) -> count(progress.plus(page)));
+  }
+
+  private static Step.Call counted(Request request) {
     return new RespCall<>(
         request,
         Response.Counted.class,

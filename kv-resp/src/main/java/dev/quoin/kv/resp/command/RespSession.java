@@ -25,6 +25,7 @@ public final class RespSession implements Subscriber {
   final ConnectionContext connection;
   final Clock clock;
   final ScanCursors cursors;
+  final KeyCounts counts;
   final Rewrites rewrites;
   private final String defaultKeyspace;
   private String keyspace;
@@ -38,6 +39,7 @@ public final class RespSession implements Subscriber {
       long id,
       ConnectionContext connection,
       ScanCursors cursors,
+      KeyCounts counts,
       Rewrites rewrites,
       Subscriptions subscriptions) {
     this.id = id;
@@ -46,6 +48,7 @@ public final class RespSession implements Subscriber {
     this.defaultKeyspace = connection.defaultKeyspace();
     this.keyspace = defaultKeyspace;
     this.cursors = cursors;
+    this.counts = counts;
     this.rewrites = rewrites;
     this.transaction = new RespTransaction(connection);
     this.subscriptions = subscriptions;

@@ -1,0 +1,115 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Responder;
+import dev.quoin.kv.tck.reference.ManualScheduler;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** INFO and DBSIZE on a database that is too large to count in one request. */
+final class KeyCountsTest {
+  private final MemoryHandler store = new MemoryHandler();
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private long now;
+  private int pages;
+  private boolean failing;
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public long nanos() {
+          return now;
+        }
+
+        @Override
+        public long wallMillis() {
+          return 0;
+        }
+      };
+  private final Conversation client =
+      new Conversation(
+          new RespProtocol(
+              Platform.system().withClock(clock).withScheduler(scheduler), Duration.ofSeconds(10)),
+          this::handle);
+
+  private void handle(RequestContext context, Request request, Responder responder) {
+    if (request instanceof Request.Scan) {
+      pages++;
+      now++;
+    }
+    if (request instanceof Request.GetShardMap) {
+      responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no cluster"));
+    } else if (failing || request instanceof Request.Count) {
+      responder.fail(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "too slow"));
+    } else {
+      store.handle(context, request, responder);
+    }
+  }
+
+  @BeforeEach
+  void fill() {
+    for (int i = 0; i < 2000; i++) {
+      client.ask("SET k" + i + " v\r\n");
+    }
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private String info() {
+    client.say("INFO keyspace\r\n");
+    while (scheduler.size() > 0) {
+      scheduler.runAll();
+    }
+    return client.hear();
+  }
+
+  @Test
+  void dbsizeCountsInPagesAfterATimeout() {
+    assertThat(client.ask("DBSIZE\r\n")).isEqualTo(":2000\r\n");
+    failing = true;
+    assertThat(client.ask("DBSIZE\r\n")).startsWith("-TIMEOUT");
+  }
+
+  @Test
+  void infoReadsOnePageUntilTheCountIsOutdated() {
+    assertThat(info()).contains("# Keyspace").doesNotContain("db0");
+    client.ask("SET another v\r\n");
+    pages = 0;
+    assertThat(info()).contains("db0:keys=2000,");
+    assertThat(pages).isEqualTo(1);
+
+    now += 1000;
+    assertThat(info()).contains("db0:keys=2000,");
+    assertThat(info()).contains("db0:keys=2001,");
+
+    client.ask("FLUSHDB\r\nSET a 1\r\n");
+    assertThat(info()).contains("db0:keys=1,");
+  }
+
+  @Test
+  void infoKeepsTheLastCountAfterAFailureAndCountsAgain() {
+    info();
+    now += 1000;
+    client.say("DEL k0\r\nINFO keyspace\r\n");
+    failing = true;
+    scheduler.runAll();
+    assertThat(client.hear()).contains("db0:keys=2000,");
+
+    failing = false;
+    assertThat(info()).contains("db0:keys=1999,");
+  }
+}
