@@ -33,12 +33,12 @@ class UpdatesTest {
 
   @Test
   void aTimeIsInSecondsUnlessItHasAUnit() {
-    for (String time : List.of("0s", "5 m", "-1s", "soon", "PT5M")) {
+    for (String time : List.of("0s", "5 months", "-1s", "soon", "PT5M")) {
       Answer answer = run("put", "k", "v", "--ttl=" + time);
       assertThat(answer.code()).as(time).isEqualTo(2);
       assertThat(answer.err()).contains(time + " (expected: a number followed by ms, s, m, h or d");
     }
-    for (String time : List.of("5", "5ms", "5s", "5m", "5h", "5d", "never")) {
+    for (String time : List.of("5", "5ms", "5s", "5m", "5 m", "5h", "5d", "never")) {
       assertThat(run("put", "k", "v", "--ttl", time).code()).as(time).isZero();
     }
   }
