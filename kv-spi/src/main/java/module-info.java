@@ -10,6 +10,7 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.backup;
   exports dev.quoin.kv.spi.codec;
   exports dev.quoin.kv.spi.event;
+  exports dev.quoin.kv.spi.internal.connect;
   exports dev.quoin.kv.spi.internal;
   exports dev.quoin.kv.spi.lease;
   exports dev.quoin.kv.spi.log;

@@ -80,7 +80,12 @@ public final class KvClientBuilder {
 
   /**
    * Sets a supplier of credentials. It is called for each new connection, so a password or token
-   * can be rotated.
+   * can be rotated. When a node no longer accepts a connection's credentials, the client opens a
+   * new connection and sends the rejected calls there.
+   *
+   * <p>The supplier must be thread-safe. It runs on a background thread and may block. If it throws
+   * or exceeds the connect timeout, the connection attempt fails with {@code UNAVAILABLE} and is
+   * retried.
    */
   public KvClientBuilder credentials(Supplier<Credentials> supplier) {
     credentials = Objects.requireNonNull(supplier, "credentials");
@@ -218,7 +223,9 @@ public final class KvClientBuilder {
           "no endpoints are set; add at least one host:port, such as localhost:7400");
     }
     ClientTransport effective =
-        credentials == null ? configured : new AuthenticatingTransport(configured, credentials);
+        credentials == null
+            ? configured
+            : new AuthenticatingTransport(configured, credentials, platform.scheduler());
     ReadTokens tokens = new ReadTokens();
     Nodes nodes =
         new Nodes(

@@ -48,6 +48,11 @@ public final class RespProtocol implements WireProtocol {
   }
 
   @Override
+  public boolean closesWhenLoginEnds() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return RespVersion.PROTOCOL;
   }

@@ -83,6 +83,11 @@ final class MembershipGate implements RequestHandler {
   }
 
   @Override
+  public boolean isValid(Identity who) {
+    return next.isValid(who);
+  }
+
+  @Override
   public boolean asksForIdentity() {
     return next.asksForIdentity();
   }

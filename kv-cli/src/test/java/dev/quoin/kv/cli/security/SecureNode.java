@@ -42,7 +42,8 @@ final class SecureNode implements AutoCloseable {
     this.signer = signer;
   }
 
-  static SecureNode start(Path directory) throws Exception {
+  /** Starts a node without the {@link #USERS}, whose passwords are slow to hash. */
+  static SecureNode withoutUsers(Path directory, Platform platform) throws Exception {
     TokenSigner.createKey(directory, false);
     String text =
         """
@@ -59,10 +60,13 @@ final class SecureNode implements AutoCloseable {
         """
             .formatted(directory, PASSWORD);
     NodeParts parts =
-        NodeParts.discovered(
-            Platform.system(), List.of(), List.of(), List.of(), StorageListener.NONE);
+        NodeParts.discovered(platform, List.of(), List.of(), List.of(), StorageListener.NONE);
     Node started = Node.start(NodeConfig.parse(text, "test", Map.of()), parts);
-    SecureNode secure = new SecureNode(started, TokenSigner.read(TokenSigner.keyIn(directory)));
+    return new SecureNode(started, TokenSigner.read(TokenSigner.keyIn(directory)));
+  }
+
+  static SecureNode start(Path directory) throws Exception {
+    SecureNode secure = withoutUsers(directory, Platform.system());
     Awaits.until(
         "there is an administrator",
         () -> secure.talk("AUTH admin \"" + PASSWORD + "\"").get(0).equals("+OK"));
@@ -103,6 +107,10 @@ final class SecureNode implements AutoCloseable {
   /** Returns a token that names a user, with the roles that he has. */
   String token(String user, Duration validity) {
     return signer.sign(user, List.of(), validity, "quoin", "quoin");
+  }
+
+  String adminToken(Duration validity) {
+    return signer.sign("ann", List.of("admin"), validity, "quoin", "quoin");
   }
 
   /** Returns a token that grants reading, and lists 200 groups as an identity provider does. */

@@ -144,6 +144,19 @@ final class Pool implements Interceptor {
     open.forEach(action);
   }
 
+  /**
+   * Replaces all connections after the node has rejected the credentials of one, because the others
+   * probably have the same. Does nothing if that connection is already being replaced.
+   */
+  void renew(PooledConnection rejected) {
+    List<PooledConnection> outdated;
+    synchronized (this) {
+      outdated = rejected.isStale() ? List.of() : List.copyOf(open);
+      outdated.forEach(PooledConnection::markStale);
+    }
+    outdated.forEach(PooledConnection::retire);
+  }
+
   private @Nullable PooledConnection reserve() {
     while (true) {
       PooledConnection best = null;
@@ -162,7 +175,7 @@ final class Pool implements Interceptor {
   }
 
   /** A call that starts to wait after this check looks for a slot itself. */
-  private void slotFreed() {
+  void slotFreed() {
     if (waiting.size() > 0) {
       assign.run();
     }
@@ -220,7 +233,10 @@ final class Pool implements Interceptor {
 
   private void connect() {
     Consumer<KvException> recorder = breaker.failureRecorder();
-    CompletableFuture<Connection> attempt = transport.connect(endpoint, options.connectTimeout());
+    // Composing turns anything that the transport throws into a failed attempt.
+    CompletableFuture<Connection> attempt =
+        CompletableFuture.completedFuture(endpoint)
+            .thenCompose(node -> transport.connect(node, options.connectTimeout()));
     Scheduler.Cancellable timer =
         attempt.isDone()
             ? () -> {}
@@ -277,8 +293,7 @@ final class Pool implements Interceptor {
 
   private void connected(Connection connection) {
     PooledConnection pooled =
-        new PooledConnection(
-            connection, platform.clock(), options.callsPerConnection(), this::slotFreed);
+        new PooledConnection(connection, platform.clock(), options.callsPerConnection(), this);
     boolean again;
     synchronized (this) {
       connecting--;

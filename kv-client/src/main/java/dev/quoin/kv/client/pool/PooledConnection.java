@@ -2,6 +2,8 @@ package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.spi.message.Request;
@@ -20,29 +22,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * A connection in a pool, with a count of its in-flight calls. A retired connection accepts no new
  * calls and closes when its last call completes.
+ *
+ * <p>A connection logs in once, so its credentials can expire or be revoked. A call that the node
+ * rejects for that reason goes back to the pool, to be sent on a new connection. This happens below
+ * the circuit breaker and the retry limit, because the node is healthy and has applied nothing.
  */
 final class PooledConnection {
   private static final long RESPONSE_RESOLUTION_NANOS = 1_000_000;
 
+  /** The age from which a rejection may mean that a new login expired during a long poll. */
+  private static final long MIN_LOGIN_NANOS = 1_000_000_000;
+
   private final Connection connection;
   private final Clock clock;
   private final int limit;
-  private final Runnable released;
+  private final Pool pool;
+  private final long openedNanos;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicBoolean pinging = new AtomicBoolean();
   private volatile long lastResponseNanos;
   private volatile boolean responded;
-  private volatile boolean served;
+  private volatile boolean stale;
   private volatile boolean retired;
   private volatile boolean pingFailed;
 
-  /** Allows {@code limit} in-flight calls, and runs {@code released} whenever a slot is freed. */
-  PooledConnection(Connection connection, Clock clock, int limit, Runnable released) {
+  /** Allows {@code limit} in-flight calls, and notifies the pool whenever a slot is freed. */
+  PooledConnection(Connection connection, Clock clock, int limit, Pool pool) {
     this.connection = connection;
     this.clock = clock;
     this.limit = limit;
-    this.released = released;
-    this.lastResponseNanos = clock.nanos();
+    this.pool = pool;
+    this.openedNanos = clock.nanos();
+    this.lastResponseNanos = openedNanos;
   }
 
   /**
@@ -84,7 +95,7 @@ final class PooledConnection {
   /** Sends a call in a reserved slot. */
   Pending call(RequestContext context, Request request, Reply reply) {
     boolean isLongPoll = RequestType.of(request).isLongPoll();
-    ActiveCall call = new ActiveCall(reply, !isLongPoll);
+    ActiveCall call = new ActiveCall(context, request, reply, !isLongPoll);
     reply.sent();
     call.started(connection.call(context, request, call));
     if (isLongPoll) {
@@ -99,7 +110,7 @@ final class PooledConnection {
     if (inFlight.decrementAndGet() == 0 && retired) {
       connection.close();
     }
-    released.run();
+    pool.slotFreed();
   }
 
   /** Stops accepting calls and closes the connection once the in-flight calls complete. */
@@ -108,6 +119,16 @@ final class PooledConnection {
     if (inFlight.get() == 0) {
       connection.close();
     }
+  }
+
+  /** Stops accepting calls because the credentials are outdated. Follow with {@link #retire}. */
+  void markStale() {
+    stale = true;
+    retired = true;
+  }
+
+  boolean isStale() {
+    return stale;
   }
 
   /** Closes the connection and fails its calls. */
@@ -141,6 +162,7 @@ final class PooledConnection {
                 close();
               }
               case CLOSED, CANCELLED -> close();
+              case UNAUTHENTICATED -> pool.renew(PooledConnection.this);
               default -> recordResponse();
             }
           }
@@ -162,13 +184,6 @@ final class PooledConnection {
    * take to mean that the client is closed.
    */
   private KvException translate(KvException failure) {
-    if (failure.code() == ErrorCode.UNAUTHENTICATED && served) {
-      // The credentials worked before, so a token has probably expired. A new connection will fetch
-      // fresh credentials.
-      retire();
-      return KvException.notApplied(
-          ErrorCode.UNAVAILABLE, connection.endpoint() + ": " + failure.getMessage(), failure);
-    }
     if (failure.code() != ErrorCode.CLOSED) {
       return failure;
     }
@@ -186,17 +201,36 @@ final class PooledConnection {
         failure);
   }
 
+  /** Marks a call that has already been moved to a new connection. */
+  private static final class Moved extends ForwardingReply {
+    Moved(Reply reply) {
+      super(reply);
+    }
+  }
+
   /** A call on this connection. Only its first response or failure is passed to the reply. */
   private final class ActiveCall implements AnswerListener, Pending {
+    private final RequestContext context;
+    private final Request request;
     private final Reply reply;
     private final boolean holdsSlot;
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private boolean ended;
+    private @Nullable Pending moved;
     private @Nullable Call call;
     private boolean cancelled;
 
-    ActiveCall(Reply reply, boolean holdsSlot) {
+    ActiveCall(RequestContext context, Request request, Reply reply, boolean holdsSlot) {
+      this.context = context;
+      this.request = request;
       this.reply = reply;
       this.holdsSlot = holdsSlot;
+    }
+
+    /** Returns true the first time only. */
+    private synchronized boolean end() {
+      boolean first = !ended;
+      ended = true;
+      return first;
     }
 
     private void releaseSlot() {
@@ -219,10 +253,7 @@ final class PooledConnection {
     @Override
     public void answered(Response response, boolean last) {
       recordResponse();
-      if (!served) {
-        served = true;
-      }
-      if (ended.compareAndSet(false, true)) {
+      if (end()) {
         if (!last) {
           cancel();
         }
@@ -233,21 +264,57 @@ final class PooledConnection {
 
     @Override
     public void failed(KvException failure) {
-      if (ended.compareAndSet(false, true)) {
-        KvException translated = translate(failure);
+      if (!end()) {
+        return;
+      }
+      if (needsNewLogin(failure)) {
+        pool.renew(PooledConnection.this);
         releaseSlot();
-        reply.failed(translated);
+        move();
+      } else {
+        releaseSlot();
+        reply.failed(translate(failure));
+      }
+    }
+
+    private boolean needsNewLogin(KvException failure) {
+      boolean isLongPoll = !holdsSlot;
+      if (!isLongPoll && failure.outcome() != Outcome.NOT_APPLIED) {
+        return false;
+      }
+      return switch (failure.code()) {
+        case UNAUTHENTICATED ->
+            !(reply instanceof Moved)
+                || (isLongPoll && clock.nanos() - openedNanos >= MIN_LOGIN_NANOS);
+        case CLOSED -> stale;
+        default -> false;
+      };
+    }
+
+    private void move() {
+      Pending next = pool.call(context, request, new Moved(reply));
+      boolean alreadyCancelled;
+      synchronized (this) {
+        moved = next;
+        alreadyCancelled = cancelled;
+      }
+      if (alreadyCancelled) {
+        next.cancel();
       }
     }
 
     @Override
     public void cancel() {
       Call current;
+      Pending next;
       synchronized (this) {
         cancelled = true;
         current = call;
+        next = moved;
       }
-      if (current != null) {
+      if (next != null) {
+        next.cancel();
+      } else if (current != null) {
         current.cancel();
       }
     }

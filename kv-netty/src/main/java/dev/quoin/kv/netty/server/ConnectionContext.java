@@ -59,6 +59,10 @@ public final class ConnectionContext {
   private boolean allowsHalfClose = true;
   private volatile String wire = "";
   private volatile @Nullable Identity identity;
+
+  /** The last identity that was seen to be valid. */
+  private volatile @Nullable Identity accepted;
+
   private Runnable onDrained = () -> {};
 
   /** Creates a context that does not share its arrival estimator with other connections. */
@@ -98,6 +102,7 @@ public final class ConnectionContext {
         .identify(credentials, client())
         .thenApply(
             found -> {
+              accepted = found;
               identity = found;
               return found;
             });
@@ -111,6 +116,21 @@ public final class ConnectionContext {
       identity = known;
     }
     return known;
+  }
+
+  /** Returns whether the client's credentials were valid, but have expired or been revoked. */
+  public boolean hasLoginEnded() {
+    Identity known = identity;
+    if (known == null || known == Identity.NOBODY) {
+      return false;
+    }
+    if (!handler().isValid(known)) {
+      return known == accepted;
+    }
+    if (known != accepted) {
+      accepted = known;
+    }
+    return false;
   }
 
   /** Discards the identity of the last login. */

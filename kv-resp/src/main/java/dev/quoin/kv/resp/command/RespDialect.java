@@ -66,13 +66,15 @@ public final class RespDialect implements Dialect {
       session.transaction().refuse();
       return RespErrors.reply(unknown(arguments));
     }
-    if (session.connection.needsAuthentication()
+    boolean hasLoginEnded = session.connection.hasLoginEnded();
+    if ((hasLoginEnded || session.connection.needsAuthentication())
         && !ConnectionCommands.isAllowedBeforeAuth(command)) {
       session
           .connection
           .handler()
           .rejected(command.name(), session.keyspace(), session.connection.client());
-      return RespErrors.reply(RespErrors.NO_AUTH);
+      // Clients pass an error to the application, but after a disconnect they log in again.
+      return hasLoginEnded ? (Step.FinalReply) out -> {} : RespErrors.reply(RespErrors.NO_AUTH);
     }
     if (!command.takes(arguments.count())) {
       session.transaction().refuse();

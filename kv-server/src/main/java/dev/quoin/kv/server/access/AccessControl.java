@@ -231,6 +231,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         name, certificate.getNotAfter().toInstant().toEpochMilli());
   }
 
+  @Override
+  public boolean isValid(Identity who) {
+    return rights(who, table) != null;
+  }
+
   private static KvException unauthenticated(String reason) {
     return KvException.notApplied(ErrorCode.UNAUTHENTICATED, reason);
   }

@@ -23,7 +23,8 @@ public final class ListenerGuard {
   public void tell(Runnable event) {
     try {
       event.run();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
+      // Other JVM languages throw checked exceptions without declaring them.
       long number = failures.incrementAndGet();
       if (Long.bitCount(number) == 1) {
         System.getLogger(ListenerGuard.class.getName())

@@ -39,7 +39,8 @@ public final class Tls {
 
   /**
    * Returns the configuration of a client whose certificates come from elsewhere, such as a key
-   * store. The supplier is called for each new connection, and must not block.
+   * store. The supplier is called for each new connection, on a background thread. If it throws or
+   * exceeds the connect timeout, that connection attempt fails.
    */
   public static Tls client(Supplier<SSLContext> context) {
     return new Tls(Objects.requireNonNull(context, "context"), null);

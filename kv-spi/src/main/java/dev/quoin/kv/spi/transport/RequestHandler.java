@@ -69,6 +69,11 @@ public interface RequestHandler {
     return Identity.NOBODY;
   }
 
+  /** Returns false if an identity's credentials have expired or been revoked. Does not block. */
+  default boolean isValid(Identity who) {
+    return true;
+  }
+
   /**
    * Checks whether a client may make a request, without executing it. A command that needs several
    * requests checks them all first, so that it is never rejected halfway. Rejections are audited.

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc.channel;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import io.grpc.ManagedChannel;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens gRPC channels with retries, idle mode and DNS service configuration disabled. Their
@@ -41,22 +43,27 @@ public final class Channels implements AutoCloseable {
 
   /** Opens a channel. Throws {@code INVALID_ARGUMENT} if the host name is malformed. */
   public ManagedChannel open(Endpoint endpoint, Duration connectTimeout) {
+    return open(endpoint, connectTimeout, options.tls());
+  }
+
+  /** Opens a channel that uses {@code tls} instead of the TLS configuration in the options. */
+  public ManagedChannel open(Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls) {
     open.removeIf(ManagedChannel::isTerminated);
-    ManagedChannel channel = build(endpoint, connectTimeout);
+    ManagedChannel channel = build(endpoint, connectTimeout, tls);
     open.add(channel);
     return channel;
   }
 
-  private ManagedChannel build(Endpoint endpoint, Duration connectTimeout) {
+  private ManagedChannel build(Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls) {
     try {
       NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(endpoint));
       if (!useProxy) {
         builder.proxyDetector(node -> null);
       }
-      if (options.tls() == null) {
+      if (tls == null) {
         builder.usePlaintext();
       } else {
-        builder.sslContext(new ReloadingSslContext(options.tls(), true));
+        builder.sslContext(new ReloadingSslContext(tls, true));
       }
       return builder
           .intercept(RootContext.INTERCEPTOR)

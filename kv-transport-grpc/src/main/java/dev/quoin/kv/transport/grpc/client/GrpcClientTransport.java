@@ -2,6 +2,8 @@ package dev.quoin.kv.transport.grpc.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.connect.ConnectSuppliers;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC client transport. Owns the event loops and the channels that run on them. */
 public final class GrpcClientTransport implements ClientTransport {
@@ -45,12 +48,21 @@ public final class GrpcClientTransport implements ClientTransport {
   @Override
   public CompletableFuture<Connection> connect(
       Endpoint endpoint, Duration timeout, Credentials credentials) {
+    Tls tls = options.tls();
+    return tls == null || tls.material() != null
+        ? open(endpoint, timeout, credentials, tls)
+        : ConnectSuppliers.resolve(tls, options.platform().scheduler(), timeout)
+            .thenCompose(current -> open(endpoint, timeout, credentials, current));
+  }
+
+  private CompletableFuture<Connection> open(
+      Endpoint endpoint, Duration timeout, Credentials credentials, @Nullable Tls tls) {
     if (closed) {
       return CompletableFuture.failedFuture(closedFailure());
     }
     ManagedChannel channel;
     try {
-      channel = channels.open(endpoint, timeout);
+      channel = channels.open(endpoint, timeout, tls);
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }

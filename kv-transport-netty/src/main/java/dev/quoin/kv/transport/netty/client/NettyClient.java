@@ -3,6 +3,8 @@ package dev.quoin.kv.transport.netty.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.spi.internal.connect.ConnectSuppliers;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The client transport for the native protocol. Thread-safe. */
 public final class NettyClient implements ClientTransport {
@@ -43,13 +46,22 @@ public final class NettyClient implements ClientTransport {
   @Override
   public CompletableFuture<Connection> connect(
       Endpoint endpoint, Duration timeout, Credentials credentials) {
+    Tls tls = settings.tls();
+    return tls == null || tls.material() != null
+        ? open(endpoint, timeout, credentials, tls)
+        : ConnectSuppliers.resolve(tls, settings.platform().scheduler(), timeout)
+            .thenCompose(current -> open(endpoint, timeout, credentials, current));
+  }
+
+  private CompletableFuture<Connection> open(
+      Endpoint endpoint, Duration timeout, Credentials credentials, @Nullable Tls tls) {
     CompletableFuture<Connection> result = new CompletableFuture<>();
     if (closed) {
       result.completeExceptionally(closedError(endpoint));
       return result;
     }
     EventLoop loop = loops.group().next();
-    Attempt attempt = new Attempt(endpoint, loop, timeout, credentials, result);
+    Attempt attempt = new Attempt(endpoint, loop, timeout, credentials, tls, result);
     dials.add(attempt.dial);
     attempt.dial.start(settings.platform().scheduler());
     if (closed) {
@@ -80,6 +92,7 @@ public final class NettyClient implements ClientTransport {
         EventLoop loop,
         Duration timeout,
         Credentials credentials,
+        @Nullable Tls tls,
         CompletableFuture<Connection> result) {
       dial =
           new Dial(
@@ -89,7 +102,7 @@ public final class NettyClient implements ClientTransport {
               Hello.of(settings.maxFrameBytes(), Hello.CLIENT, settings.clusterId(), "")
                   .withCredentials(credentials),
               timeout,
-              settings.tls(),
+              tls,
               welcome -> {
                 NativeClientHandler handler =
                     new NativeClientHandler(

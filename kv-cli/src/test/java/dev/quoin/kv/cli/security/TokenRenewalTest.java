@@ -1,0 +1,144 @@
+package dev.quoin.kv.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.TransportKind;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.PoolOptions;
+import dev.quoin.kv.client.RetryOptions;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tokens last five seconds, and a test expires them by advancing the node's wall clock. */
+class TokenRenewalTest {
+  private static final AtomicLong AHEAD_MILLIS = new AtomicLong();
+  private static SecureNode node;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    Clock system = Platform.system().clock();
+    Clock ahead =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return system.nanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            return system.wallMillis() + AHEAD_MILLIS.get();
+          }
+        };
+    node = SecureNode.withoutUsers(directory, Platform.system().withClock(ahead));
+    Awaits.until(
+        "the accounts are loaded", () -> node.talk("AUTH default " + token()).contains("+OK"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static String token() {
+    return node.adminToken(Duration.ofMillis(AHEAD_MILLIS.get() + 5_000));
+  }
+
+  private static void expireTokens() {
+    AHEAD_MILLIS.addAndGet(40_000);
+  }
+
+  private static Endpoint endpoint(TransportKind kind) {
+    return Endpoint.parse("localhost:" + node.port(kind.name().toLowerCase(Locale.ROOT)));
+  }
+
+  @ParameterizedTest
+  @EnumSource(TransportKind.class)
+  void writesAndWatchesOutliveTheirTokensWithoutRetries(TransportKind kind) throws Exception {
+    try (KvClient client =
+        KvClient.builder()
+            .transport(kind.client(null))
+            .endpoints(endpoint(kind).toString())
+            .pool(PoolOptions.defaults().connections(3, 3))
+            .retry(RetryOptions.defaults().attempts(1))
+            .credentials(() -> Credentials.ofToken(token()))
+            .build()) {
+      Keyspace keyspace = client.keyspace("default");
+      Bytes key = Bytes.utf8(kind.name());
+      try (var watch = keyspace.watch(KeyRange.prefix(key))) {
+        for (int round = 0; round < 3; round++) {
+          Awaits.until("the pool is full", () -> client.status().nodes().get(0).connections() == 3);
+          expireTokens();
+          Stream.generate(() -> keyspace.async().increment(key, 1))
+              .limit(30)
+              .toList()
+              .forEach(CompletableFuture::join);
+          for (int i = 0; i < 30; i++) {
+            assertThat(watch.next(Duration.ofSeconds(20))).isNotEmpty();
+          }
+        }
+      }
+      assertThat(keyspace.increment(key, 1)).isEqualTo(91);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "PING\r\n", "SET late 1\r\n"})
+  void aRedisConnectionIsClosedWhenItsTokenExpires(String command) throws IOException {
+    try (Socket socket = new Socket("localhost", node.port("netty"))) {
+      socket.setSoTimeout(20_000);
+      socket.getOutputStream().write(("AUTH default " + token() + "\r\n").getBytes(UTF_8));
+      assertThat(socket.getInputStream().readNBytes(5)).asString(UTF_8).isEqualTo("+OK\r\n");
+      expireTokens();
+      socket.getOutputStream().write(command.getBytes(UTF_8));
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+    assertThat(node.talk("AUTH default " + token(), "EXISTS late")).containsExactly("+OK", ":0");
+  }
+
+  @ParameterizedTest
+  @EnumSource(TransportKind.class)
+  void aTlsSupplierThatBlocksOrThrowsFailsOnlyItsAttempt(TransportKind kind) {
+    CompletableFuture<SSLContext> context = new CompletableFuture<>();
+    RuntimeException thrown = new IllegalStateException("no key store");
+    try (ClientTransport transport = kind.client(Tls.client(context::join))) {
+      try {
+        assertThatThrownBy(
+                () ->
+                    transport
+                        .connect(endpoint(kind), Duration.ofMillis(20))
+                        .get(20, TimeUnit.SECONDS))
+            .hasMessageContainingAll("SSLContext supplier", "within 20 ms");
+      } finally {
+        context.completeExceptionally(thrown);
+      }
+      assertThatThrownBy(() -> transport.connect(endpoint(kind), Duration.ofSeconds(20)).get())
+          .hasRootCause(thrown);
+    }
+  }
+}
