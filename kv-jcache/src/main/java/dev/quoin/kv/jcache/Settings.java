@@ -2,16 +2,20 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.Units;
+import dev.quoin.kv.spi.internal.connect.StoreSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +48,8 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
       if (in == null) {
         throw new CacheException("Cannot find " + uri + " on the class path");
       }
-      byte[] bytes = in.readAllBytes();
-      // Editors on Windows save UTF-16, or UTF-8 with a byte order mark.
-      boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
-      String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
       Properties file = new Properties();
-      file.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
+      file.load(new StringReader(StoreSettings.decode(in.readAllBytes())));
       return file;
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("Cannot read the cache settings in " + uri + ": " + e, e);
@@ -62,16 +62,40 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     return value == null || value.isBlank() ? null : value.strip();
   }
 
+  StoreSettings store() {
+    return new StoreSettings(this::get);
+  }
+
+  /** Returns the settings under {@code quoin.engine-settings}, without that prefix. */
+  Map<String, String> engineSettings() {
+    String prefix = "quoin.engine-settings.";
+    Map<String, String> found = new TreeMap<>();
+    for (Properties source : List.of(given, file, System.getProperties())) {
+      for (String name : source.stringPropertyNames()) {
+        String value = name.startsWith(prefix) ? get(name) : null;
+        if (value != null) {
+          found.put(name.substring(prefix.length()), value);
+        }
+      }
+    }
+    return found;
+  }
+
   /** Returns the expiry of the entries in a cache that has JCache's default policy. */
   Expiry defaultExpiry() {
     String seconds = get("quoin.default-ttl-seconds");
+    if (seconds == null) {
+      return Expiry.NEVER;
+    }
     try {
-      return seconds == null
-          ? Expiry.NEVER
-          : Expiry.after(Duration.ofSeconds(Long.parseLong(seconds)));
+      Duration time = Units.duration(seconds, ChronoUnit.SECONDS);
+      return Expiry.after(time != null ? time : Duration.ofSeconds(Long.parseLong(seconds)));
     } catch (IllegalArgumentException e) {
       throw new CacheException(
-          "quoin.default-ttl-seconds: " + seconds + " (expected: a positive integer)", e);
+          "quoin.default-ttl-seconds: "
+              + seconds
+              + " (expected: a positive integer, or a duration such as 10m)",
+          e);
     }
   }
 

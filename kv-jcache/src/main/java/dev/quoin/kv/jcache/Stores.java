@@ -3,23 +3,21 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.TemporaryDirectory;
-import dev.quoin.kv.spi.tls.Tls;
-import dev.quoin.kv.spi.tls.TlsFiles;
-import dev.quoin.kv.spi.transport.Credentials;
-import dev.quoin.kv.storage.mmap.MmapEngine;
-import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.spi.internal.connect.StoreSettings;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.cache.CacheException;
-import org.jspecify.annotations.Nullable;
 
 /** Opens the stores of cache managers. Managers with the same directory share one store. */
 final class Stores {
@@ -47,8 +45,8 @@ final class Stores {
         return connect(endpoints, settings);
       }
       return data == null
-          ? openTemporary()
-          : openDirectory(Path.of(data).toAbsolutePath().normalize());
+          ? openTemporary(settings)
+          : openDirectory(Path.of(data).toAbsolutePath().normalize(), settings);
     } catch (KvException e) {
       throw new CacheException("Cannot open the store of the caches: " + e.getMessage(), e);
     }
@@ -61,23 +59,13 @@ final class Stores {
   }
 
   private static Store connect(String endpoints, Settings settings) {
-    KvClientBuilder builder = KvClient.builder().endpoints(endpoints);
-    Credentials credentials =
-        new Credentials(
-            Objects.requireNonNullElse(settings.get("quoin.username"), ""),
-            Objects.requireNonNullElse(settings.get("quoin.password"), ""));
-    String token = settings.get("quoin.token");
-    Path certificate = path(settings, "quoin.tls.certificate");
-    Path key = path(settings, "quoin.tls.key");
-    Path authority = path(settings, "quoin.tls.ca");
-    NettyOptions.Builder options = NettyOptions.builder();
-    if (certificate != null || key != null || authority != null) {
-      options.tls(Tls.open(new TlsFiles(certificate, key, authority)));
-    }
+    StoreSettings store = settings.store();
     KvClient client =
-        builder
-            .credentials(() -> token == null ? credentials : Credentials.ofToken(token))
-            .transport(NettyTransport.client(options.build()))
+        KvClient.builder()
+            .endpoints(endpoints)
+            .timeout(store.timeout())
+            .credentials(store.credentials())
+            .transport(NettyTransport.client(NettyOptions.builder().tls(store.tls()).build()))
             .build();
     try {
       spread(client, settings);
@@ -88,19 +76,24 @@ final class Stores {
     }
   }
 
-  private static @Nullable Path path(Settings settings, String name) {
-    String value = settings.get(name);
-    return value == null ? null : Path.of(value);
+  private static Kv embedded(Path directory, Settings settings) {
+    StoreSettings store = settings.store();
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults().durability(store.durability()).timeout(store.timeout());
+    String engine = settings.get("quoin.engine");
+    // The default must work even if the manager's class loader cannot see Quoin's service files.
+    StorageEngineFactory factory =
+        engine == null ? new MmapEngineFactory() : StoreSettings.engine(engine, settings.loader());
+    return EmbeddedKv.open(
+        factory.open(
+            directory, Platform.system(), StorageListener.logging(), settings.engineSettings()),
+        options);
   }
 
-  private static Kv embedded(Path directory) {
-    return EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)));
-  }
-
-  private synchronized Store openDirectory(Path directory) {
+  private synchronized Store openDirectory(Path directory, Settings settings) {
     Shared shared =
         directories.computeIfAbsent(
-            directory, path -> new Shared(embedded(path), new AtomicInteger()));
+            directory, path -> new Shared(embedded(path, settings), new AtomicInteger()));
     shared.users().incrementAndGet();
     return new Store(shared.kv(), () -> release(directory, shared));
   }
@@ -112,9 +105,16 @@ final class Stores {
     }
   }
 
-  private static Store openTemporary() {
+  private static Store openTemporary(Settings settings) {
     TemporaryDirectory directory = TemporaryDirectory.create("quoin-jcache");
-    Kv kv = embedded(directory.path());
+    Kv kv;
+    try {
+      kv = embedded(directory.path(), settings);
+    } catch (RuntimeException e) {
+      try (directory) {
+        throw e;
+      }
+    }
     return new Store(
         kv,
         () -> {

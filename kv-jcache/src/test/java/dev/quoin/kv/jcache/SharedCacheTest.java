@@ -99,6 +99,33 @@ final class SharedCacheTest {
   }
 
   @Test
+  void theStoreTakesTheSameSettingsAsInTheStarter() {
+    Map<String, Object> valid =
+        Map.of(
+            "quoin.engine",
+            "mmap",
+            "quoin.engine-settings.segment-bytes",
+            "16 MiB",
+            "quoin.durability",
+            "sync",
+            "quoin.timeout",
+            "1m",
+            "quoin.default-ttl-seconds",
+            "1h");
+    assertThat(process(null, valid).createCache("c", counters()).putIfAbsent("a", 1L)).isTrue();
+    for (String name : valid.keySet()) {
+      assertThatThrownBy(() -> process(null, Map.of(name, "wrong")).createCache("c", counters()))
+          .hasMessageContaining("wrong");
+    }
+    assertThatThrownBy(
+            () ->
+                process(
+                    null,
+                    Map.of("quoin.endpoints", "localhost:1", "quoin.token-file", "missing.jwt")))
+        .hasMessageContaining("missing.jwt");
+  }
+
+  @Test
   void processorsAreAtomicAndTheWriterSeesEachChangeOnceAndInOrder(@TestKv(cluster = true) Kv kv) {
     List<Long> written = new CopyOnWriteArrayList<>();
     CacheWriter<String, Long> writer =

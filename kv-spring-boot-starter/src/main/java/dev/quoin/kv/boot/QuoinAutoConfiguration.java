@@ -2,15 +2,18 @@ package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Kv;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 
 /** Provides the {@link Kv} bean, its metrics and its health indicator. */
 @AutoConfiguration
@@ -22,6 +25,12 @@ public final class QuoinAutoConfiguration {
   QuoinAutoConfiguration() {}
 
   @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static ConfigurationPropertiesBindHandlerAdvisor quoinFileProperties() {
+    return FileProperties::new;
+  }
+
+  @Bean
   @ConditionalOnMissingBean
   Kv kv(
       QuoinProperties properties,
@@ -31,6 +40,7 @@ public final class QuoinAutoConfiguration {
       ApplicationContext context) {
     return new StoreFactory(
             properties,
+            FileProperties.settings(properties, context.getEnvironment()),
             observer.getIfAvailable(() -> StoreObserver.NONE),
             bundles.getIfAvailable(),
             context.getClassLoader())

@@ -8,20 +8,16 @@ import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.connect.StoreSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.tls.Tls;
-import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +27,7 @@ import org.springframework.boot.ssl.SslBundles;
 /** Opens the store that the properties select. Reports failures as {@link StartupException}s. */
 record StoreFactory(
     QuoinProperties properties,
+    StoreSettings settings,
     StoreObserver observer,
     @Nullable SslBundles bundles,
     @Nullable ClassLoader loader) {
@@ -52,24 +49,14 @@ record StoreFactory(
   }
 
   private Kv embed(String data) {
-    Map<String, StorageEngineFactory> engines = new TreeMap<>();
-    ServiceLoader.load(StorageEngineFactory.class, loader)
-        .forEach(found -> engines.put(found.name(), found));
-    StorageEngineFactory factory = engines.get(properties.engine());
-    if (factory == null) {
-      throw new StartupException(
-          "The storage engine '%s' is not on the class path.".formatted(properties.engine()),
-          "Set quoin.engine to one of %s, or add the engine's module, such as dev.quoin:kv-storage-rocks."
-              .formatted(engines.keySet()),
-          null);
-    }
     try {
       StorageEngine engine =
-          factory.open(
-              Path.of(data),
-              Platform.system(),
-              StorageListener.logging(),
-              properties.engineSettings());
+          StoreSettings.engine(properties.engine(), loader)
+              .open(
+                  Path.of(data),
+                  Platform.system(),
+                  StorageListener.logging(),
+                  properties.engineSettings());
       Kv kv =
           EmbeddedKv.open(
               engine,
@@ -98,13 +85,20 @@ record StoreFactory(
           "List the nodes as host:port,host:port, without a scheme.",
           e);
     }
-    Credentials credentials = credentials();
+    checkCredentials();
+    NettyOptions options;
+    try {
+      builder.credentials(settings.credentials());
+      options = transportOptions();
+    } catch (KvException | InvalidPathException e) {
+      throw new StartupException(
+          "Cannot load the credentials or certificates for Quoin: " + e.getMessage(),
+          "Check quoin.token-file, quoin.password-file and quoin.tls.",
+          e);
+    }
     observer.configure(builder);
-    KvClient client =
-        builder
-            .credentials(() -> credentials)
-            .transport(NettyTransport.client(transportOptions()))
-            .build();
+    KvClient client = builder.transport(NettyTransport.client(options)).build();
+
     try {
       if (properties.connectAtStartup()) {
         var unused = client.keyspaces();
@@ -115,29 +109,34 @@ record StoreFactory(
       throw new StartupException(
           "Cannot connect to Quoin at %s: %s".formatted(endpoints, e.getMessage()),
           e.code() == ErrorCode.UNAUTHENTICATED
-              ? "Check quoin.username and quoin.password, or quoin.token."
+              ? "Check quoin.username and quoin.password, or quoin.token or quoin.token-file."
               : "Check that the nodes are running, that quoin.endpoints names their client ports, and that quoin.ssl.bundle is set if they use TLS. To start without them, set quoin.connect-at-startup=false.",
           e);
     }
   }
 
-  private Credentials credentials() {
+  private void checkCredentials() {
     String username = Objects.requireNonNullElse(properties.username(), "");
     String password = Objects.requireNonNullElse(properties.password(), "");
     String token = Objects.requireNonNullElse(properties.token(), "");
-    if (username.isEmpty() != password.isEmpty() || (!username.isEmpty() && !token.isEmpty())) {
+    boolean hasPassword = !password.isEmpty() || settings.isSet("quoin.password-file");
+    if (username.isEmpty() == hasPassword || (!username.isEmpty() && !token.isEmpty())) {
       throw new StartupException(
           "The credentials for Quoin are incomplete or ambiguous.",
           "Set both quoin.username and quoin.password, or only quoin.token.",
           null);
     }
-    return token.isEmpty() ? new Credentials(username, password) : Credentials.ofToken(token);
   }
 
   private NettyOptions transportOptions() {
     String name = properties.ssl().bundle();
+    Tls files = settings.tls();
     if (name == null || name.isBlank()) {
-      return NettyOptions.defaults();
+      return NettyOptions.builder().tls(files).build();
+    }
+    if (files != null) {
+      throw new StartupException(
+          "Both quoin.ssl.bundle and quoin.tls are set.", "Remove one of them.", null);
     }
     try {
       if (bundles == null) {

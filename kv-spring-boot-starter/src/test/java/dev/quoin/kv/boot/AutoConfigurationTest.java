@@ -218,6 +218,7 @@ final class AutoConfigurationTest {
     assertExplained("segment-byte", data, "quoin.engine-settings.segment-byte=1");
     assertExplained("quoin.session.keyspace", data, "quoin.session.keyspace=a b");
     assertExplained("quoin.password", endpoints, "quoin.username=a");
+    assertExplained("missing.jwt", endpoints, "quoin.token-file=missing.jwt");
     assertExplained("spring.ssl.bundle", endpoints, "quoin.ssl.bundle=none");
     assertExplained("nodes are running", endpoints, "quoin.timeout=200ms");
     embedded()

@@ -87,6 +87,23 @@ final class SecureConnectionTest {
           context ->
               assertThat(context.getBean(Kv.class).keyspace("users").increment(utf8("a"), 1))
                   .isOne());
+      Path password = Files.writeString(directory.resolve("password"), "outdated");
+      String ca = "quoin.tls.ca=" + directory.resolve("node.pem");
+      runner
+          .withPropertyValues(
+              "quoin.password=",
+              "quoin.passwordFile=" + password,
+              "quoin.ssl.bundle=",
+              ca,
+              "quoin.connect-at-startup=false")
+          .run(
+              context -> {
+                Files.writeString(password, "sesame");
+                assertThat(context.getBean(Kv.class).keyspaces()).contains("users");
+              });
+      runner
+          .withPropertyValues(ca)
+          .run(context -> assertThat(context).getFailure().hasMessageContaining("Both"));
       runner
           .withPropertyValues("quoin.password=wrong")
           .run(

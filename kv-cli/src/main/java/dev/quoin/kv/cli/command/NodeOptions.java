@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.command;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.client.RetryOptions;
+import dev.quoin.kv.spi.internal.connect.CredentialsFile;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -136,54 +138,43 @@ public final class NodeOptions {
         KvClient.builder()
             .transport((transportKind == null ? TransportKind.NETTY : transportKind).client(tls()))
             .endpoints(endpoints == null ? new String[] {firstListening()} : endpoints);
-    Credentials initial = credentials();
-    return initial.isNone() ? builder : builder.credentials(() -> reload(initial));
+    Supplier<Credentials> credentials = credentials();
+    return credentials == null ? builder : builder.credentials(credentials);
   }
 
-  /** Re-reads the password or token file, which may have changed since the last connection. */
-  private Credentials reload(Credentials before) {
-    try {
-      return passwordFile == null && tokenFile == null ? before : credentials();
-    } catch (UsageException e) {
-      // The file is probably being replaced, so keep the previous credentials.
-      return before;
-    }
-  }
-
-  /** Returns the credentials. Options take precedence over environment variables. */
-  private Credentials credentials() {
+  /** Returns the credentials, if any. Options take precedence over environment variables. */
+  private @Nullable Supplier<Credentials> credentials() {
     if (user != null && tokenFile != null) {
       throw new UsageException("--user and --token-file cannot be used together");
     }
     if (user == null && tokenFile != null) {
-      return Credentials.ofToken(secret("--token-file", tokenFile));
+      return fromFile("--token-file", "", tokenFile);
     }
     String name = user == null ? variable("KV_USER") : user;
     if (user == null && name != null && variable("KV_TOKEN") != null) {
       throw new UsageException("KV_USER and KV_TOKEN are both set; unset one of them");
     }
     if (name != null) {
-      return new Credentials(name, password(name));
+      return passwordFile == null
+          ? fromEnvironment(name)
+          : fromFile("--password-file", name, passwordFile);
     }
     String token = variable("KV_TOKEN");
-    return token == null ? Credentials.NONE : Credentials.ofToken(token);
+    return token == null ? null : () -> Credentials.ofToken(token);
   }
 
-  private String password(String name) {
-    String password =
-        passwordFile == null
-            ? System.getenv("KV_PASSWORD")
-            : secret("--password-file", passwordFile);
+  private static Supplier<Credentials> fromEnvironment(String name) {
+    String password = System.getenv("KV_PASSWORD");
     if (password == null) {
       throw new UsageException(
           "no password for user " + name + "; use --password-file or set KV_PASSWORD");
     }
-    return password;
+    return () -> new Credentials(name, password);
   }
 
-  private static String secret(String option, Path file) {
+  private static Supplier<Credentials> fromFile(String option, String name, Path file) {
     try {
-      return Passwords.in(file);
+      return new CredentialsFile(name, file);
     } catch (IOException e) {
       throw new UsageException(
           e instanceof NoSuchFileException

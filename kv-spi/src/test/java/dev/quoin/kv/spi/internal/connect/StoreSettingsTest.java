@@ -1,0 +1,63 @@
+package dev.quoin.kv.spi.internal.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.transport.Credentials;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoreSettingsTest {
+  @TempDir Path directory;
+
+  private static StoreSettings of(Map<String, String> values) {
+    return new StoreSettings(name -> values.get(name.substring("quoin.".length())));
+  }
+
+  @Test
+  void aTokenFileIsReadAgainAndItsLatestTokenSurvivesAReplacement() throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "\uFEFFone\r\nignored");
+    var credentials = of(Map.of("token-file", file.toString())).credentials();
+    assertThat(credentials.get()).isEqualTo(Credentials.ofToken("one"));
+    Files.writeString(file, "two", StandardCharsets.UTF_16);
+    assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+    Files.writeString(file, "");
+    assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+    Files.delete(file);
+    assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+  }
+
+  @Test
+  void settingsHaveDefaultsAndUnits() {
+    StoreSettings none = of(Map.of());
+    assertThat(none.credentials().get()).isEqualTo(Credentials.NONE);
+    assertThat(none.tls()).isNull();
+    assertThat(none.timeout()).hasSeconds(10);
+    assertThat(none.durability()).isEqualTo(Durability.BUFFERED);
+    assertThat(of(Map.of("timeout", "250ms")).timeout()).hasMillis(250);
+    assertThat(of(Map.of("timeout", "3")).timeout()).hasSeconds(3);
+    assertThat(of(Map.of("durability", "sync")).durability()).isEqualTo(Durability.SYNC);
+  }
+
+  @Test
+  void mistakesAreExplained() {
+    String file = directory.resolve("missing").toString();
+    assertThatThrownBy(of(Map.of("token-file", file))::credentials).hasMessageContaining(file);
+    for (String other : List.of("token", "username", "password", "password-file")) {
+      assertThatThrownBy(of(Map.of("token-file", file, other, "x"))::credentials)
+          .hasMessageContaining("set only");
+    }
+    assertThatThrownBy(of(Map.of("password-file", file))::credentials)
+        .hasMessageContaining("quoin.username");
+    assertThatThrownBy(of(Map.of("timeout", "0"))::timeout).hasMessageContaining("quoin.timeout");
+    assertThatThrownBy(of(Map.of("durability", "x"))::durability).hasMessageContaining("sync");
+    assertThatThrownBy(() -> StoreSettings.engine("x", null)).hasMessageContaining("class path");
+  }
+}

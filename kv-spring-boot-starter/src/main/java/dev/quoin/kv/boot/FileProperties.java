@@ -1,0 +1,54 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.spi.internal.connect.StoreSettings;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.Environment;
+
+/**
+ * The properties that name credential and certificate files. They are not in {@link
+ * QuoinProperties}, because a new component would break the record patterns of applications. This
+ * handler binds them along with that record, so that Spring Boot does not reject them as unknown.
+ */
+final class FileProperties extends AbstractBindHandler {
+  private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("quoin");
+  private static final List<String> NAMES =
+      List.of(
+          "quoin.token-file",
+          "quoin.password-file",
+          "quoin.tls.ca",
+          "quoin.tls.certificate",
+          "quoin.tls.key");
+
+  FileProperties(BindHandler parent) {
+    super(parent);
+  }
+
+  /** Returns the settings in an environment, under any spelling that Spring Boot accepts. */
+  static StoreSettings settings(QuoinProperties properties, Environment environment) {
+    Binder binder = Binder.get(environment);
+    return new StoreSettings(
+        name ->
+            switch (name) {
+              case "quoin.username" -> Objects.requireNonNullElse(properties.username(), "");
+              case "quoin.password" -> Objects.requireNonNullElse(properties.password(), "");
+              case "quoin.token" -> Objects.requireNonNullElse(properties.token(), "");
+              default -> binder.bind(name, String.class).orElse("");
+            });
+  }
+
+  @Override
+  public <T> Bindable<T> onStart(
+      ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+    if (name.equals(PREFIX)) {
+      NAMES.forEach(each -> context.getBinder().bind(each, Bindable.of(String.class), this));
+    }
+    return super.onStart(name, target, context);
+  }
+}
