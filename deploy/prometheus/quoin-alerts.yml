@@ -118,6 +118,16 @@ groups:
           description: >-
             The node is ignoring its own clock and using the time of the majority. Fix NTP on its
             machine before a second clock drifts.
+      - alert: QuoinTokenKeysMissing
+        expr: quoin_server_token_keys_missing == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not fetched any token keys"
+          description: >-
+            The node rejects all tokens and is not ready. Its log says why it cannot fetch
+            quoin.security.tokens.jwks.url. Do not restart other nodes, which would lose their keys.
       - alert: QuoinNodeNotReady
         expr: quoin_server_ready == 0
         for: 5m

@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -191,17 +192,12 @@ public final class Node implements AutoCloseable {
     dispatcherFuture.complete(dispatcher);
     Map<String, Listener> listeners = new LinkedHashMap<>();
     RequestHandler handler = TracedRequests.before(dispatcher, tracer);
+    BooleanSupplier lacksTokenKeys = () -> false;
     if (config.security().enabled()) {
       AccessControl control = AccessControl.start(handler, config.security(), platform, events);
       closers.add(control::close);
-      facts.add(
-          () ->
-              control.lostAuditLines() == 0
-                  ? Map.of()
-                  : Map.of(
-                      ClusterStatus.WARNING_FACT + "audit",
-                      "node %s could not write %s lines of its audit log; check the disk"
-                          .formatted(config.name(), control.lostAuditLines())));
+      facts.add(() -> warnings(config.name(), control));
+      lacksTokenKeys = control::lacksTokenKeys;
       handler = control;
     }
     ClusterConfig membership = config.cluster();
@@ -209,7 +205,7 @@ public final class Node implements AutoCloseable {
     if (membership != null && cluster != null) {
       handler = new MembershipGate(handler, cluster, membership);
     }
-    Probe probe = new Probe(backend, telemetry);
+    Probe probe = new Probe(backend, telemetry, lacksTokenKeys);
     FileDescriptorBudget descriptors = FileDescriptorBudget.now(config.listeners().size());
     for (ListenerTransport transport : transports) {
       ListenerConfig each = transport.config();
@@ -226,6 +222,23 @@ public final class Node implements AutoCloseable {
     telemetry.watch(node, backend, probe);
     var unused = backend.failure().thenRun(() -> platform.scheduler().execute(node::close));
     return node;
+  }
+
+  private static Map<String, String> warnings(String node, AccessControl control) {
+    Map<String, String> warnings = new LinkedHashMap<>();
+    if (control.lostAuditLines() > 0) {
+      warnings.put(
+          ClusterStatus.WARNING_FACT + "audit",
+          "node %s could not write %s lines of its audit log; check the disk"
+              .formatted(node, control.lostAuditLines()));
+    }
+    if (control.lacksTokenKeys()) {
+      warnings.put(
+          ClusterStatus.WARNING_FACT + "token_keys",
+          "node %s is not ready, because it has not fetched any token keys; check quoin.security.tokens.jwks.url and the node's log"
+              .formatted(node));
+    }
+    return warnings;
   }
 
   private static Map<String, String> describe(NodeFacts facts, Dispatcher dispatcher) {

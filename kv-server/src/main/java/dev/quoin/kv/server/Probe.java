@@ -1,14 +1,17 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.spi.transport.NodeProbe;
+import java.util.function.BooleanSupplier;
 
 /** Supplies a node's readiness and metrics endpoints. */
 final class Probe implements NodeProbe {
   private final NodeBackend backend;
   private final Telemetry telemetry;
+  private final BooleanSupplier lacksTokenKeys;
   private volatile boolean isStopping;
 
-  Probe(NodeBackend backend, Telemetry telemetry) {
+  Probe(NodeBackend backend, Telemetry telemetry, BooleanSupplier lacksTokenKeys) {
+    this.lacksTokenKeys = lacksTokenKeys;
     this.backend = backend;
     this.telemetry = telemetry;
   }
@@ -20,7 +23,11 @@ final class Probe implements NodeProbe {
 
   @Override
   public boolean isReady() {
-    return !isStopping && backend.isReady();
+    return !isStopping && backend.isReady() && !lacksTokenKeys();
+  }
+
+  boolean lacksTokenKeys() {
+    return lacksTokenKeys.getAsBoolean();
   }
 
   @Override

@@ -97,6 +97,10 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
                 "ready",
                 "1 if the node is ready to serve requests",
                 source -> probe.isReady() ? 1 : 0)
+            .add(
+                "token.keys.missing",
+                "1 if the node has not yet fetched the token keys from its JWKS URL",
+                source -> probe.lacksTokenKeys() ? 1 : 0)
             .add("sessions", "Client sessions", source -> backend.sessions());
     node.whenStopped(nodeGauges::remove);
     node.whenStopped(storage.watch(node.name(), engines)::remove);

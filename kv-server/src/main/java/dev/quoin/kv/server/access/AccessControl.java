@@ -360,6 +360,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         "permission denied: user %s needs a role that grants %s".formatted(name, missing));
   }
 
+  /** Returns whether the token keys come from a URL and no fetch has succeeded yet. */
+  public boolean lacksTokenKeys() {
+    return tokens != null && !tokens.isLoaded();
+  }
+
   /** Returns how many lines of the audit log could not be written since the start. */
   public long lostAuditLines() {
     return audit.lost();

@@ -30,6 +30,8 @@ final class FetchedKeys implements KeySource {
   private final JwksClient client;
   private volatile TokenKeys keys = new TokenKeys("", List.of());
 
+  private volatile boolean isLoaded;
+
   // Guarded by this.
   private @Nullable CompletableFuture<Void> latest;
   private long endedNanos;
@@ -47,6 +49,11 @@ final class FetchedKeys implements KeySource {
   @Override
   public TokenKeys keys() {
     return keys;
+  }
+
+  @Override
+  public boolean isLoaded() {
+    return isLoaded;
   }
 
   @Override
@@ -102,6 +109,7 @@ final class FetchedKeys implements KeySource {
     endedNanos = platform.clock().nanos();
     boolean differs = !found.content().equals(keys.content());
     keys = found;
+    isLoaded = true;
     changed |= differs;
     if (differs && found.keys().isEmpty()) {
       LOG.log(

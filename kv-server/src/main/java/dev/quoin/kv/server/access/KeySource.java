@@ -10,6 +10,11 @@ interface KeySource {
   /** Returns the last keys that were loaded successfully. Does not block. */
   TokenKeys keys();
 
+  /** Returns whether keys have been loaded at least once, even if the set was empty. */
+  default boolean isLoaded() {
+    return true;
+  }
+
   /**
    * Reloads the keys, or starts to if that is due, and returns whether they have changed since the
    * previous call. Logs failures instead of throwing.

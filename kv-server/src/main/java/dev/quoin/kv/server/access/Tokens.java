@@ -70,6 +70,11 @@ final class Tokens {
     return text.length() <= MAX_LENGTH && FORM.matcher(text).matches();
   }
 
+  /** See {@link KeySource#isLoaded}. */
+  boolean isLoaded() {
+    return source.isLoaded();
+  }
+
   /** See {@link KeySource#refresh}. */
   boolean refresh() {
     return source.refresh();

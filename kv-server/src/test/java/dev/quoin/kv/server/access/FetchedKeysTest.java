@@ -158,6 +158,7 @@ class FetchedKeysTest {
     server.handler = JwksServer.response(200, "<html/>");
     clock.pass(REFRESH);
     assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
+    assertThat(control.lacksTokenKeys()).isFalse();
     assertThat(outcome(identify(one))).isEqualTo(CART);
     assertThat(access(who)).isEqualTo("OK");
   }
