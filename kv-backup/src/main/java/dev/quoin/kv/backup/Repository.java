@@ -43,7 +43,7 @@ final class Repository {
     this.target = target;
     this.platform = platform;
     this.warnings = warnings;
-    this.retries = new Retries(platform.scheduler(), warnings);
+    this.retries = new Retries(platform, warnings);
   }
 
   SortedMap<String, Long> list(String folder) {

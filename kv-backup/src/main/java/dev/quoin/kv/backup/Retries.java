@@ -2,6 +2,8 @@ package dev.quoin.kv.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
@@ -16,16 +18,18 @@ final class Retries {
   /** With doubling pauses this spans about six seconds, enough for a leader election. */
   private static final int ATTEMPTS = 7;
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(130);
 
   private final Scheduler scheduler;
+  private final Backoff backoff;
   private final Consumer<String> warnings;
   private final Queue<CompletableFuture<Boolean>> pauses = new ConcurrentLinkedQueue<>();
   private volatile boolean retriesDisabled;
   private volatile boolean cancelled;
 
-  Retries(Scheduler scheduler, Consumer<String> warnings) {
-    this.scheduler = scheduler;
+  Retries(Platform platform, Consumer<String> warnings) {
+    this.scheduler = platform.scheduler();
+    this.backoff = new Backoff(FIRST_PAUSE, Duration.ofMinutes(1), platform.random());
     this.warnings = warnings;
   }
 
@@ -40,7 +44,7 @@ final class Retries {
   }
 
   private <T extends @Nullable Object> T call(Supplier<T> call, int quietAttempts) {
-    Duration pause = FIRST_PAUSE;
+
     for (int attempt = 1; ; attempt++) {
       checkCancelled();
       try {
@@ -58,8 +62,7 @@ final class Retries {
           warnings.accept(e.getMessage() + "; retrying");
         }
       }
-      pause(pause);
-      pause = pause.multipliedBy(2);
+      pause(backoff.pause(attempt));
     }
   }
 

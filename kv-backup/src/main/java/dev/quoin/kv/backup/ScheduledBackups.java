@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -119,35 +120,22 @@ public final class ScheduledBackups implements AutoCloseable {
   private void repeat(String taskName, Consumer<Boolean> step) {
     CountDownLatch ended = new CountDownLatch(1);
     tasks.add(ended);
-    repository
-        .platform
-        .scheduler()
-        .execute(() -> runStep(taskName, step, ended, FIRST_RETRY, Duration.ZERO));
+    repository.platform.scheduler().execute(() -> runStep(taskName, step, ended, 0, Duration.ZERO));
   }
 
   private void runStep(
-      String taskName,
-      Consumer<Boolean> step,
-      CountDownLatch ended,
-      Duration retry,
-      Duration wait) {
+      String taskName, Consumer<Boolean> step, CountDownLatch ended, int failed, Duration wait) {
     boolean isLast = closing;
     boolean isOver = isLast;
     Runnable next;
     if (!isLast && wait.compareTo(Duration.ZERO) > 0) {
-      next = () -> runStep(taskName, step, ended, retry, wait.minus(ChangeCapture.POLL));
+      next = () -> runStep(taskName, step, ended, failed, wait.minus(ChangeCapture.POLL));
     } else if (attempt(taskName, () -> step.accept(isLast))) {
-      next = () -> runStep(taskName, step, ended, FIRST_RETRY, Duration.ZERO);
+      next = () -> runStep(taskName, step, ended, 0, Duration.ZERO);
     } else {
       isOver = closing;
-      next =
-          () ->
-              runStep(
-                  taskName,
-                  step,
-                  ended,
-                  Collections.min(List.of(retry.multipliedBy(2), MAX_RETRY)),
-                  retry);
+      Backoff backoff = new Backoff(FIRST_RETRY, MAX_RETRY, repository.platform.random());
+      next = () -> runStep(taskName, step, ended, failed + 1, backoff.pause(failed + 1));
     }
     if (isOver) {
       ended.countDown();

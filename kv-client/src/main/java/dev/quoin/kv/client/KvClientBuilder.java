@@ -264,9 +264,11 @@ public final class KvClientBuilder {
         hedgeAfter != null && hedging
             ? new Hedge(router, hedgeAfter, platform.scheduler(), listener)
             : router;
-    Retry retrying = new Retry(chain, retry, platform, listener);
+    Retry retrying = new Retry(chain, router::spansShards, retry, platform, listener);
     Interceptor strict =
-        sessions ? new Sessions(retrying, router::sessionKey, platform, listener) : retrying;
+        sessions
+            ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
+            : retrying;
     return new EventualCalls(strict, retrying, router, platform.scheduler());
   }
 

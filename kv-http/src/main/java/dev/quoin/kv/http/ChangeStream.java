@@ -6,11 +6,10 @@ import dev.quoin.kv.Change;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.spi.internal.retry.WatchPoll;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.spi.watch.ToldChanges;
@@ -20,7 +19,6 @@ import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,24 +26,15 @@ import java.util.Optional;
  * Streams changes as server-sent events by long-polling the node. The next poll starts only while
  * the client keeps up, so events do not pile up in memory.
  *
- * @param platform supplies the clock and scheduler
- * @param request the next poll
- * @param isRetry whether the previous attempt failed with a retryable error
+ * @param poll the next poll
  */
-record ChangeStream(Platform platform, Request.Watch request, boolean isRetry)
-    implements Step.Call {
+record ChangeStream(WatchPoll poll) implements Step.Call {
   /** The response headers, which tell proxies not to buffer the stream. */
   static final HttpReply HEAD =
       HttpReply.of(HttpResponseStatus.OK, "text/event-stream", Bytes.EMPTY)
           .with("Cache-Control", "no-store")
           .with("X-Accel-Buffering", "no")
           .with("Connection", "close");
-
-  /** How long a poll waits for changes before the client is sent a heartbeat. */
-  private static final Duration POLL_WAIT = Duration.ofSeconds(5);
-
-  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   @Override
   public boolean isExclusive() {
@@ -59,45 +48,30 @@ record ChangeStream(Platform platform, Request.Watch request, boolean isRetry)
 
   @Override
   public void dispatch(RequestHandler node, RequestContext unused, Responder responder) {
-    if (isRetry) {
-      var unusedTimer = platform.scheduler().schedule(() -> poll(node, responder), RETRY_DELAY);
-    } else {
-      poll(node, responder);
-    }
+    poll.send(node, responder);
   }
 
-  private void poll(RequestHandler node, Responder responder) {
-    if (!responder.isCancelled()) {
-      long deadline = platform.clock().nanos() + POLL_TIMEOUT.toNanos();
-      node.handleAll(List.of(new Arrival(RequestContext.until(deadline), request, responder)));
-    }
+  @Override
+  public Request.Watch request() {
+    return poll.request();
   }
 
   @Override
   public Step onResponse(Response response, ByteBuf out) {
     if (response instanceof Response.Changes changes) {
-      WatchToken before = WatchToken.decode(request.token());
+      WatchToken before = WatchToken.decode(request().token());
       WatchToken after = before.after(changes);
       write(ToldChanges.of(before, changes), after, out);
-      return new ChangeStream(platform, from(after), false);
+      return new ChangeStream(poll.from(after.encode()));
     }
     if (response instanceof Response.Failed failed && failed.code().isRetryable()) {
-      return new ChangeStream(platform, request, true);
+      return new ChangeStream(poll.retry());
     }
     text("event: error\ndata: ", out);
     Bytes problem = Problem.of(response).body();
     out.writeBytes(UnsafeBytes.array(problem), UnsafeBytes.offset(problem), problem.length());
     text("\n", out);
     return (Step.FinalReply) nothing -> {};
-  }
-
-  private Request.Watch from(WatchToken token) {
-    return new Request.Watch(
-        request.keyspace(),
-        request.range(),
-        token.encode(),
-        request.previous(),
-        (int) POLL_WAIT.toMillis());
   }
 
   private static void write(List<Change> changes, WatchToken after, ByteBuf out) {

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.spi.internal.retry.WatchPoll;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -80,7 +81,8 @@ record HttpExchange(
     ChangeStream.HEAD.writeHead(out, false, platform.clock().wallMillis());
     return HttpMethod.HEAD.equals(head.method())
         ? (Step.FinalReply) nothing -> {}
-        : new ChangeStream(platform, watch.request(), false).onResponse(watch.first(), out);
+        : new ChangeStream(new WatchPoll(platform, watch.request(), 0))
+            .onResponse(watch.first(), out);
   }
 
   private boolean isLast(HttpRequest head) {

@@ -112,6 +112,7 @@ final class ClusterBackend implements NodeBackend {
             config.store().valueLimitBytes(), config.store().keyspaceLimit()),
         facts,
         platform.clock(),
+        platform.scheduler(),
         platform.scheduler()::execute);
   }
 

@@ -2,8 +2,10 @@ package dev.quoin.kv.testkit;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.core.entry.MetaRecord;
@@ -62,6 +64,7 @@ final class SimulationMutants {
     all.put("quorum reads ask one replica", requests(sound, SimulationMutants::local));
     all.put("conditions are ignored", requests(sound, SimulationMutants::unconditional));
     all.put("sessions are ignored", sound.door(SimulationMutants::withoutSessions));
+
     all.put("every write is a new one", sound.door(SimulationMutants::withoutSequence));
     all.put("a watch leaves out one change in a hundred", sound.door(withoutOneChangeIn(100)));
     all.put(
@@ -264,5 +267,21 @@ final class SimulationMutants {
                 : context,
             request,
             responder);
+  }
+
+  /** Reports every range deletion that fails with UNAVAILABLE as NOT_APPLIED. */
+  static RequestHandler inferringOutcomes(RequestHandler handler) {
+    Instead fail =
+        (original, arguments) ->
+            arguments[0] instanceof KvException why && why.code() == ErrorCode.UNAVAILABLE
+                ? original.call(KvException.notApplied(why.code(), "unavailable", why))
+                : original.call(arguments);
+    return (context, request, responder) ->
+        handler.handle(
+            context,
+            request,
+            request instanceof Request.DeleteRange
+                ? Changed.of(Responder.class, responder, Map.of("fail", fail))
+                : responder);
   }
 }

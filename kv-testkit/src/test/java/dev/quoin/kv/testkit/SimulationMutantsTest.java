@@ -6,6 +6,7 @@ import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,6 +35,12 @@ class SimulationMutantsTest {
   void everyMutantOfTransactionsIsCaught(String mutant) {
     SimulationOptions options = SimulationMutants.ofTransactions().get(mutant);
     check(mutant, new Simulation(options, LENGTH).clients(0, 4));
+  }
+
+  @Test
+  void anOutcomeThatIsInferredFromACodeIsCaught() {
+    SimulationOptions options = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
+    check("an outcome is inferred from a code", new Simulation(options, LENGTH).clients(0, 0));
   }
 
   private static void check(String mutant, Simulation simulation) {

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final Duration LENGTH = Duration.ofSeconds(5);
 
+  /** A cluster in which a fault often stops only some of the shards. */
+  static final SimulationOptions WIDE = SimulationOptions.usual().nodes(5).shards(4);
+
   @Test
   void theSameSeedBringsAboutTheSameRun() {
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
@@ -26,5 +29,12 @@ class SimulationTest {
     long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
+  }
+
+  @Test
+  void rangeDeletionsReportTrueCountsAndOutcomesWhileSomeShardsAreDown() {
+    long seed = Seeds.next("range deletions");
+    Simulation simulation = new Simulation(WIDE, LENGTH).clients(0, 0);
+    LongStream.range(0, Seeds.rounds(3)).parallel().forEach(i -> simulation.run(seed + i));
   }
 }

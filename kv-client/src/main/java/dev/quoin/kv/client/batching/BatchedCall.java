@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -51,10 +52,7 @@ final class BatchedCall implements Pending {
         && Math.min(remaining, otherRemaining) >= Math.max(remaining, otherRemaining) / 2;
   }
 
-  /**
-   * Resends this call by itself after its batch failed. If the session has expired by then and the
-   * batch may have been applied, the caller gets the batch's failure, which preserves the doubt.
-   */
+  /** Resends this call by itself after its batch failed. */
   void sendAlone(Interceptor next, KvException batchFailure) {
     resend.attach(
         resend.nextStage(),
@@ -69,10 +67,8 @@ final class BatchedCall implements Pending {
 
               @Override
               public void failed(KvException failure) {
-                boolean keepDoubt =
-                    failure.code() == ErrorCode.SESSION_EXPIRED
-                        && batchFailure.outcome() != Outcome.NOT_APPLIED;
-                BatchedCall.this.failed(keepDoubt ? batchFailure : failure);
+                BatchedCall.this.failed(
+                    request.isWrite() ? Outcomes.after(batchFailure.outcome(), failure) : failure);
               }
             }));
   }

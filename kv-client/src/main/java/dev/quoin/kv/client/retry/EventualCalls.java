@@ -14,6 +14,7 @@ import dev.quoin.kv.client.routing.Race;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -116,6 +117,7 @@ public final class EventualCalls implements Interceptor {
     private final AtomicInteger copies = new AtomicInteger();
 
     private volatile long stamp;
+    private volatile Outcome earlier = Outcome.NOT_APPLIED;
     private volatile boolean isRestamped;
     private volatile boolean isClockReset;
 
@@ -125,9 +127,21 @@ public final class EventualCalls implements Interceptor {
       this.reply = reply;
     }
 
+    /** Reports the result of a call that the write delegates. */
+    private class Delegated extends ForwardingReply {
+      Delegated() {
+        super(reply);
+      }
+
+      @Override
+      public void failed(KvException failure) {
+        super.failed(Outcomes.after(earlier, failure));
+      }
+    }
+
     /** Fetches the shard map, for the eventual keyspaces and the clock, then sends the write. */
     Pending afterRefresh() {
-      Reply then = new OnResponse(reply, done -> send());
+      Reply then = new OnResponse(new Delegated(), done -> send());
       attach(nextStage(), retry.call(maps::await, context, request, then));
       return this;
     }
@@ -154,10 +168,7 @@ public final class EventualCalls implements Interceptor {
     }
 
     /** The reply to a write whose keyspace is missing from the shard map. */
-    private final class Unrouted extends ForwardingReply {
-      Unrouted() {
-        super(reply);
-      }
+    private final class Unrouted extends Delegated {
 
       @Override
       public void failed(KvException failure) {
@@ -208,6 +219,9 @@ public final class EventualCalls implements Interceptor {
     private void overwritten() {
       if (!isRestamped && copies.get() == 1) {
         isRestamped = true;
+        // A batch has already stored the keys that had no newer write.
+        earlier =
+            RequestType.of(request) == RequestType.BATCH ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
         send();
       } else {
         reply.answered(
@@ -223,12 +237,8 @@ public final class EventualCalls implements Interceptor {
         isClockReset = true;
         stamps.reset();
         afterRefresh();
-      } else if (isRestamped && RequestType.of(request) == RequestType.BATCH) {
-        // The first attempt already stored the keys that had no newer write.
-        reply.failed(
-            KvException.inDoubt(failure.code(), String.valueOf(failure.getMessage()), failure));
       } else {
-        reply.failed(failure);
+        reply.failed(Outcomes.after(earlier, failure));
       }
     }
   }

@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.RetryOptions;
-import dev.quoin.kv.client.call.Backoff;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.RecentFailures;
@@ -14,6 +13,8 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.Verbs;
 import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -24,24 +25,32 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Retries failed calls as configured by {@link RetryOptions}. All attempts of a write use the same
  * session and sequence number, or the same stamp.
  *
- * <p>Once an attempt of a write is in doubt, the write stays in doubt until it succeeds, however
- * later attempts fail. An attempt that fails with {@code SESSION_EXPIRED} was not applied, so the
- * write is then in doubt only if an earlier attempt was.
+ * <p>The outcome of a failed write covers all its attempts; see {@link Outcomes}.
  */
 public final class Retry implements Interceptor {
   private final Interceptor next;
+  private final Predicate<Request> spansShards;
   private final RetryOptions options;
   private final Backoff backoff;
   private final Platform platform;
   private final ClientListener listener;
 
-  public Retry(Interceptor next, RetryOptions options, Platform platform, ClientListener listener) {
+  /** {@code spansShards} accepts the writes that several shards apply independently. */
+  public Retry(
+      Interceptor next,
+      Predicate<Request> spansShards,
+      RetryOptions options,
+      Platform platform,
+      ClientListener listener) {
     this.next = next;
+    this.spansShards = spansShards;
     this.options = options;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
     this.platform = platform;
@@ -58,6 +67,15 @@ public final class Retry implements Interceptor {
     RetriedCall call = new RetriedCall(chain, context, request, reply);
     call.attempt();
     return call;
+  }
+
+  /** Like {@link #call}, but each attempt sends a new request from {@code requests}. */
+  public Pending callEach(RequestContext context, Supplier<Request> requests, Reply reply) {
+    return call(
+        (attempt, same, result) -> next.call(attempt, requests.get(), result),
+        context,
+        requests.get(),
+        reply);
   }
 
   /**
@@ -80,7 +98,7 @@ public final class Retry implements Interceptor {
 
     private final AtomicInteger attempts = new AtomicInteger();
     private final RecentFailures recentFailures = new RecentFailures();
-    private volatile boolean inDoubt;
+    private volatile Outcome outcome = Outcome.NOT_APPLIED;
 
     RetriedCall(Interceptor chain, RequestContext context, Request request, Reply reply) {
       this.chain = chain;
@@ -120,9 +138,11 @@ public final class Retry implements Interceptor {
 
     @Override
     public void failed(KvException failure) {
-      if (failure.outcome() != Outcome.NOT_APPLIED && failure.code() != ErrorCode.SESSION_EXPIRED) {
-        inDoubt = true;
-      }
+      // Nodes of earlier releases report an expired session even if other shards have applied their
+      // part.
+      Outcome latest = spansShards.test(request) ? failure.outcome() : Outcomes.ofAttempt(failure);
+      Outcome earlier = request.isWrite() ? outcome : Outcome.NOT_APPLIED;
+      outcome = Outcomes.combine(earlier, latest);
       if (!shouldRetry(failure)) {
         boolean timedOut = failure.code() == ErrorCode.DEADLINE_EXCEEDED;
         end(timedOut ? recentFailures.explain(failure) : failure);
@@ -171,7 +191,7 @@ public final class Retry implements Interceptor {
     }
 
     private void end(KvException failure) {
-      Outcome outcome = outcome(failure);
+
       if (attempts.get() == 1 && outcome == failure.outcome()) {
         reply.failed(failure);
         return;
@@ -179,13 +199,6 @@ public final class Retry implements Interceptor {
       String message =
           "%s (attempt %s of this call)".formatted(failure.getMessage(), attempts.get());
       reply.failed(new KvException(failure.code(), outcome, message, failure));
-    }
-
-    private Outcome outcome(KvException failure) {
-      if (inDoubt && request.isWrite()) {
-        return failure.outcome() == Outcome.NOT_APPLIED ? Outcome.IN_DOUBT : failure.outcome();
-      }
-      return failure.code() == ErrorCode.SESSION_EXPIRED ? Outcome.NOT_APPLIED : failure.outcome();
     }
   }
 }

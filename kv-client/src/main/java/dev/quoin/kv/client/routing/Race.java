@@ -2,11 +2,11 @@ package dev.quoin.kv.client.routing;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -134,9 +134,7 @@ public final class Race implements Pending {
       KvException result;
       synchronized (Race.this) {
         open--;
-        boolean wasInDoubt = failure != null && failure.outcome() != Outcome.NOT_APPLIED;
-        // An in-doubt failure takes precedence over later NOT_APPLIED failures.
-        failure = wasInDoubt && cause.outcome() == Outcome.NOT_APPLIED ? failure : cause;
+        failure = Outcomes.stronger(failure, cause);
         stopped |= isFinal;
         boolean isOver = open == 0 && (stopped || attempts.size() == nodes.size());
         result = isOver ? failure : null;

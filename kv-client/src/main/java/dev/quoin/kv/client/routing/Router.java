@@ -104,6 +104,11 @@ public final class Router implements Interceptor {
     return leader == null ? this : leader;
   }
 
+  /** Returns whether a request may be a write that several shards apply independently. */
+  public boolean spansShards(Request request) {
+    return request.range() != null && !maps.isStandalone() && groupOf(request) == null;
+  }
+
   private @Nullable ReplicaGroup groupOf(Request request) {
     RoutingTable table = maps.table();
     return table == null ? null : table.groupOf(request);

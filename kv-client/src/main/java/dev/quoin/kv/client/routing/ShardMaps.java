@@ -2,7 +2,6 @@ package dev.quoin.kv.client.routing;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.call.Backoff;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
@@ -10,6 +9,7 @@ import dev.quoin.kv.client.call.WaitingCalls;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -9,6 +9,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.WaitingCalls;
+import dev.quoin.kv.spi.internal.retry.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -29,20 +30,22 @@ final class Session implements Interceptor {
     CLOSED
   }
 
-  private final long number;
   private final Sessions sessions;
   private final Interceptor next;
+  private final Sessions.Opener opener;
   private final Platform platform;
-  private final SessionWindow window = new SessionWindow();
+  private final SequenceWindow window = new SequenceWindow();
   private final WaitingCalls waiting;
   private final SerialTask admit = new SerialTask(this::admitWaiting);
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
+  private volatile long number;
   private volatile long lastUsedNanos;
 
-  Session(long number, Sessions sessions, Interceptor next, Platform platform) {
-    this.number = number;
+  Session(Sessions sessions, Interceptor next, Sessions.Opener opener, Platform platform) {
+
     this.sessions = sessions;
     this.next = next;
+    this.opener = opener;
     this.platform = platform;
     this.waiting = new WaitingCalls(platform, "the session to open or to have a free slot");
     this.lastUsedNanos = platform.clock().nanos();
@@ -74,9 +77,9 @@ final class Session implements Interceptor {
   /** Opens the session, using the deadline of the first write. */
   private void open(RequestContext first) {
     RequestContext context = RequestContext.until(first.deadlineNanos());
-    next.call(
+    opener.call(
         context,
-        new Request.OpenSession(number),
+        this::newRegistration,
         new Reply() {
           @Override
           public void attemptFailed(KvException failure) {
@@ -95,6 +98,15 @@ final class Session implements Interceptor {
             openFailed(context, failure);
           }
         });
+  }
+
+  /**
+   * No number is registered twice, because a delayed copy could revive an evicted session without
+   * its results.
+   */
+  private Request newRegistration() {
+    number = platform.random().nextLong() | 1;
+    return new Request.OpenSession(number);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Assigns each data write a session and a sequence number, so that the node applies it only once
@@ -24,7 +25,14 @@ public final class Sessions implements Interceptor {
   /** The idle time after which a session is replaced. Nodes keep sessions for longer. */
   static final Duration MAX_IDLE = Duration.ofMinutes(10);
 
+  /** Retries a call with a new request for each attempt. */
+  public interface Opener {
+    Pending call(RequestContext context, Supplier<Request> requests, Reply reply);
+  }
+
   private final Interceptor next;
+  private final Opener opener;
+
   private final Platform platform;
   private final ClientListener listener;
   private final Function<Request, Object> sessionKeys;
@@ -33,10 +41,12 @@ public final class Sessions implements Interceptor {
   /** Writes for which {@code sessionKeys} returns equal keys share a session. */
   public Sessions(
       Interceptor next,
+      Opener opener,
       Function<Request, Object> sessionKeys,
       Platform platform,
       ClientListener listener) {
     this.next = next;
+    this.opener = opener;
     this.sessionKeys = sessionKeys;
     this.platform = platform;
     this.listener = listener;
@@ -52,18 +62,10 @@ public final class Sessions implements Interceptor {
   private synchronized Session usable(Object key) {
     Session session = current.get(key);
     if (session == null || session.isStale(MAX_IDLE.toNanos())) {
-      session = new Session(number(), this, next, platform);
+      session = new Session(this, next, opener, platform);
       current.put(key, session);
     }
     return session;
-  }
-
-  private long number() {
-    long number = platform.random().nextLong();
-    while (number == RequestContext.NO_SESSION) {
-      number = platform.random().nextLong();
-    }
-    return number;
   }
 
   /** Stops using a session for new writes. */

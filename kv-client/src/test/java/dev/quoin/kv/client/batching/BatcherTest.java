@@ -171,14 +171,14 @@ class BatcherTest {
     world.pass(10);
     world.node.take().fail(ErrorCode.TOO_LARGE, Outcome.IN_DOUBT);
     world.pass(10);
-    for (int i = 0; i < 2; i++) {
+    while (!world.node.calls.isEmpty()) {
       world.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
+      world.pass(100);
     }
-    world.pass(10);
     for (CompletableFuture<?> call : calls.subList(calls.size() - 2, calls.size())) {
-      ClientFixture.assertFailed(call, ErrorCode.TOO_LARGE, Outcome.IN_DOUBT);
+      ClientFixture.assertFailed(call, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
     }
-    assertThat(world.node.calls).isEmpty();
+    assertThat(world.node.sessions).hasSize(1);
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.ScriptedCall;
-import dev.quoin.kv.client.session.SessionWindow;
+import dev.quoin.kv.spi.internal.retry.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -204,7 +204,7 @@ class RouterTest {
     world.started();
     world.node("n1").die();
     world.pass(20);
-    for (int i = 0; i < SessionWindow.SIZE + 100; i++) {
+    for (int i = 0; i < SequenceWindow.SIZE + 100; i++) {
       ClientFixture.ignored(put(1));
     }
     CompletableFuture<?> other = put(2);

@@ -15,11 +15,14 @@ import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.client.call.CallFuture;
+import dev.quoin.kv.spi.internal.retry.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -98,17 +101,17 @@ class SessionsTest {
   @Test
   void noMoreWritesAreOpenThanANodeRemembers() {
     world.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
-    List<CompletableFuture<?>> writes = puts(SessionWindow.SIZE + 10);
+    List<CompletableFuture<?>> writes = puts(SequenceWindow.SIZE + 10);
     CompletableFuture<?> impatient = world.within(Duration.ofMillis(500)).put(KEY, VALUE);
     world.pass(10);
-    assertThat(world.node.calls).hasSize(SessionWindow.SIZE);
+    assertThat(world.node.calls).hasSize(SequenceWindow.SIZE);
     ScriptedCall second = world.node.calls.get(1);
     second.answer(WRITTEN);
     world.pass(10);
-    assertThat(world.node.calls).as("the first is still open").hasSize(SessionWindow.SIZE);
+    assertThat(world.node.calls).as("the first is still open").hasSize(SequenceWindow.SIZE);
     world.node.calls.get(0).answer(WRITTEN);
     world.pass(10);
-    assertThat(world.node.calls).hasSize(SessionWindow.SIZE + 2);
+    assertThat(world.node.calls).hasSize(SequenceWindow.SIZE + 2);
     world.pass(500);
     assertFailed(impatient, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     world.nodeAnswers();
@@ -207,12 +210,13 @@ class SessionsTest {
   @Test
   void writesThatWaitedInAnExpiredSessionGoToTheNext() {
     world.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
-    puts(SessionWindow.SIZE);
+    puts(SequenceWindow.SIZE);
     CompletableFuture<?> waited = put();
     world.pass(10);
     expire(world.node.calls.get(0));
     assertThat(world.node.sessions).hasSize(2);
-    List<ScriptedCall> next = world.node.calls.subList(SessionWindow.SIZE, SessionWindow.SIZE + 2);
+    List<ScriptedCall> next =
+        world.node.calls.subList(SequenceWindow.SIZE, SequenceWindow.SIZE + 2);
     assertThat(next)
         .as("the one that waited, and the one that was refused")
         .allMatch(call -> call.context.session() == world.node.sessions.get(1));
@@ -255,7 +259,7 @@ class SessionsTest {
   }
 
   @Test
-  void openingASessionIsRepeatedUnderItsNumber() {
+  void aRetriedRegistrationUsesANewNumber() {
     world.node.opensSessions = false;
     CompletableFuture<?> write = put();
     world.pass(10);
@@ -263,9 +267,11 @@ class SessionsTest {
     first.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     world.pass(100);
     ScriptedCall second = world.node.take();
-    assertThat(second.request).isEqualTo(first.request);
+    assertThat(second.request).isNotEqualTo(first.request);
     second.answer(Response.Done.INSTANCE);
     world.pass(10);
+    assertThat(second.request)
+        .isEqualTo(new Request.OpenSession(world.node.calls.get(0).context.session()));
     world.node.take().answer(WRITTEN);
     assertAnswered(write);
   }
@@ -280,5 +286,46 @@ class SessionsTest {
     world.node.take().answer(Response.Done.INSTANCE);
     world.pass(10);
     assertThat(world.node.calls).isEmpty();
+  }
+
+  /** What a node reports for one attempt, and whether that attempt may have been applied. */
+  private record Attempt(ErrorCode code, Outcome outcome, boolean mayApply) {}
+
+  private static final List<Attempt> ATTEMPTS =
+      List.of(
+          new Attempt(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, false),
+          new Attempt(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, true),
+          new Attempt(ErrorCode.UNAVAILABLE, Outcome.PARTIAL, true),
+          new Attempt(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT, false),
+          new Attempt(ErrorCode.SESSION_EXPIRED, Outcome.PARTIAL, true),
+          new Attempt(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, false));
+
+  @Test
+  void noShortSequenceOfFailuresRenumbersOrDeniesAWriteThatMayHaveApplied() {
+    for (Attempt first : ATTEMPTS) {
+      for (Attempt second : ATTEMPTS) {
+        for (Attempt third : ATTEMPTS) {
+          failWith(List.of(first, second, third, ATTEMPTS.get(ATTEMPTS.size() - 1)));
+        }
+      }
+    }
+  }
+
+  private static void failWith(List<Attempt> attempts) {
+    ClientFixture fixture = new ClientFixture();
+    CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
+    Set<List<Long>> numbersInDoubt = new HashSet<>();
+    for (int i = 0; !write.isDone(); i++) {
+      fixture.pass(500);
+      ScriptedCall call = fixture.node.take();
+      if (attempts.get(i).mayApply() || !numbersInDoubt.isEmpty()) {
+        numbersInDoubt.add(List.of(call.context.session(), call.context.sequence()));
+      }
+      call.fail(attempts.get(i).code(), attempts.get(i).outcome());
+      fixture.pass(1);
+    }
+    assertThat(numbersInDoubt)
+        .as("%s", attempts)
+        .hasSize(ClientFixture.failure(write).outcome() == Outcome.NOT_APPLIED ? 0 : 1);
   }
 }

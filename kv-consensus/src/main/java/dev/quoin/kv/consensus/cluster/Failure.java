@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,14 @@ public final class Failure {
   /** Returns a future that has failed with UNAVAILABLE and NOT_APPLIED. */
   public static <T> CompletableFuture<T> unavailable(String why) {
     return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, why));
+  }
+
+  /**
+   * Returns whether a failure is UNAVAILABLE and NOT_APPLIED, so that the request may go elsewhere.
+   */
+  public static boolean isUnserved(Throwable thrown) {
+    KvException failure = of(thrown);
+    return failure.code() == ErrorCode.UNAVAILABLE && failure.outcome() == Outcome.NOT_APPLIED;
   }
 
   /** Waits for a future, which must have its own deadline, and throws its unwrapped failure. */

@@ -32,8 +32,8 @@ public interface Shard {
 
   /**
    * Returns a view for callers that do their own routing. If this node is not the leader, commands
-   * and LINEARIZABLE reads fail immediately with UNAVAILABLE and NOT_APPLIED instead of being
-   * queued or forwarded.
+   * and LINEARIZABLE reads fail with UNAVAILABLE instead of being forwarded. They still wait for
+   * locks and for the cutover of a split.
    */
   Shard here();
 

@@ -111,6 +111,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final Map<Integer, PeerService> services = new ConcurrentHashMap<>();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+  private final UnsentReplies unsent = new UnsentReplies();
   private final AtomicLong ids;
   private final AtomicInteger serving = new AtomicInteger();
   private volatile boolean closed;
@@ -232,6 +233,11 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     return CompletableFuture.failedFuture(KvException.notApplied(code, why));
   }
 
+  private boolean sendTo(String node, CallMessage message) {
+    Peer peer = peers.get(node);
+    return peer != null && send(peer, message);
+  }
+
   private boolean send(Peer peer, CallMessage message) {
     PeerLink link = message.payload().length() >= BULK_BYTES ? peer.bulk : peer.urgent;
     return link.send(channel, message.encode());
@@ -240,6 +246,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   /** Fails calls that have timed out or whose node is silent. Call it on each tick of the node. */
   public void tick() {
     long now = clock.nanos();
+    unsent.flush(this::sendTo, now);
     failCalls(
         call -> call.response().isDone() || call.deadlineNanos() - now <= 0,
         ErrorCode.DEADLINE_EXCEEDED,
@@ -360,7 +367,10 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     }
   }
 
-  /** Sends a response or failure. If the message is lost, the caller waits until its deadline. */
+  /**
+   * Sends a response or failure. If the link accepts the message and then loses it, the caller
+   * waits until its deadline.
+   */
   private void reply(String node, long id, @Nullable Bytes response, @Nullable Throwable failure) {
     CallMessage message;
     if (response == null) {
@@ -373,10 +383,8 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     } else {
       message = new CallMessage(CallMessage.RESPONSE, id, 0, response);
     }
-    Peer peer = peers.get(node);
-    if (peer == null || !send(peer, message)) {
-      LOG.log(
-          System.Logger.Level.DEBUG, "dropping a response to node {0}, which is unreachable", node);
+    if (!sendTo(node, message)) {
+      unsent.add(node, message, clock.nanos());
     }
   }
 

@@ -250,4 +250,19 @@ class PeerCallsTest {
     pair.a.received("b", Pair.CHANNEL, answerToNobody);
     assertThat(pair.time.waiting()).isZero();
   }
+
+  @Test
+  void aReplyIsSentOnceItsLinkIsBack() {
+    pair.b.serve(ECHO, (from, request) -> completedFuture(request));
+    pair.b.disconnect("a");
+    CompletableFuture<Bytes> call = pair.a.call("b", ECHO, HELLO, soon);
+    letPass(Duration.ofMillis(200));
+    assertThat(call).isNotDone();
+
+    PeerLink link = pair.transport.link(pair.listenerOfA.endpoint(), "", "b");
+    pair.b.connect("a", link, link);
+    letPass(Duration.ofMillis(50));
+
+    assertThat(call).isCompletedWithValue(HELLO);
+  }
 }

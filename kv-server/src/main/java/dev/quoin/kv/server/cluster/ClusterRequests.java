@@ -12,6 +12,8 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.server.dispatch.RequestService.Caller;
+import dev.quoin.kv.server.dispatch.RequestService.Pages;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -20,6 +22,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +40,7 @@ public final class ClusterRequests implements RequestService {
   private final Cutovers cutovers;
   private final SplitLeases leases;
   private final MultiShardOperations multiShard;
+  private final RangeDeletions rangeDeletions;
   private final CatalogOperations catalog;
   private final SessionRegistration sessions;
   private final TransactionCoordinator transactions;
@@ -52,6 +56,7 @@ public final class ClusterRequests implements RequestService {
    *
    * @param facts supplies the response to {@code Describe}
    * @param clock the clock that request deadlines refer to
+   * @param scheduler runs timers
    * @param executor merges the pages of scans
    */
   public ClusterRequests(
@@ -59,6 +64,7 @@ public final class ClusterRequests implements RequestService {
       NewKeyspaces keyspaces,
       Supplier<Map<String, String>> facts,
       Clock clock,
+      Scheduler scheduler,
       Executor executor) {
     this.cluster = cluster;
     this.facts = facts;
@@ -68,7 +74,8 @@ public final class ClusterRequests implements RequestService {
     this.leases = new SplitLeases(cluster, cutovers);
     this.multiShard = new MultiShardOperations(shards);
     this.catalog = new CatalogOperations(cluster, keyspaces.valueLimitBytes());
-    this.sessions = new SessionRegistration(shards, clock);
+    this.sessions = new SessionRegistration(shards, scheduler);
+    this.rangeDeletions = new RangeDeletions(shards);
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
@@ -122,15 +129,7 @@ public final class ClusterRequests implements RequestService {
   }
 
   private CompletableFuture<Answer> answerAcrossSplits(RoutingContext routing, Request request) {
-    if (!cutovers.lineage().isChanging()) {
-      return answer(routing, request);
-    }
-    return cutovers.across(
-        routing,
-        now -> {
-          Answer moved = cutovers.redirect(now, request);
-          return moved == null ? answer(now, request) : CompletableFuture.completedFuture(moved);
-        });
+    return cutovers.route(routing, request, now -> answer(now, request));
   }
 
   /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
@@ -186,7 +185,7 @@ public final class ClusterRequests implements RequestService {
       case WATCH -> watches.watch(routing, (Request.Watch) request);
       case GET_ALL -> multiShard.getAll(routing, (Request.GetAll) request);
       case COUNT -> multiShard.count(routing, (Request.Count) request);
-      case DELETE_RANGE -> multiShard.deleteRange(routing, (Request.DeleteRange) request);
+      case DELETE_RANGE -> rangeDeletions.step(routing, (Request.DeleteRange) request);
       case OPEN_SESSION -> sessions.open(routing, (Request.OpenSession) request);
       case CREATE_POOL -> {
         shards.checkFeatures(request);
@@ -232,7 +231,7 @@ public final class ClusterRequests implements RequestService {
   /** Executes a write whose keys share one route, and therefore one shard. */
   private CompletableFuture<Answer> writeKeys(RoutingContext routing, Request write) {
     KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
-    Operation operation = Operation.of(keyspace, write, MultiShardOperations.REMOVED_PER_STEP);
+    Operation operation = Operation.of(keyspace, write, RangeDeletions.REMOVED_PER_STEP);
     shards.checkFeatures(write);
     shards.checkQuota(keyspace, write, operation);
     // An empty batch also returns a version, which comes from the shard of the empty key.

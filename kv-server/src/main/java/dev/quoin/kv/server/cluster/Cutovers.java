@@ -2,17 +2,14 @@ package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
@@ -77,6 +74,19 @@ record Cutovers(Cluster cluster) {
         && routing.seen().index(group) == 0;
   }
 
+  /** Like {@link #across}, for a whole request, whose client is redirected if it has a map. */
+  CompletableFuture<Answer> route(
+      RoutingContext routing,
+      Request request,
+      Function<RoutingContext, CompletableFuture<Answer>> attempt) {
+    return across(
+        routing,
+        now -> {
+          Answer moved = redirect(now, request);
+          return moved == null ? attempt.apply(now) : CompletableFuture.completedFuture(moved);
+        });
+  }
+
   /** Makes an attempt, and another with the new map if the parents have rejected it. */
   CompletableFuture<Answer> across(
       RoutingContext routing, Function<RoutingContext, CompletableFuture<Answer>> attempt) {
@@ -85,10 +95,7 @@ record Cutovers(Cluster cluster) {
         ? first
         : first.exceptionallyCompose(
             failure ->
-                Futures.unwrap(failure) instanceof KvException why
-                        && why.code() == ErrorCode.UNAVAILABLE
-                        && why.outcome() == Outcome.NOT_APPLIED
-                        && isOutdated(routing)
+                Failure.isUnserved(failure) && isOutdated(routing)
                     ? across(routing.withMap(cluster.shardMap()), attempt)
                     : CompletableFuture.failedFuture(failure));
   }

@@ -87,22 +87,12 @@ final class DirectWrite implements Completion {
   }
 
   private void takeGeneralPath() {
-    Cutovers cutovers = shards.cutovers();
-    receiver.await(
-        cutovers.lineage().isChanging()
-            ? cutovers.across(routing, this::write)
-            : shards.writeOne(routing, location, request, operation));
+    receiver.await(shards.cutovers().route(routing, request, this::write));
   }
 
   private CompletableFuture<Answer> write(RoutingContext now) {
-    Answer moved = shards.cutovers().redirect(now, request);
-    return moved != null
-        ? CompletableFuture.completedFuture(moved)
-        : shards.writeOne(
-            now,
-            now.map().shard(now.keyspace(String.valueOf(request.keyspace())), operation.key()),
-            request,
-            operation);
+    KeyspaceRoute keyspace = now.keyspace(String.valueOf(request.keyspace()));
+    return shards.writeOne(now, now.map().shard(keyspace, operation.key()), request, operation);
   }
 
   @Override

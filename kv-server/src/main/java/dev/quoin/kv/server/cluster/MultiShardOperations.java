@@ -8,9 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
-import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
-import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -24,13 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** Operations that may span several shards. They are not atomic across shards. */
+/** Reads that may span several shards. They are not atomic across shards. */
 final class MultiShardOperations {
-  /** The maximum number of entries that a shard deletes in one step, while other writes wait. */
-  static final int REMOVED_PER_STEP = 1024;
 
   private final Shards shards;
 
@@ -100,49 +95,6 @@ final class MultiShardOperations {
             sum += ((Response.Counted) answer.response()).count();
           }
           return new Answer(new Response.Counted(sum), AnswerCollector.seen(answers));
-        });
-  }
-
-  /**
-   * Deletes the first entries of the range in each shard, atomically per shard. All shards get the
-   * same session sequence number, so a retry of the step deletes nothing more.
-   */
-  CompletableFuture<Answer> deleteRange(RoutingContext routing, Request.DeleteRange delete) {
-    KeyspaceRoute keyspace = routing.keyspace(delete.keyspace());
-    List<Shard> targets = routing.map().shards(keyspace, delete.range());
-    Command command = Operation.of(keyspace, delete, REMOVED_PER_STEP);
-    if (targets.size() == 1) {
-      return shards.writeOne(routing, targets.get(0), delete, command);
-    }
-    Cutovers cutovers = shards.cutovers();
-    // Each shard crosses a split on its own, because the others may have deleted their share
-    // already.
-    return sum(
-        targets,
-        shard ->
-            cutovers.across(
-                routing,
-                now ->
-                    now.map().epoch() == routing.map().epoch()
-                        ? shards.write(now, shard, delete, command)
-                        : sum(
-                            cutovers.successors(now.map(), keyspace, shard),
-                            child -> shards.write(now, child, delete, command))));
-  }
-
-  private static CompletableFuture<Answer> sum(
-      List<Shard> targets, Function<Shard, CompletableFuture<Answer>> delete) {
-    return AnswerCollector.writes(
-        targets.stream().map(delete).toList(),
-        answers -> {
-          long sum = 0;
-          boolean more = false;
-          for (Answer answer : answers) {
-            Response.Removed removed = (Response.Removed) answer.response();
-            sum += removed.count();
-            more |= removed.more();
-          }
-          return new Answer(new Response.Removed(sum, more), AnswerCollector.seen(answers));
         });
   }
 }

@@ -4,10 +4,10 @@ import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
@@ -18,7 +18,6 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -37,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -131,11 +129,7 @@ final class Shards {
       RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
     Shard shard = cluster.shard(location.group());
     return shouldRedirect(routing)
-        ? orRedirect(
-            routing,
-            shard,
-            write(routing, shard.here(), request, command),
-            () -> write(routing, shard, request, command))
+        ? orRedirect(routing, shard, write(routing, shard.here(), request, command))
         : write(routing, shard, request, command);
   }
 
@@ -181,11 +175,7 @@ final class Shards {
       RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
     Shard shard = cluster.shard(location.group());
     return consistency == Consistency.LINEARIZABLE && shouldRedirect(routing)
-        ? orRedirect(
-            routing,
-            shard,
-            read(routing, shard.here(), query, consistency),
-            () -> read(routing, shard, query, consistency))
+        ? orRedirect(routing, shard, read(routing, shard.here(), query, consistency))
         : read(routing, shard, query, consistency);
   }
 
@@ -271,39 +261,20 @@ final class Shards {
     return context.mapEpoch() != 0 || context.hops() >= RequestContext.MAX_HOPS;
   }
 
-  /**
-   * Converts UNAVAILABLE into a redirect that names the leader, if one is known.
-   *
-   * @param retry repeats the operation, waiting for a transaction that has locked the same keys or
-   *     for the cutover of a split
-   */
+  /** Converts UNAVAILABLE into a redirect that names the leader, if one is known. */
   private CompletableFuture<Answer> orRedirect(
-      RoutingContext routing,
-      Shard shard,
-      CompletableFuture<Answer> answer,
-      Supplier<CompletableFuture<Answer>> retry) {
+      RoutingContext routing, Shard shard, CompletableFuture<Answer> answer) {
     return answer.exceptionallyCompose(
         failure -> {
-          Throwable cause = Futures.unwrap(failure);
-          if (cause instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED) {
-            if (why.code() == ErrorCode.CONFLICT) {
-              return retry.get();
-            } else if (why.code() == ErrorCode.UNAVAILABLE) {
-              String leader = shard.leader();
-              String other = cluster.node().equals(leader) ? null : leader;
-              if (other == null && cutovers.lineage().isChanging(shard.group())) {
-                // Wait here for the cutover, which takes less time than the client's search for a
-                // leader.
-                return retry.get();
-              } else if (other == null && shard.isEventual()) {
-                // An eventual shard has no election to wait for; it lacks a majority.
-                return CompletableFuture.failedFuture(why);
-              }
-              return CompletableFuture.completedFuture(
-                  Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())));
-            }
-          }
-          return CompletableFuture.failedFuture(cause);
+          String leader = shard.leader();
+          String other = cluster.node().equals(leader) ? null : leader;
+          // The client cannot wait for an election in an eventual shard, or in one that a split
+          // replaces.
+          boolean mayElect = !shard.isEventual() && !cutovers.lineage().isChanging(shard.group());
+          return Failure.isUnserved(failure) && (other != null || mayElect)
+              ? CompletableFuture.completedFuture(
+                  Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())))
+              : answer;
         });
   }
 

@@ -16,6 +16,8 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -91,6 +93,7 @@ class ClusterRequestsTest {
             new ClusterRequests.NewKeyspaces(1, 1),
             () -> Map.of(),
             Platform.system().clock(),
+            Platform.system().scheduler(),
             Runnable::run);
     KvException refused =
         catchThrowableOfType(
@@ -150,14 +153,14 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void aRemovalThatHappenedInPartIsInDoubt() {
+  void aRangeDeletionThatOneShardRejectsIsPartial() {
     fill("default", 50);
     world.cluster.shards.values().iterator().next().failure =
         KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader");
     Request remove = new Request.DeleteRange("default", KeyRange.all());
     KvException partly = world.refusal(World.PLAIN, remove);
-    assertThat(partly.outcome()).isEqualTo(Outcome.IN_DOUBT);
-    assertThat(partly).hasMessage("no leader; the write was applied on 3 of 4 shards");
+    assertThat(partly.outcome()).isEqualTo(Outcome.PARTIAL);
+    assertThat(partly).hasMessage("no leader");
     world
         .cluster
         .shards
@@ -314,5 +317,53 @@ class ClusterRequestsTest {
         .hasMessageContaining("n9");
     assertThat(Objects.requireNonNull(world.cluster.catalog().nodes().get("n3")).state())
         .hasToString("UP");
+  }
+
+  @Test
+  void aRangeDeletionDeletesNothingIfOneShardLacksItsSession() {
+    fill("default", 50);
+    world.call(new Request.OpenSession(7));
+    evictSessionsOfOneShard();
+
+    KvException failure =
+        world.refusal(
+            World.PLAIN.withSession(7, 1, 0), new Request.DeleteRange("default", KeyRange.all()));
+
+    assertThat(failure)
+        .returns(ErrorCode.SESSION_EXPIRED, KvException::code)
+        .returns(Outcome.NOT_APPLIED, KvException::outcome);
+    assertThat(world.call(new Request.Count("default", KeyRange.all())))
+        .isEqualTo(new Response.Counted(50));
+  }
+
+  @Test
+  void aPartlyAppliedStepIsNotReportedAsAnExpiredSession() {
+    fill("default", 5 * RangeDeletions.REMOVED_PER_STEP);
+    Request delete = new Request.DeleteRange("default", KeyRange.all());
+    world.call(new Request.OpenSession(7));
+    world.call(World.PLAIN.withSession(7, 1, 0), delete);
+    evictSessionsOfOneShard();
+    RequestContext second = World.PLAIN.withSession(7, 2, 1);
+
+    assertThat(world.refusal(second, delete))
+        .returns(ErrorCode.UNAVAILABLE, KvException::code)
+        .returns(Outcome.PARTIAL, KvException::outcome);
+    assertThat(world.refusal(second, delete).code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
+  }
+
+  private void evictSessionsOfOneShard() {
+    world
+        .shardOf("default", "a")
+        .submit(Submission.of(new Command.ExpireSessions(Long.MAX_VALUE)), 0)
+        .join();
+  }
+
+  @Test
+  void aSessionDoesNotOpenIfOneRegistrationIsInDoubt() {
+    world.shardOf("default", "a").failure =
+        new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the leader changed");
+
+    assertThat(world.refusal(World.PLAIN, new Request.OpenSession(7)))
+        .hasMessage("the leader changed");
   }
 }

@@ -34,6 +34,7 @@ final class World implements AutoCloseable {
           new ClusterRequests.NewKeyspaces(1 << 20, KEYSPACE_LIMIT),
           () -> Map.of("node", "n1"),
           Platform.system().clock(),
+          Platform.system().scheduler(),
           Runnable::run);
 
   World(Path directory) {

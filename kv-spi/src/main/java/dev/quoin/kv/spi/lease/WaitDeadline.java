@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.lease;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -10,12 +11,10 @@ import java.util.function.Supplier;
 
 /** The deadline and backoff of a caller that is waiting in a queue. Not thread-safe. */
 final class WaitDeadline {
-  private static final long FIRST_PAUSE_NANOS = 4_000_000;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(4);
 
   /** The maximum pause of the first waiter. Each waiter ahead adds this much again. */
-  private static final long MAX_PAUSE_NANOS = 256_000_000;
-
-  private static final int MAX_DOUBLINGS = 10;
+  private static final Duration MAX_PAUSE = Duration.ofMillis(256);
 
   /** The number of waiters ahead beyond which the pause stops growing. */
   static final int MAX_WAITERS_AHEAD = 8;
@@ -55,12 +54,8 @@ final class WaitDeadline {
    */
   void pause(String description, int polls, int waitersAhead) {
     long left = left(description).toNanos();
-    long maxPause =
-        Math.min(
-            FIRST_PAUSE_NANOS << Math.min(polls, MAX_DOUBLINGS),
-            MAX_PAUSE_NANOS * (1 + Math.min(waitersAhead, MAX_WAITERS_AHEAD)));
-    long half = maxPause / 2;
-    long nanos = half + Math.floorMod(platform.random().nextLong(), half);
+    Duration max = MAX_PAUSE.multipliedBy(1L + Math.min(waitersAhead, MAX_WAITERS_AHEAD));
+    long nanos = new Backoff(FIRST_PAUSE, max, platform.random()).pauseNanos(polls + 1);
     pause.accept(Duration.ofNanos(Math.min(nanos, left)));
     if (Thread.currentThread().isInterrupted()) {
       throw KvException.notApplied(

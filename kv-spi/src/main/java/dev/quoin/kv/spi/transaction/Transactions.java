@@ -13,6 +13,7 @@ import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * fails. Thread-safe.
  */
 public final class Transactions {
-  private static final long FIRST_PAUSE_NANOS = 500_000;
-  private static final int MAX_DOUBLINGS = 4;
+  private static final Duration FIRST_PAUSE = Duration.ofNanos(700_000);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(5);
 
   private final TransactionalStore store;
   private final Platform platform;
@@ -119,8 +120,10 @@ public final class Transactions {
 
   /** Sleeps for a random backoff to yield to other processes, except before the first retry. */
   private void pause(int attempt, long end, Check conflict) {
-    long maxPause = attempt == 0 ? 1 : FIRST_PAUSE_NANOS << Math.min(attempt, MAX_DOUBLINGS);
-    long pause = Math.floorMod(platform.random().nextLong(), maxPause);
+    long pause =
+        attempt == 0
+            ? 0
+            : new Backoff(FIRST_PAUSE, MAX_PAUSE, platform.random()).pauseNanos(attempt);
     if (platform.clock().nanos() + pause - end >= 0) {
       throw conflictTimeout(conflict, null);
     }

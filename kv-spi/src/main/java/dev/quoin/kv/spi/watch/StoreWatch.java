@@ -6,6 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.spi.internal.retry.WatchPoll;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -30,9 +31,6 @@ public final class StoreWatch implements Watch {
   /** The maximum time that the store holds a poll open before returning an empty response. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
-
   private final WatchableStore store;
   private final Platform platform;
   private final String keyspace;
@@ -51,7 +49,7 @@ public final class StoreWatch implements Watch {
   /** The position at which the buffer was last empty. */
   private WatchToken deliveredUpTo;
 
-  private Duration pause = FIRST_PAUSE;
+  private int failures;
   private volatile @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private volatile @Nullable WatchSubscription subscription;
   private volatile boolean closed;
@@ -95,7 +93,7 @@ public final class StoreWatch implements Watch {
     WatchToken reached = fetchedUpTo.after(response);
     buffer.addAll(ToldChanges.of(fetchedUpTo, response));
     fetchedUpTo = reached;
-    pause = FIRST_PAUSE;
+    failures = 0;
     deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
   }
 
@@ -174,9 +172,7 @@ public final class StoreWatch implements Watch {
     if (!failure.code().isRetryable()) {
       throw failure;
     }
-    Duration now = pause;
-    pause = now.multipliedBy(2).compareTo(MAX_PAUSE) < 0 ? now.multipliedBy(2) : MAX_PAUSE;
-    return now;
+    return WatchPoll.pause(platform, ++failures);
   }
 
   @Override

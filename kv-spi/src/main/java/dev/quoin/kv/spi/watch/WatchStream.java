@@ -2,16 +2,14 @@ package dev.quoin.kv.spi.watch;
 
 import dev.quoin.kv.Change;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.retry.WatchPoll;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SerialTask;
-import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -20,11 +18,6 @@ import java.util.List;
  * client is ready for them.
  */
 public final class WatchStream {
-  /** The longest time without a message to the client; idle streams get an empty batch. */
-  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
-
-  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   /** Receives batches of changes and sends them to the client. */
   @FunctionalInterface
@@ -40,11 +33,11 @@ public final class WatchStream {
 
   private final RequestHandler node;
   private final Responder caller;
-  private final Request.Watch request;
-  private final Platform platform;
+
   private final Teller teller;
   private final SerialTask pollTask = new SerialTask(this::poll);
   private WatchToken token;
+  private WatchPoll next;
   private boolean started;
   private volatile boolean polling;
   private volatile boolean ended;
@@ -57,10 +50,13 @@ public final class WatchStream {
       Teller teller) {
     this.node = node;
     this.caller = caller;
-    this.request = request;
-    this.platform = platform;
     this.teller = teller;
     this.token = WatchToken.decode(request.token());
+    // The first poll returns at once, to confirm the watch and give the client its token.
+    Request.Watch first =
+        new Request.Watch(
+            request.keyspace(), request.range(), token.encode(), request.previous(), 0);
+    this.next = new WatchPoll(platform, first, 0);
   }
 
   /**
@@ -87,13 +83,7 @@ public final class WatchStream {
       return;
     }
     polling = true;
-    // The first poll returns at once, to confirm the watch and give the client its token.
-    int wait = started ? (int) HEARTBEAT_INTERVAL.toMillis() : 0;
-    Request.Watch next =
-        new Request.Watch(
-            request.keyspace(), request.range(), token.encode(), request.previous(), wait);
-    long deadline = platform.clock().nanos() + POLL_TIMEOUT.toNanos();
-    node.handleAll(List.of(new Arrival(RequestContext.until(deadline), next, new PollResponder())));
+    next.send(node, new PollResponder());
   }
 
   private void resume() {
@@ -108,6 +98,7 @@ public final class WatchStream {
       Response.Changes changes = (Response.Changes) response;
       WatchToken before = token;
       token = before.after(changes);
+      next = next.from(token.encode());
       started = true;
       teller.tell(ToldChanges.of(before, changes), token.text());
       resume();
@@ -116,7 +107,8 @@ public final class WatchStream {
     @Override
     public void fail(KvException failure) {
       if (failure.code().isRetryable()) {
-        var unused = platform.scheduler().schedule(WatchStream.this::resume, RETRY_DELAY);
+        next = next.retry();
+        resume();
       } else {
         ended = true;
         caller.fail(failure);

@@ -138,6 +138,7 @@ final class SimulatedNode {
             new ClusterRequests.NewKeyspaces(VALUE_LIMIT_BYTES, KEYSPACE_LIMIT),
             Map::of,
             process,
+            process,
             process::execute);
     Dispatcher dispatcher = Dispatcher.start(requests, platform, dispatch(), DispatchListener.NONE);
     RequestHandler behind = options.door().apply(dispatcher);

@@ -102,6 +102,7 @@ public final class Simulation {
   }
 
   private Outcome run(VirtualCluster cluster, MembershipChange membership, long seed) {
+    RangeDeleter deleter = new RangeDeleter(cluster);
     AtomicLong ticks = new AtomicLong();
     History history = new History();
     List<Operation> observed = new ArrayList<>();
@@ -139,6 +140,7 @@ public final class Simulation {
     if (membership == MembershipChange.FROM_ONE) {
       faults.assumeNoRedundancy();
     }
+    deleter.begin(length);
     faults.next();
     membership.begin(cluster);
     cluster.run(length);
@@ -161,6 +163,7 @@ public final class Simulation {
       eventual.end();
       cluster.until("the clients of the eventual pool to stop", eventual::hasEnded);
     }
+    cluster.until("the range deletions to end", deleter::hasEnded);
     holders.forEach(LockHolder::end);
     watcher.end();
     cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
@@ -175,6 +178,7 @@ public final class Simulation {
     }
     Map<Bytes, Bytes> contents = contents(cluster);
     watcher.check(observed, contents);
+    deleter.check(contents);
     if (replayer != null) {
       replayer.check(contents);
     }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Upkeep;
@@ -191,13 +192,21 @@ public final class VirtualCluster implements AutoCloseable {
   }
 
   private KvClient connect(ClientTransport transport) {
+    return builder(transport).build();
+  }
+
+  /** Returns an asynchronous client that does not retry writes in doubt. */
+  KvClient connectWithoutSessions() {
+    return builder(world.network().client()).sessions(false).build();
+  }
+
+  private KvClientBuilder builder(ClientTransport transport) {
     SplittableRandom random = world.random().split();
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     return KvClient.builder()
         .endpoints(nodes.values().stream().map(it -> it.endpoint.toString()).toArray(String[]::new))
         .transport(new SimulatedClientTransport(transport, world))
-        .platform(new Platform(world.time(), process, random::nextLong, Platform.system().files()))
-        .build();
+        .platform(new Platform(world.time(), process, random::nextLong, Platform.system().files()));
   }
 
   /**
@@ -226,7 +235,11 @@ public final class VirtualCluster implements AutoCloseable {
   public void run(Duration time) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     var unused = world.time().schedule(() -> over.complete(true), time);
-    await(over);
+    if (SimulatedThread.current() == null) {
+      until("time to pass", time.plus(TIMEOUT), over::isDone);
+    } else {
+      await(over);
+    }
   }
 
   /**
@@ -234,7 +247,11 @@ public final class VirtualCluster implements AutoCloseable {
    * {@code what} after two minutes of simulated time.
    */
   public void until(String what, BooleanSupplier condition) {
-    long end = world.time().nanos() + TIMEOUT.toNanos();
+    until(what, TIMEOUT, condition);
+  }
+
+  private void until(String what, Duration timeout, BooleanSupplier condition) {
+    long end = world.time().nanos() + timeout.toNanos();
     long moment = 0;
     int events = 0;
     while (!condition.getAsBoolean()) {

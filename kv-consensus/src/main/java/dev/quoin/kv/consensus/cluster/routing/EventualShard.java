@@ -17,12 +17,14 @@ import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -194,7 +196,9 @@ public final class EventualShard implements Shard {
     private final @Nullable LocalShard local;
     private final boolean isRepeatable;
     private final long deadlineNanos;
-    private volatile boolean inDoubt;
+
+    /** The combined outcome of the attempts before the current one. */
+    private Outcome earlier = Outcome.NOT_APPLIED;
 
     Forwarding(
         String primary, @Nullable LocalShard local, boolean isRepeatable, long deadlineNanos) {
@@ -219,7 +223,9 @@ public final class EventualShard implements Shard {
               applied -> {
                 if (!(applied.result() instanceof Result.ConditionFailed)) {
                   return CompletableFuture.completedFuture(applied);
-                } else if (mayRestamp && !inDoubt) {
+                } else if (mayRestamp && earlier == Outcome.NOT_APPLIED) {
+                  // A batch has already stored the keys that had no newer write.
+                  earlier = command instanceof BatchOperation ? Outcome.IN_DOUBT : earlier;
                   return stampAndSend(command, false);
                 }
                 Result overwritten =
@@ -233,13 +239,8 @@ public final class EventualShard implements Shard {
     CompletableFuture<Applied> send(EventualWrite write) {
       return send(write, 0)
           .exceptionallyCompose(
-              failure -> {
-                KvException why = Failure.of(failure);
-                return CompletableFuture.failedFuture(
-                    inDoubt && why.outcome() == Outcome.NOT_APPLIED
-                        ? KvException.inDoubt(why.code(), String.valueOf(why.getMessage()), why)
-                        : why);
-              });
+              failure ->
+                  CompletableFuture.failedFuture(Outcomes.after(earlier, Failure.of(failure))));
     }
 
     private CompletableFuture<Applied> send(EventualWrite write, int attempt) {
@@ -261,16 +262,14 @@ public final class EventualShard implements Shard {
           .exceptionallyCompose(
               failure -> {
                 KvException why = Failure.of(failure);
-                boolean isCertain = why.outcome() == Outcome.NOT_APPLIED;
+
                 boolean isLast = attempt + 1 == nodes.size() && local == null;
                 if (isLast
                     || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)
-                    || !(isCertain || isRepeatable)) {
+                    || !(why.outcome() == Outcome.NOT_APPLIED || isRepeatable)) {
                   return CompletableFuture.failedFuture(why);
                 }
-                if (!isCertain) {
-                  inDoubt = true;
-                }
+                earlier = Outcomes.combine(earlier, why.outcome());
                 return send(isRepeatable ? next(write) : write, attempt + 1);
               });
     }

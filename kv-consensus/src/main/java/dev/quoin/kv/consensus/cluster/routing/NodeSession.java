@@ -1,9 +1,11 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.retry.SequenceWindow;
 import dev.quoin.kv.spi.runtime.RandomSource;
-import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,37 +16,38 @@ import org.jspecify.annotations.Nullable;
  * <p>If the group rejects the session or its window is full, writes are forwarded without it.
  */
 final class NodeSession {
-  /** The maximum number of unacknowledged results in a session. */
-  private static final int WINDOW = 1024;
-
   private final RandomSource random;
 
-  /** The session id, or {@link Submission#NO_SESSION} before first use and after expiry. */
+  /** The session id, or {@link Submission#NO_SESSION} while no session is open. */
   private long number = Submission.NO_SESSION;
 
-  private boolean isOpen;
-  private final BitSet ended = new BitSet(WINDOW);
-  private long last;
-  private long acknowledged;
+  private boolean isOpening;
+  private SequenceWindow window = new SequenceWindow();
 
   NodeSession(RandomSource random) {
     this.random = random;
   }
 
   /**
-   * Returns the command that opens the session, or null if it is open. Concurrent writes get the
-   * same idempotent command, so that each can wait for it with its own deadline.
+   * Returns the command that opens a new session, or null if one is open. The caller sends it at
+   * most once, and then calls {@link #opened}.
+   *
+   * @throws KvException UNAVAILABLE while another write is opening the session
    */
   synchronized Command.@Nullable RegisterSession registration() {
-    if (number == Submission.NO_SESSION) {
-      number = random.nextLong() | 1;
+    if (isOpening) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "the leader has not opened this node's session yet");
     }
-    return isOpen ? null : new Command.RegisterSession(number);
+    isOpening = number == Submission.NO_SESSION;
+    return isOpening ? new Command.RegisterSession(random.nextLong() | 1) : null;
   }
 
-  /** Records that the group has applied a {@link #registration}. */
-  synchronized void opened(Command.RegisterSession registration) {
-    isOpen |= registration.session() == number;
+  /** Ends a {@link #registration} with the session's id, or with NO_SESSION if it failed. */
+  synchronized void opened(long session) {
+    isOpening = false;
+    number = session;
+    window = new SequenceWindow();
   }
 
   /**
@@ -52,35 +55,23 @@ final class NodeSession {
    * The caller must pass a sequenced write to {@link #end}.
    */
   synchronized Submission assignSequence(Submission write) {
-    return isOpen && last - acknowledged < WINDOW
-        ? new Submission(number, ++last, acknowledged, write.command())
-        : write;
+    long sequence = number == Submission.NO_SESSION ? 0 : window.take();
+    return sequence == 0
+        ? write
+        : new Submission(number, sequence, window.acknowledged(), write.command());
   }
 
   /** Records that a write will not be retried, so that its result can be acknowledged. */
   synchronized void end(Submission sent) {
-    if (sent.session() != number || number == Submission.NO_SESSION) {
-      return;
+    if (sent.session() == number) {
+      window.end(sent.sequence());
     }
-    ended.set(slot(sent.sequence()));
-    while (acknowledged < last && ended.get(slot(acknowledged + 1))) {
-      acknowledged++;
-      ended.clear(slot(acknowledged));
-    }
-  }
-
-  private static int slot(long sequence) {
-    return (int) (sequence % WINDOW);
   }
 
   /** Records that the group has expired the session in which a write was sent. */
   synchronized void expired(Submission sent) {
     if (sent.session() == number) {
       number = Submission.NO_SESSION;
-      isOpen = false;
-      ended.clear();
-      last = 0;
-      acknowledged = 0;
     }
   }
 }

@@ -22,6 +22,10 @@ public final class QuorumView {
     this.self = self;
   }
 
+  boolean isInSplit(long group) {
+    return view.state().lineage().isChanging(group);
+  }
+
   boolean isRetired(long group) {
     return view.state().lineage().isRetired(group);
   }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,14 +36,14 @@ public final class RetryQueue implements AutoCloseable {
    * @param isRepeatable returns whether the request may be retried while it is in doubt, as a read
    *     or a write in a session may
    * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
-   * @param isRetired returns whether a split has replaced the group, so that the caller must route
-   *     the request again
+   * @param isMisrouted returns whether the caller must route the request again, for example because
+   *     a split has replaced the group
    */
   record Task<T>(
       LongFunction<CompletableFuture<T>> attempt,
       BooleanSupplier isRepeatable,
       Supplier<@Nullable KvException> obstacle,
-      BooleanSupplier isRetired) {
+      BooleanSupplier isMisrouted) {
     Task(
         LongFunction<CompletableFuture<T>> attempt,
         boolean isRepeatable,
@@ -89,11 +90,9 @@ public final class RetryQueue implements AutoCloseable {
     return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
   }
 
-  /** Returns whether an attempt's result says that the group no longer has the write's session. */
-  static boolean isSessionExpired(@Nullable Object result) {
-    return result instanceof Applied applied
-        && applied.result() instanceof Result.Refused refused
-        && refused.code() == ErrorCode.SESSION_EXPIRED;
+  /** Returns whether a refusal is the command's own result, which any other copy of it gets too. */
+  private static boolean isRecorded(Result.Refused refusal) {
+    return refusal.outcome() == Outcome.NOT_APPLIED && !refusal.code().isRetryable();
   }
 
   long deadlineAfter(Duration time) {
@@ -166,8 +165,8 @@ public final class RetryQueue implements AutoCloseable {
     final long endNanos;
     final CompletableFuture<T> future = new CompletableFuture<>();
 
-    /** Whether any attempt so far may have taken effect. */
-    volatile boolean inDoubt;
+    /** The combined outcome of the attempts that were retried. */
+    Outcome earlier = Outcome.NOT_APPLIED;
 
     // When the latest attempt started, and how long the previous one took.
     long startedNanos;
@@ -197,13 +196,11 @@ public final class RetryQueue implements AutoCloseable {
     }
 
     private void onComplete(@Nullable T result, @Nullable Throwable failure) {
-      if (inDoubt && isSessionExpired(result)) {
-        // The caller knows of one attempt only, and would resend the write in a new session.
-        fail(
-            new KvException(
-                ErrorCode.UNAVAILABLE,
-                Outcome.IN_DOUBT,
-                "the session expired before the leader confirmed the write"));
+      if (earlier != Outcome.NOT_APPLIED
+          && result instanceof Applied applied
+          && applied.result() instanceof Result.Refused refused
+          && !isRecorded(refused)) {
+        fail(refused.toException());
         return;
       }
       if (failure == null) {
@@ -211,17 +208,18 @@ public final class RetryQueue implements AutoCloseable {
         return;
       }
       KvException why = Failure.of(failure);
-      inDoubt |= why.outcome() != Outcome.NOT_APPLIED;
+      Outcome outcome = Outcomes.combine(earlier, why.outcome());
       long now = clock.nanos();
       // A conflict with a prepared transaction clears soon, so skip the check for an obstacle.
       boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
       if (!(isUnavailable(why) || isLocked)
           || closed
-          || (inDoubt && !task.isRepeatable().getAsBoolean())
-          || task.isRetired().getAsBoolean()) {
+          || (outcome != Outcome.NOT_APPLIED && !task.isRepeatable().getAsBoolean())
+          || task.isMisrouted().getAsBoolean()) {
         fail(why);
         return;
       }
+      earlier = outcome;
       boolean isExpired = now - endNanos >= 0;
       boolean isEarly = !isExpired && now - beganNanos < timeoutNanos / 4;
       KvException obstacle = isEarly || isLocked ? null : task.obstacle().get();
@@ -236,10 +234,7 @@ public final class RetryQueue implements AutoCloseable {
     }
 
     private void fail(KvException why) {
-      future.completeExceptionally(
-          inDoubt && why.outcome() == Outcome.NOT_APPLIED
-              ? KvException.inDoubt(why.code(), String.valueOf(why.getMessage()), why)
-              : why);
+      future.completeExceptionally(Outcomes.after(earlier, why));
     }
   }
 }

@@ -60,7 +60,8 @@ public final class RoutedShard implements Shard {
   private final Context context;
   private final boolean localOnly;
   private final NodeSession session;
-  private final BooleanSupplier isRetired;
+  private final BooleanSupplier isMisrouted = this::isMisrouted;
+  private final RoutedShard here;
 
   /** When this node's last request to keep previous values is assumed to expire. */
   private volatile long previousUntilNanos;
@@ -72,7 +73,7 @@ public final class RoutedShard implements Shard {
     this.context = context;
     this.localOnly = false;
     this.session = new NodeSession(context.random);
-    this.isRetired = () -> context.quorums.isRetired(group);
+    this.here = new RoutedShard(this);
   }
 
   /** Creates the non-forwarding view that {@link #here} returns. */
@@ -82,7 +83,7 @@ public final class RoutedShard implements Shard {
     this.context = other.context;
     this.localOnly = true;
     this.session = other.session;
-    this.isRetired = other.isRetired;
+    this.here = this;
   }
 
   @Override
@@ -97,7 +98,16 @@ public final class RoutedShard implements Shard {
 
   @Override
   public Shard here() {
-    return new RoutedShard(this);
+    return here;
+  }
+
+  /**
+   * A request for the local leader does wait for a cutover, which takes less time than the client's
+   * search for a leader.
+   */
+  private boolean isMisrouted() {
+    return context.quorums.isRetired(group)
+        || (localOnly && !leadsHere() && (leader() != null || !context.quorums.isInSplit(group)));
   }
 
   private boolean leadsHere() {
@@ -107,16 +117,18 @@ public final class RoutedShard implements Shard {
 
   @Override
   public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
-    if (localOnly) {
-      return leadsHere() ? submitOnce(submission, 0, deadlineNanos) : unavailable();
-    }
-    if (isRepeatable(submission)) {
+    boolean isRepeatable = isRepeatable(submission);
+    if (isRepeatable || localOnly || submission.command() instanceof Command.RegisterSession) {
       return retry(
-          waited -> submitOnce(submission, waited, deadlineNanos), () -> true, deadlineNanos);
+          waited -> submitOnce(submission, isRepeatable, waited, deadlineNanos),
+          () -> isRepeatable,
+          deadlineNanos);
     }
     SessionlessWrite write =
         new SessionlessWrite(
-            submission, session, (sent, waited) -> submitOnce(sent, waited, deadlineNanos));
+            submission,
+            session,
+            (sent, waited) -> submitOnce(sent, !sent.equals(submission), waited, deadlineNanos));
     // Each attempt chooses again, because this node may hand over its leadership in between.
     // The copy keeps a cancellation from skipping the callback.
     return retry(waited -> write.attempt(leadsHere(), waited), write::isInSession, deadlineNanos)
@@ -141,38 +153,38 @@ public final class RoutedShard implements Shard {
       long deadlineNanos) {
     return context.retries.run(
         new RetryQueue.Task<>(
-            attempt, isRepeatable, () -> context.quorums.noQuorumError(group), isRetired),
+            attempt, isRepeatable, () -> context.quorums.noQuorumError(group), isMisrouted),
         deadlineNanos);
   }
 
   /**
    * Returns whether a command can safely be sent twice. A prepare needs a session for that, because
-   * a late copy that arrives after the resolve would apply its writes again.
+   * a late copy that arrives after the resolve would apply its writes again. A late copy of a
+   * registration would revive an evicted session without its results.
    */
   private static boolean isRepeatable(Submission submission) {
     Command command = submission.command();
     return submission.session() != Submission.NO_SESSION
-        || command instanceof Command.RegisterSession
         || KeyspaceStateMachine.ignoresRole(command);
   }
 
+  /** Makes one attempt, which times out early if the caller {@code mayRetry} a write in doubt. */
   private CompletableFuture<Applied> submitOnce(
-      Submission submission, long waitedNanos, long deadlineNanos) {
+      Submission submission, boolean mayRetry, long waitedNanos, long deadlineNanos) {
     GroupReplica local = context.groups.get(group);
     if (local != null && local.member().leads()) {
       return local.submit(submission, deadlineNanos);
     }
-    String leader = leader();
+    String leader = localOnly ? null : leader();
     if (leader == null) {
       return unavailable();
     }
-    if (!isRepeatable(submission)) {
-      return forward(leader, submission, deadlineNanos);
-    }
-    return context.retries.abandonIf(
-        isRerouted(leader),
-        Outcome.IN_DOUBT,
-        forward(leader, submission, context.retries.attemptDeadline(waitedNanos, deadlineNanos)));
+    long end =
+        mayRetry ? context.retries.attemptDeadline(waitedNanos, deadlineNanos) : deadlineNanos;
+    CompletableFuture<Applied> call = forward(leader, submission, end);
+    return mayRetry || submission.command() instanceof Command.RegisterSession
+        ? context.retries.abandonIf(isRerouted(leader), Outcome.IN_DOUBT, call)
+        : call;
   }
 
   /** Returns whether the local replica gets no entries because its leader is behind a relay. */
@@ -203,9 +215,7 @@ public final class RoutedShard implements Shard {
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    if (localOnly && consistency == Consistency.LINEARIZABLE) {
-      return leadsHere() ? readOnce(query, consistency, seen, 0, deadlineNanos) : unavailable();
-    }
+
     GroupReplica local = consistency == Consistency.SEQUENTIAL ? context.groups.get(group) : null;
     if (local != null && local.machine().isServing()) {
       // Do not retry: if the local replica lags too far, the caller tries another node.
@@ -304,6 +314,9 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<ReadResult> readOnce(
       Query query, Consistency consistency, long seen, long waitedNanos, long deadlineNanos) {
+    if (localOnly && consistency == Consistency.LINEARIZABLE && !leadsHere()) {
+      return unavailable();
+    }
     GroupReplica local = context.groups.get(group);
     boolean cannotCatchUp =
         local != null && (isCutOff(local) || (local.isStalledOnDisk() && !local.member().leads()));

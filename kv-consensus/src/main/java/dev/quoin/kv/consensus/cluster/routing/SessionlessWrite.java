@@ -62,14 +62,14 @@ final class SessionlessWrite {
     if (registration == null) {
       return CompletableFuture.completedFuture(null);
     }
-    return sender
-        .send(Submission.of(registration), waitedNanos)
-        .thenAccept(
-            applied -> {
-              if (applied.result() instanceof Result.Done) {
-                session.opened(registration);
-              }
-            })
+    return CompletableFuture.completedFuture(Submission.of(registration))
+        .thenCompose(submission -> sender.send(submission, waitedNanos))
+        .whenComplete(
+            (applied, failure) ->
+                session.opened(
+                    applied != null && applied.result() instanceof Result.Done
+                        ? registration.session()
+                        : Submission.NO_SESSION))
         .exceptionally(
             failure -> {
               KvException why = Failure.of(failure);
@@ -89,7 +89,8 @@ final class SessionlessWrite {
   }
 
   private Applied checkSession(Applied applied) {
-    if (RetryQueue.isSessionExpired(applied)) {
+    if (applied.result() instanceof Result.Refused refused
+        && refused.code() == ErrorCode.SESSION_EXPIRED) {
       session.expired(current);
       // Outside a session, the write is retried only if none of its attempts is in doubt.
       current = original;

@@ -82,7 +82,7 @@ class RetryQueueTest {
   @Test
   void anExpiredSessionIsReportedOnlyIfNoEarlierAttemptMayHaveApplied() {
     assertThat(expireAfter(Outcome.NOT_APPLIED))
-        .isCompletedWithValueMatching(RetryQueue::isSessionExpired);
+        .isCompletedWithValueMatching(applied -> applied.result() instanceof Result.Refused);
     assertThat(
             expireAfter(Outcome.IN_DOUBT).handle((applied, failure) -> Failure.of(failure)).join())
         .returns(ErrorCode.UNAVAILABLE, KvException::code)

@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.peer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
@@ -21,17 +22,16 @@ import org.jspecify.annotations.Nullable;
 final class GrpcPeerLink implements PeerLink {
   private static final System.Logger LOG = System.getLogger(GrpcPeerLink.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-  private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
-  private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Endpoint endpoint;
   private final Greeting greeting;
   private final Channels channels;
   private final Platform platform;
+  private final Backoff backoff;
   private final Consumer<GrpcPeerLink> onClose;
   // Guarded by this.
   private @Nullable LinkStream stream;
-  private long backoffNanos;
+  private int failures;
   private long notBeforeNanos;
   private boolean closed;
 
@@ -46,6 +46,7 @@ final class GrpcPeerLink implements PeerLink {
     this.greeting = Greeting.newBuilder().setClusterId(clusterId).setNode(self).build();
     this.channels = channels;
     this.platform = platform;
+    this.backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2), platform.random());
     this.onClose = onClose;
     this.notBeforeNanos = platform.clock().nanos();
   }
@@ -81,7 +82,7 @@ final class GrpcPeerLink implements PeerLink {
 
   /** Called when the peer has accepted the link. Resets the backoff. */
   synchronized void accepted() {
-    backoffNanos = 0;
+    failures = 0;
   }
 
   /** Called when a stream has ended. Starts the backoff if it was the current stream. */
@@ -91,11 +92,7 @@ final class GrpcPeerLink implements PeerLink {
         return;
       }
       stream = null;
-      backoffNanos = Math.min(MAX_BACKOFF_NANOS, Math.max(MIN_BACKOFF_NANOS, backoffNanos * 2));
-      // Wait between half and all of the backoff, so that nodes do not reconnect at the same time.
-      long half = backoffNanos / 2;
-      long jitter = Long.remainderUnsigned(platform.random().nextLong(), half + 1);
-      notBeforeNanos = platform.clock().nanos() + half + jitter;
+      notBeforeNanos = platform.clock().nanos() + backoff.pauseNanos(++failures);
     }
     LOG.log(System.Logger.Level.DEBUG, "the link to {0} ended: {1}", endpoint, why);
   }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.netty.loop.Mailbox;
+import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.transport.netty.client.Dial;
@@ -13,6 +14,7 @@ import dev.quoin.kv.transport.netty.codec.Hello;
 import io.netty.channel.EventLoop;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyPeerLink implements PeerLink {
   private static final Logger LOG = System.getLogger(NettyPeerLink.class.getName());
-  private static final long MIN_BACKOFF_MILLIS = 10;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
 
   /** The estimated memory overhead of a queued message, in bytes. */
   private static final int MESSAGE_OVERHEAD = 64;
@@ -58,7 +60,7 @@ final class NettyPeerLink implements PeerLink {
   private final Queue<Message> waiting = new ArrayDeque<>();
   private @Nullable PeerClientHandler connection;
   private @Nullable Dial dial;
-  private long backoffMillis = MIN_BACKOFF_MILLIS;
+  private int failures;
 
   NettyPeerLink(
       Endpoint endpoint,
@@ -174,7 +176,7 @@ final class NettyPeerLink implements PeerLink {
             welcome -> {
               dial = null;
               problem = null;
-              backoffMillis = MIN_BACKOFF_MILLIS;
+              failures = 0;
               PeerClientHandler handler =
                   new PeerClientHandler(
                       settings.maxFrameBytes(),
@@ -217,14 +219,10 @@ final class NettyPeerLink implements PeerLink {
     dropWaiting();
     if (transitionTo(State.BACKING_OFF)) {
       LOG.log(Level.DEBUG, "the link to {0} is down and will reconnect: {1}", endpoint, why);
-      long jitter = Long.remainderUnsigned(settings.platform().random().nextLong(), backoffMillis);
-      loop.schedule(this::connect, backoffMillis + jitter, TimeUnit.MILLISECONDS);
-      backoffMillis = Math.min(maxBackoffMillis(), backoffMillis * 2);
+      Backoff backoff =
+          new Backoff(FIRST_PAUSE, settings.longestPause(), settings.platform().random());
+      loop.schedule(this::connect, backoff.pauseNanos(++failures), TimeUnit.NANOSECONDS);
     }
-  }
-
-  private long maxBackoffMillis() {
-    return Math.max(MIN_BACKOFF_MILLIS, settings.longestPause().toMillis());
   }
 
   private void dropWaiting() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxFrameBytes the maximum size of an incoming frame
  * @param keepAlive the idle time after which a ping is sent
  * @param connectTimeout the timeout of one connection attempt
- * @param longestPause the upper bound of the reconnect backoff, before jitter
+ * @param longestPause the upper bound of the reconnect backoff
  * @param maxQueuedBytes the maximum number of bytes queued on a link
  * @param tls the TLS configuration, or null for plaintext
  */

@@ -1,5 +1,6 @@
-package dev.quoin.kv.client.call;
+package dev.quoin.kv.spi.internal.retry;
 
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import java.time.Duration;
 
@@ -16,13 +17,19 @@ public final class Backoff {
 
   public Backoff(Duration first, Duration max, RandomSource random) {
     this.firstNanos = first.toNanos();
-    this.maxNanos = max.toNanos();
+    this.maxNanos = Arguments.nanos(max);
     this.random = random;
   }
 
   /** Returns the delay after one or more consecutive failures. */
+  public Duration pause(int failures) {
+    return Duration.ofNanos(pauseNanos(failures));
+  }
+
+  /** Returns {@link #pause} in nanoseconds. */
   public long pauseNanos(int failures) {
-    int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
+    // The mask handles a count that has overflowed.
+    int doublings = Math.min((failures - 1) & Integer.MAX_VALUE, MAX_DOUBLINGS);
     long ceiling = firstNanos > maxNanos >> doublings ? maxNanos : firstNanos << doublings;
     long half = ceiling / 2;
     return half + Math.floorMod(random.nextLong(), ceiling - half + 1);

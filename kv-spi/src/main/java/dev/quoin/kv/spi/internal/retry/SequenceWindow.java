@@ -1,4 +1,4 @@
-package dev.quoin.kv.client.session;
+package dev.quoin.kv.spi.internal.retry;
 
 import java.util.BitSet;
 
@@ -9,7 +9,7 @@ import java.util.BitSet;
  * <p>A sequence number ends when its write completes or will not be sent again. Once it is
  * acknowledged, the node rejects any delayed duplicate of that write.
  */
-public final class SessionWindow {
+public final class SequenceWindow {
   public static final int SIZE = 1024;
 
   private final BitSet ended = new BitSet(SIZE);
