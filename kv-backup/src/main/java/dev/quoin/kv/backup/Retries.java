@@ -44,7 +44,6 @@ final class Retries {
   }
 
   private <T extends @Nullable Object> T call(Supplier<T> call, int quietAttempts) {
-
     for (int attempt = 1; ; attempt++) {
       checkCancelled();
       try {

@@ -169,7 +169,6 @@ public final class EventualCalls implements Interceptor {
 
     /** The reply to a write whose keyspace is missing from the shard map. */
     private final class Unrouted extends Delegated {
-
       @Override
       public void failed(KvException failure) {
         if (isStampRejected(failure)) {

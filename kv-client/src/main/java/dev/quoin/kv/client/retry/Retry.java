@@ -138,8 +138,7 @@ public final class Retry implements Interceptor {
 
     @Override
     public void failed(KvException failure) {
-      // Nodes of earlier releases report an expired session even if other shards have applied their
-      // part.
+      // Older nodes report an expired session even if other shards have applied their part.
       Outcome latest = spansShards.test(request) ? failure.outcome() : Outcomes.ofAttempt(failure);
       Outcome earlier = request.isWrite() ? outcome : Outcome.NOT_APPLIED;
       outcome = Outcomes.combine(earlier, latest);
@@ -191,7 +190,6 @@ public final class Retry implements Interceptor {
     }
 
     private void end(KvException failure) {
-
       if (attempts.get() == 1 && outcome == failure.outcome()) {
         reply.failed(failure);
         return;

@@ -338,4 +338,15 @@ class RouterTest {
     others.addAll(world.node("n3").calls);
     assertThat(others).hasSize(1).allMatch(call -> call.context.mapEpoch() == 0);
   }
+
+@Test
+void aRangeDeletionAcrossShardsStaysInDoubtIfTheNodeReportsThat() {
+world.started();
+world.members.forEach(name -> world.node(name).behaviour = call -> call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT));
+
+CompletableFuture<?> deletion = world.keyspace().deleteRange(KeyRange.all());
+world.pass(100);
+
+ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
+}
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.peer;
 
+import java.util.List;
 import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.HashSet;
 import java.util.Queue;
@@ -44,7 +45,7 @@ final class UnsentReplies {
       return;
     }
     Set<String> unreachable = new HashSet<>();
-    for (Reply reply : replies) {
+    for (Reply reply : List.copyOf(replies)) {
       boolean isExpired = nowNanos - reply.sinceNanos > MAX_AGE_NANOS;
       if (!isExpired
           && (unreachable.contains(reply.node) || !send.test(reply.node, reply.message))) {

@@ -262,7 +262,6 @@ public final class EventualShard implements Shard {
           .exceptionallyCompose(
               failure -> {
                 KvException why = Failure.of(failure);
-
                 boolean isLast = attempt + 1 == nodes.size() && local == null;
                 if (isLast
                     || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)

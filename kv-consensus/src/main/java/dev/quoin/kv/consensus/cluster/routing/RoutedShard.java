@@ -215,7 +215,6 @@ public final class RoutedShard implements Shard {
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-
     GroupReplica local = consistency == Consistency.SEQUENTIAL ? context.groups.get(group) : null;
     if (local != null && local.machine().isServing()) {
       // Do not retry: if the local replica lags too far, the caller tries another node.
