@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.Locale;
@@ -186,7 +187,8 @@ public final class KvClientMetrics implements ClientListener {
     count("sessions.expired", Tags.empty());
   }
 
-  private void count(String name, Tags tags) {
+  /** Takes an {@code Iterable}, because Micrometer 1.15 lacks the overload for {@code Tags}. */
+  private void count(String name, Iterable<Tag> tags) {
     registry.counter(PREFIX + name, tags).increment();
   }
 

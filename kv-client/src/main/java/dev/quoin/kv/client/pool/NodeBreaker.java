@@ -14,9 +14,6 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -32,9 +29,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Resilience4j attributes a result to the breaker's current state, not to the state in which the
  * call started. So each time the breaker opens, it is replaced by a new instance. Earlier calls
  * report to the discarded instance, and only the probes decide whether the new one closes.
+ *
+ * <p>This class times the open state itself, because Resilience4j 2.2, which Spring Cloud selects,
+ * cannot be configured with the platform's clock.
  */
 final class NodeBreaker {
-  private static final long NEVER_SLOW_DAYS = 365;
+  private static final Duration NEVER = Duration.ofDays(365);
 
   /** How long other nodes are preferred after this node was overloaded. */
   private static final long AVOID_AFTER_OVERLOAD_NANOS = 200_000_000;
@@ -62,15 +62,12 @@ final class NodeBreaker {
     this.listener = listener;
     this.config =
         CircuitBreakerConfig.custom()
-            .clock(new MonotonicClock(clock))
             // Not the lock-free window, which links a new node for each call. Once one node is in
             // the old generation, every later one survives, and the application's GC pauses grow.
             .slidingWindow(options.window(), options.minimumCalls(), SlidingWindowType.COUNT_BASED)
             .failureRateThreshold(options.failurePercent())
-            .slowCallDurationThreshold(Duration.ofDays(NEVER_SLOW_DAYS))
-            // Rounded up to whole milliseconds, because Resilience4j requires at least 1 ms.
-            .waitDurationInOpenState(
-                Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(openForNanos - 1) + 1))
+            .slowCallDurationThreshold(NEVER)
+            .waitDurationInOpenState(NEVER)
             .permittedNumberOfCallsInHalfOpenState(options.probes())
             .writableStackTraceEnabled(false)
             .build();
@@ -79,9 +76,19 @@ final class NodeBreaker {
 
   /** Returns whether a call may proceed. If so, wrap its reply with {@link #recording}. */
   boolean tryEnter() {
+    if (reportedState == BreakerState.OPEN) {
+      allowProbesIfDue();
+    }
     boolean permitted = current.tryAcquirePermission();
     checkState();
     return permitted;
+  }
+
+  private synchronized void allowProbesIfDue() {
+    if (reportedState == BreakerState.OPEN && clock.nanos() - openedNanos > openForNanos) {
+      current.transitionToHalfOpenState();
+      onStateChange();
+    }
   }
 
   /** Returns the failure for a call that the open breaker rejects, with the last cause. */
@@ -219,32 +226,6 @@ final class NodeBreaker {
         case CLOSED, CANCELLED -> breaker.releasePermission();
         default -> succeeded(breaker);
       }
-    }
-  }
-
-  /** Adapts the platform's monotonic clock for Resilience4j. */
-  private static final class MonotonicClock extends java.time.Clock {
-    private final Clock clock;
-    private final long originNanos;
-
-    MonotonicClock(Clock clock) {
-      this.clock = clock;
-      this.originNanos = clock.nanos();
-    }
-
-    @Override
-    public ZoneId getZone() {
-      return ZoneOffset.UTC;
-    }
-
-    @Override
-    public java.time.Clock withZone(ZoneId zone) {
-      return this;
-    }
-
-    @Override
-    public Instant instant() {
-      return Instant.EPOCH.plusNanos(clock.nanos() - originNanos);
     }
   }
 }
