@@ -31,6 +31,7 @@ final class SurfaceTest {
                 .importPackages("dev.quoin.kv"));
     SortedSet<String> today = TypeSurface.lines(types);
     today.addAll(CommandSurface.lines());
+    today.addAll(OutputSurface.lines());
     SortedSet<String> promised = new TreeSet<>(Files.readAllLines(LISTING));
 
     assertThat(without(promised, today))

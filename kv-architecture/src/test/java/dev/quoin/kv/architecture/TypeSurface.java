@@ -9,6 +9,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -86,6 +87,13 @@ final class TypeSurface {
     for (Class<?> type : types) {
       String name = type.getCanonicalName();
       lines.add(name + " is " + kind(type));
+      if (type.isRecord()) {
+        // One line for all components, because an added one breaks record patterns.
+        lines.add(
+            name
+                + " has components "
+                + Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList());
+      }
       supertypes(type).forEach(above -> lines.add(name + " is a " + above.getCanonicalName()));
       for (Executable member : callable(type)) {
         lines.add(signature(type, member) + " returns " + returned(member));

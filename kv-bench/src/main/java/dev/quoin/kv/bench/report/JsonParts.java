@@ -21,7 +21,7 @@ public final class JsonParts {
     json.writeEndObject();
   }
 
-  /** Writes the array field {@code ratios}. */
+  /** Writes the array field {@code ratios} and its deprecated alias {@code bars}. */
   public static void ratios(JsonGenerator json, List<Ratio> ratios) throws IOException {
     json.writeArrayFieldStart("ratios");
     for (Ratio ratio : ratios) {
@@ -29,6 +29,17 @@ public final class JsonParts {
       json.writeStringField("name", ratio.name());
       number(json, "value", ratio.value());
       json.writeStringField("detail", ratio.detail());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeArrayFieldStart("bars");
+    for (Ratio ratio : ratios) {
+      json.writeStartObject();
+      // A ratio has no threshold to pass or miss.
+      json.writeStringField("verdict", "NONE");
+      json.writeStringField("what", ratio.name());
+      json.writeStringField(
+          "found", ratio.detail().isEmpty() ? Numbers.digits(ratio.value()) : ratio.detail());
       json.writeEndObject();
     }
     json.writeEndArray();

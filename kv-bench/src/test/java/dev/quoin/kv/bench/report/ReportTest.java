@@ -162,7 +162,9 @@ class ReportTest {
         }
       }
     }
-    assertThat(names).contains("header", "settings", "measurements", "medians", "ratios");
+    assertThat(names).contains("header", "settings", "measurements", "medians", "ratios", "bars");
+    assertThat(text.toString())
+        .containsIgnoringWhitespaces("\"verdict\": \"NONE\", \"what\": \"a / b\", \"found\": \"2");
   }
 
   @Test
