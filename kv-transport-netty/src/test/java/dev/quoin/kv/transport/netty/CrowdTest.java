@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -27,7 +28,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -164,16 +164,12 @@ final class CrowdTest {
             dev.quoin.kv.Bytes.utf8("k"),
             UnsafeBytes.wrap(new byte[VALUE_BYTES]),
             PutOptions.ALWAYS);
-    int refused = 0;
-    for (int i = 0; i < 3; i++) {
-      try {
-        assertThat(Told.of(connection, put).answer()).isInstanceOf(Response.Written.class);
-      } catch (ExecutionException e) {
-        assertThat(((KvException) e.getCause()).code()).isEqualTo(ErrorCode.OVERLOADED);
-        refused++;
-      }
-    }
-    assertThat(refused).as("while others hold all there is").isPositive();
+    int admitted = HELD_BYTES / frame.length;
+    Awaits.until("the memory is reserved", () -> count(others, "") == others.size() - admitted);
+    assertThatThrownBy(() -> Told.of(connection, put).answer())
+        .cause()
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
     assertThat(Told.of(connection, new Request.Ping()).answer()).isEqualTo(new Response.Done());
     for (RawPeer other : others) {
       other.close();
