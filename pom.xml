@@ -86,6 +86,8 @@
     <quoin.test.forks>1</quoin.test.forks>
     <!-- Tests finish before the C2 compiler pays off; without it they need half the CPU time. -->
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
+    <!-- False for a module with tests tagged "second-jdk". -->
+    <quoin.second-jdk.skip>true</quoin.second-jdk.skip>
     <!-- Further flags for the JVMs of tests, from the command line. -->
     <quoin.test.flags/>
     <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
@@ -145,7 +147,6 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
-    <jcstress.version>0.16</jcstress.version>
     <lincheck.version>3.7</lincheck.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -496,11 +497,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jcstress</groupId>
-        <artifactId>jcstress-core</artifactId>
-        <version>${jcstress.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.lincheck</groupId>
@@ -992,6 +988,43 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Repeats the tests tagged "second-jdk" on the JDK (24 or later) in -Dquoin.second-jdk. -->
+      <id>second-jdk</id>
+      <activation>
+        <property>
+          <name>quoin.second-jdk</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>second-jdk</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <skip>${quoin.second-jdk.skip}</skip>
+                  <jvm>${quoin.second-jdk}/bin/java</jvm>
+                  <groups>second-jdk</groups>
+                  <failIfNoTests>true</failIfNoTests>
+                  <forkCount>1</forkCount>
+                  <argLine>-ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+                  <systemPropertyVariables>
+                    <quoin.tck.scale>0.2</quoin.tck.scale>
+                  </systemPropertyVariables>
+                  <reportsDirectory>${project.build.directory}/second-jdk-reports</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

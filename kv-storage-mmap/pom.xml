@@ -19,6 +19,7 @@
     <quoin.module.name>dev.quoin.kv.storage.mmap</quoin.module.name>
     <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
     <quoin.test.jit/>
+    <quoin.second-jdk.skip>false</quoin.second-jdk.skip>
   </properties>
 
   <dependencies>
@@ -42,38 +43,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jcstress</groupId>
-      <artifactId>jcstress-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Generates the runners for the @JCStressTest classes in the test sources. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jcstress</groupId>
-                  <artifactId>jcstress-core</artifactId>
-                  <version>${jcstress.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

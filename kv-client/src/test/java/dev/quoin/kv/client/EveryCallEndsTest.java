@@ -5,6 +5,7 @@ import static dev.quoin.kv.client.ClientFixture.KEY;
 import static dev.quoin.kv.client.ClientFixture.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.ErrorCode;
@@ -39,20 +40,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whatever callers, continuations and listeners do, every call ends by its deadline. The transport
  * has one thread, which brings all answers and keeps the time of all calls, as an event loop does.
  * On a JDK that has them, callers are virtual threads as well.
  */
+@Tag("second-jdk")
 class EveryCallEndsTest {
   private static final Duration TIMEOUT = Duration.ofMillis(800);
 
-  /** What a call may take beyond its time on a busy machine. */
+  /** How long past its deadline the test waits for a call before it reports a hang. */
   private static final Duration SLACK = Duration.ofSeconds(10);
+
+  /** How late a call may end, according to the manual. */
+  private static final Duration MAX_LATENESS = Duration.ofMillis(200);
 
   private static final int CALLERS = 8;
   private static final int CALLS = 25;
@@ -278,6 +285,31 @@ class EveryCallEndsTest {
     assertThat(ended(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
     client.close();
     assertThat(told).hasValueGreaterThan(2 * CALLS);
+  }
+
+  /** A busy machine can delay any one call, so the test takes the best of up to five. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callsEndOnTimeWhileTheTransportThreadIsBlocked(boolean async) throws Exception {
+    Keyspace keyspace = open(node, ClientListener.NONE);
+    keyspace.withTimeout(SLACK).put(KEY, VALUE);
+    loop.execute(this::waitForTheEnd);
+    Duration lateness = SLACK;
+    for (int attempt = 0; attempt < 5 && lateness.compareTo(MAX_LATENESS) > 0; attempt++) {
+      // Varies the deadline's position between the client's periodic checks.
+      Duration timeout = Duration.ofMillis(70 + 20L * attempt);
+      Keyspace timed = keyspace.withTimeout(timeout);
+      long start = System.nanoTime();
+      Throwable failure =
+          async
+              ? catchThrowable(() -> ended(timed.async().get(KEY))).getCause()
+              : failureOf(() -> timed.get(KEY));
+      lateness = Duration.ofNanos(System.nanoTime() - start).minus(timeout);
+      assertThat(failure)
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
+    }
+    assertThat(lateness).isBetween(Duration.ZERO, MAX_LATENESS);
   }
 
   @Test

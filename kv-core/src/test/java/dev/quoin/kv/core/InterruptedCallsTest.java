@@ -2,6 +2,7 @@ package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
@@ -17,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every call of an interrupted thread ends, and tells why if it did nothing. */
+@Tag("second-jdk")
 class InterruptedCallsTest {
   private static final int THREADS = 16;
   private static final int ROUNDS = 50;
@@ -32,17 +35,15 @@ class InterruptedCallsTest {
     assertAllEnd(task -> new Thread(task).start());
   }
 
-  /** They exist since JDK 21; before, this is a second round of the other test. */
   @Test
   void onVirtualThreads() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
     assertAllEnd(InterruptedCallsTest::startVirtual);
   }
 
   private static void startVirtual(Runnable task) {
     try {
       Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-    } catch (NoSuchMethodException e) {
-      new Thread(task).start();
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("Thread.startVirtualThread", e);
     }

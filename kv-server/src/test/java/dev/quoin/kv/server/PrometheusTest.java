@@ -95,6 +95,21 @@ class PrometheusTest {
   }
 
   @Test
+  @Tag("campaign")
+  void prometheusParsesEveryDashboardQuery() throws Exception {
+    List<String> rules =
+        Pattern.compile("\"expr\": (\".*?[^\\\\]\")")
+            .matcher(Files.readString(DASHBOARD).replace("$__rate_interval", "1m"))
+            .results()
+            .map(query -> "{record: query" + query.start() + ", expr: " + query.group(1) + "}")
+            .toList();
+    assertThat(rules).isNotEmpty();
+    Path file = directory.resolve("queries.yml");
+    Files.writeString(file, "groups: [{name: dashboard, rules: " + rules + "}]");
+    promtool("", "check", "rules", file.toString());
+  }
+
+  @Test
   void aNodeHasWhatRulesAndDashboardAskFor(@TempDir Path backups) throws Exception {
     try (Node node = nodes.start("one", directory, "quoin.backup.to = \"" + backups + "\"");
         ClientTransport client = nodes.nodes.network.client();

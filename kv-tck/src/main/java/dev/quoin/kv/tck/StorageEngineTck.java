@@ -4,6 +4,7 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The conformance kit for {@link dev.quoin.kv.spi.storage.StorageEngine}. To test an engine,
@@ -48,6 +49,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("second-jdk")
   class Values extends ReadWriteTck {
     Values() {
       super(subject());
@@ -76,6 +78,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("second-jdk")
   class Snapshots extends SnapshotTck {
     Snapshots() {
       super(subject());
@@ -111,6 +114,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("second-jdk")
   class Lifecycle extends LifecycleTck {
     Lifecycle() {
       super(subject());
@@ -118,6 +122,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("second-jdk")
   class ClosingRace extends ClosingRaceTck {
     ClosingRace() {
       super(subject());
@@ -132,6 +137,7 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
+  @Tag("second-jdk")
   class Interrupts extends InterruptTck {
     Interrupts() {
       super(subject());

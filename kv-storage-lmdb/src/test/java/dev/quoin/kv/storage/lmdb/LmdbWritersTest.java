@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How writes that come together are committed together, and what each gets. */
+@Tag("second-jdk")
 class LmdbWritersTest {
   @TempDir Path directory;
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whoever waits in a loop of it keeps the processor from the one he waits for: for good, if they
  * are virtual threads.
  */
+@Tag("second-jdk")
 class InterruptedWritersTest {
   private static final int THREADS = 16;
   private static final int WRITES = 200;
