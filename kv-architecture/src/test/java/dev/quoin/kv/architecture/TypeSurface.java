@@ -49,7 +49,11 @@ final class TypeSurface {
           "dev.quoin.kv.tck..");
 
   private static final Set<String> INTERNAL_PACKAGES =
-      Set.of("dev.quoin.kv.spi.internal", "dev.quoin.kv.spi.internal.connect", "dev.quoin.kv.spi.internal.retry", "dev.quoin.kv.tck.aging");
+      Set.of(
+          "dev.quoin.kv.spi.internal",
+          "dev.quoin.kv.spi.internal.connect",
+          "dev.quoin.kv.spi.internal.retry",
+          "dev.quoin.kv.tck.aging");
 
   /** Public only because another package of ours needs them. */
   private static final Set<String> INTERNALS =

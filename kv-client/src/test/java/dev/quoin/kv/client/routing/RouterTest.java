@@ -339,14 +339,17 @@ class RouterTest {
     assertThat(others).hasSize(1).allMatch(call -> call.context.mapEpoch() == 0);
   }
 
-@Test
-void aRangeDeletionAcrossShardsStaysInDoubtIfTheNodeReportsThat() {
-world.started();
-world.members.forEach(name -> world.node(name).behaviour = call -> call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT));
+  @Test
+  void aRangeDeletionAcrossShardsStaysInDoubtIfTheNodeReportsThat() {
+    world.started();
+    world.members.forEach(
+        name ->
+            world.node(name).behaviour =
+                call -> call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT));
 
-CompletableFuture<?> deletion = world.keyspace().deleteRange(KeyRange.all());
-world.pass(100);
+    CompletableFuture<?> deletion = world.keyspace().deleteRange(KeyRange.all());
+    world.pass(100);
 
-ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-}
+    ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
+  }
 }

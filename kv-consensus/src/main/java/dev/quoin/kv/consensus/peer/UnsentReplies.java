@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.peer;
 
-import java.util.List;
 import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
