@@ -139,7 +139,9 @@
                 <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/proguard/**</exclude>
-                <!-- SPDY is unused, in both copies of Netty. -->
+                <!-- These codecs are unused, in both copies of Netty. -->
+                <exclude>**/netty/handler/codec/http/multipart/**</exclude>
+                <exclude>**/netty/handler/codec/http/websocketx/**</exclude>
                 <exclude>**/netty/handler/codec/spdy/**</exclude>
               </excludes>
             </filter>
