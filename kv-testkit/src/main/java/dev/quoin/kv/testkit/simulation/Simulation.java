@@ -102,7 +102,8 @@ public final class Simulation {
   }
 
   private Outcome run(VirtualCluster cluster, MembershipChange membership, long seed) {
-    RangeDeleter deleter = new RangeDeleter(cluster);
+    // A run of transactions alone must find their defects without this workload.
+    RangeDeleter deleter = clients == 0 && transacting > 0 ? null : new RangeDeleter(cluster);
     AtomicLong ticks = new AtomicLong();
     History history = new History();
     List<Operation> observed = new ArrayList<>();
@@ -140,7 +141,9 @@ public final class Simulation {
     if (membership == MembershipChange.FROM_ONE) {
       faults.assumeNoRedundancy();
     }
-    deleter.begin(length);
+    if (deleter != null) {
+      deleter.begin(length);
+    }
     faults.next();
     membership.begin(cluster);
     cluster.run(length);
@@ -163,7 +166,7 @@ public final class Simulation {
       eventual.end();
       cluster.until("the clients of the eventual pool to stop", eventual::hasEnded);
     }
-    cluster.until("the range deletions to end", deleter::hasEnded);
+    cluster.until("the range deletions to end", () -> deleter == null || deleter.hasEnded());
     holders.forEach(LockHolder::end);
     watcher.end();
     cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
@@ -178,7 +181,9 @@ public final class Simulation {
     }
     Map<Bytes, Bytes> contents = contents(cluster);
     watcher.check(observed, contents);
-    deleter.check(contents);
+    if (deleter != null) {
+      deleter.check(contents);
+    }
     if (replayer != null) {
       replayer.check(contents);
     }
