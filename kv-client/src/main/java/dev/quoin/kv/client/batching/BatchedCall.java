@@ -7,7 +7,6 @@ import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -17,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A call that is queued in a {@link Batcher} or was sent as part of a batch. Cancelling it does not
  * affect the rest of the batch; its own response is discarded.
  */
-final class BatchedCall implements Pending {
+final class BatchedCall implements Pending, Reply {
   final RequestContext context;
   final Request request;
   final long bytes;
@@ -54,26 +53,12 @@ final class BatchedCall implements Pending {
 
   /** Resends this call by itself after its batch failed. */
   void sendAlone(Interceptor next, KvException batchFailure) {
-    resend.attach(
-        resend.nextStage(),
-        next.call(
-            context,
-            request,
-            new Reply() {
-              @Override
-              public void answered(Response response) {
-                BatchedCall.this.answered(response);
-              }
-
-              @Override
-              public void failed(KvException failure) {
-                BatchedCall.this.failed(
-                    request.isWrite() ? Outcomes.after(batchFailure.outcome(), failure) : failure);
-              }
-            }));
+    Reply result = request.isWrite() ? after(batchFailure.outcome()) : this;
+    resend.attach(resend.nextStage(), next.call(context, request, result));
   }
 
-  void answered(Response response) {
+  @Override
+  public void answered(Response response) {
     if (ended.compareAndSet(false, true)) {
       if (response instanceof Response.Failed failed) {
         reply.failed(failed.toException());
@@ -83,7 +68,8 @@ final class BatchedCall implements Pending {
     }
   }
 
-  void failed(KvException failure) {
+  @Override
+  public void failed(KvException failure) {
     if (ended.compareAndSet(false, true)) {
       reply.failed(failure);
     }

@@ -1,7 +1,10 @@
 package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Response;
+import java.util.function.Consumer;
 
 /**
  * Receives the result of a call: exactly one of {@link #answered} and {@link #failed}. Methods may
@@ -19,4 +22,24 @@ public interface Reply {
 
   /** Completes the call with a failure. */
   void failed(KvException failure);
+
+  /** Returns a reply whose failure also covers earlier attempts with the given outcome. */
+  default Reply after(Outcome earlier) {
+    return new ForwardingReply(this) {
+      @Override
+      public void failed(KvException failure) {
+        super.failed(Outcomes.after(earlier, failure));
+      }
+    };
+  }
+
+  /** Returns a reply that forwards failures to this one, and the response to {@code action}. */
+  default Reply onResponse(Consumer<Response> action) {
+    return new ForwardingReply(this) {
+      @Override
+      public void answered(Response response) {
+        action.accept(response);
+      }
+    };
+  }
 }

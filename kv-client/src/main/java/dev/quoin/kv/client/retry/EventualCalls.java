@@ -14,14 +14,12 @@ import dev.quoin.kv.client.routing.Race;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.client.session.WriteClock;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /**
  * Sends writes and local reads in eventual pools to any replica that responds, and passes all other
@@ -62,7 +60,7 @@ public final class EventualCalls implements Interceptor {
     } else if (type != RequestType.GET || !maps.isEventual(keyspace)) {
       return strict.call(context, request, reply);
     }
-    Reply observing = new OnResponse(reply, response -> observeAndAnswer(response, reply));
+    Reply observing = reply.onResponse(response -> observeAndAnswer(response, reply));
     return request.consistency() == Consistency.QUORUM
         ? strict.call(context, request, observing)
         : retry.call(this::race, context, request, observing);
@@ -76,23 +74,8 @@ public final class EventualCalls implements Interceptor {
     reply.answered(response);
   }
 
-  /** Forwards failures to the delegate and passes the response to {@code action}. */
-  private static final class OnResponse extends ForwardingReply {
-    private final Consumer<Response> action;
-
-    OnResponse(Reply delegate, Consumer<Response> action) {
-      super(delegate);
-      this.action = action;
-    }
-
-    @Override
-    public void answered(Response response) {
-      action.accept(response);
-    }
-  }
-
   private Pending race(RequestContext context, Request request, Reply reply) {
-    return Race.start(router.replicasFirst(request), scheduler, context, request, reply);
+    return Race.over(router.replicasFirst(request), scheduler, context, request, reply);
   }
 
   /**
@@ -111,13 +94,12 @@ public final class EventualCalls implements Interceptor {
   private final class Write extends StagedCall implements Reply {
     private final RequestContext context;
     private final Request request;
-    private final Reply reply;
+    private volatile Reply reply;
 
     /** The number of attempts sent with the current stamp. */
     private final AtomicInteger copies = new AtomicInteger();
 
     private volatile long stamp;
-    private volatile Outcome earlier = Outcome.NOT_APPLIED;
     private volatile boolean isRestamped;
     private volatile boolean isClockReset;
 
@@ -127,22 +109,10 @@ public final class EventualCalls implements Interceptor {
       this.reply = reply;
     }
 
-    /** Reports the result of a call that the write delegates. */
-    private class Delegated extends ForwardingReply {
-      Delegated() {
-        super(reply);
-      }
-
-      @Override
-      public void failed(KvException failure) {
-        super.failed(Outcomes.after(earlier, failure));
-      }
-    }
-
     /** Fetches the shard map, for the eventual keyspaces and the clock, then sends the write. */
     Pending afterRefresh() {
-      Reply then = new OnResponse(new Delegated(), done -> send());
-      attach(nextStage(), retry.call(maps::await, context, request, then));
+      attach(
+          nextStage(), retry.call(maps::await, context, request, reply.onResponse(done -> send())));
       return this;
     }
 
@@ -168,7 +138,11 @@ public final class EventualCalls implements Interceptor {
     }
 
     /** The reply to a write whose keyspace is missing from the shard map. */
-    private final class Unrouted extends Delegated {
+    private final class Unrouted extends ForwardingReply {
+      Unrouted() {
+        super(reply);
+      }
+
       @Override
       public void failed(KvException failure) {
         if (isStampRejected(failure)) {
@@ -219,8 +193,8 @@ public final class EventualCalls implements Interceptor {
       if (!isRestamped && copies.get() == 1) {
         isRestamped = true;
         // A batch has already stored the keys that had no newer write.
-        earlier =
-            RequestType.of(request) == RequestType.BATCH ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+        reply =
+            RequestType.of(request) == RequestType.BATCH ? reply.after(Outcome.IN_DOUBT) : reply;
         send();
       } else {
         reply.answered(
@@ -237,7 +211,7 @@ public final class EventualCalls implements Interceptor {
         stamps.reset();
         afterRefresh();
       } else {
-        reply.failed(Outcomes.after(earlier, failure));
+        reply.failed(failure);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.routing;
 
+import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Pending;
@@ -17,20 +18,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends an idempotent call to one node after another until one responds. The next node is tried
- * when the previous one fails or has not responded within {@link #DELAY}. Earlier attempts stay
- * open, so a slow node can still win.
- *
- * <p>Attempts bypass the circuit breakers, because a node that has lost its quorum fails calls to
- * Raft shards but can still serve these calls.
+ * Sends an idempotent call to one target after another until one responds. The next target is tried
+ * when the previous one fails or is slow. Earlier attempts stay open, so a slow target can still
+ * win. The call fails only when every attempt has failed.
  */
-public final class Race implements Pending {
+public abstract class Race implements Pending {
   static final Duration DELAY = Duration.ofMillis(400);
 
-  private final List<Node> nodes;
+  private final int targets;
+  private final Duration delay;
   private final Scheduler scheduler;
-  private final RequestContext context;
-  private final Request request;
   private final Reply reply;
 
   // Guarded by this.
@@ -41,45 +38,65 @@ public final class Race implements Pending {
   private boolean stopped;
   private boolean ended;
 
-  private Race(
-      List<Node> nodes, Scheduler scheduler, RequestContext context, Request request, Reply reply) {
-    this.nodes = nodes;
+  /** A target is slow after {@code delay}. {@link Reply#sent} is called for each attempt. */
+  protected Race(int targets, Duration delay, Scheduler scheduler, Reply reply) {
+    this.targets = targets;
+    this.delay = delay;
     this.scheduler = scheduler;
-    this.context = context;
-    this.request = request;
     this.reply = reply;
   }
 
-  /** Starts a race over one or more nodes. Calls {@link Reply#sent} for each attempt. */
-  public static Pending start(
+  /**
+   * Starts a race over one or more nodes. It bypasses their circuit breakers, because a node that
+   * has lost its quorum fails calls to Raft shards but can still serve other calls.
+   */
+  public static Pending over(
       List<Node> nodes, Scheduler scheduler, RequestContext context, Request request, Reply reply) {
-    Race race = new Race(nodes, scheduler, context, request, reply);
-    race.tryNode(0);
-    return race;
+    return new Race(nodes.size(), DELAY, scheduler, reply) {
+      @Override
+      protected Pending send(int index, boolean isPreviousSlow, Reply attempt) {
+        if (isPreviousSlow) {
+          nodes.get(index - 1).avoid();
+        }
+        return nodes.get(index).callBypassingBreaker(context, request, attempt);
+      }
+
+      @Override
+      protected boolean triesNextAfter(ErrorCode code) {
+        return code.isRetryable() || code == ErrorCode.NO_SPACE;
+      }
+    }.start();
   }
 
-  private void tryNode(int index) {
+  protected abstract Pending send(int index, boolean isPreviousSlow, Reply attempt);
+
+  protected boolean triesNextAfter(ErrorCode code) {
+    return false;
+  }
+
+  /** Called with the target whose response completes the call. */
+  protected void won(int index) {}
+
+  public final Pending start() {
+    tryTarget(0, false);
+    return this;
+  }
+
+  private void tryTarget(int index, boolean isPreviousSlow) {
     Attempt attempt;
     synchronized (this) {
-      if (stopped || index != attempts.size() || index == nodes.size()) {
+      if (stopped || index != attempts.size() || index == targets) {
         return;
       }
       attempt = new Attempt(index);
       attempts.add(attempt);
       open++;
       stopTimer();
-      if (index + 1 < nodes.size()) {
-        timer =
-            scheduler.schedule(
-                () -> {
-                  nodes.get(index).avoid();
-                  tryNode(index + 1);
-                },
-                DELAY);
+      if (index + 1 < targets) {
+        timer = scheduler.schedule(() -> tryTarget(index + 1, true), delay);
       }
     }
-    attempt.attach(
-        attempt.nextStage(), nodes.get(index).callBypassingBreaker(context, request, attempt));
+    attempt.attach(attempt.nextStage(), send(index, isPreviousSlow, attempt));
   }
 
   private void stopTimer() {
@@ -122,6 +139,7 @@ public final class Race implements Pending {
     public void answered(Response response) {
       nextStage();
       if (end()) {
+        won(index);
         Race.this.cancel();
         reply.answered(response);
       }
@@ -130,17 +148,16 @@ public final class Race implements Pending {
     @Override
     public void failed(KvException cause) {
       nextStage();
-      boolean isFinal = !cause.code().isRetryable() && cause.code() != ErrorCode.NO_SPACE;
       KvException result;
       synchronized (Race.this) {
         open--;
         failure = Outcomes.stronger(failure, cause);
-        stopped |= isFinal;
-        boolean isOver = open == 0 && (stopped || attempts.size() == nodes.size());
+        stopped |= !triesNextAfter(cause.code());
+        boolean isOver = open == 0 && (stopped || attempts.size() == targets);
         result = isOver ? failure : null;
       }
       if (result == null) {
-        tryNode(index + 1);
+        tryTarget(index + 1, false);
       } else if (end()) {
         Race.this.cancel();
         reply.failed(result);

@@ -3,7 +3,6 @@ package dev.quoin.kv.client.routing;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
@@ -143,20 +142,15 @@ public final class Router implements Interceptor {
     return node.call(
         context.withRoute(0, tokens.of(request)),
         request,
-        isUnknownKeyspace ? new RefreshOnSuccess(reply) : reply);
+        isUnknownKeyspace
+            ? reply.onResponse(response -> refreshAndAnswer(response, reply))
+            : reply);
   }
 
   /** Refreshes the map, which must be stale, if a call to a keyspace missing from it succeeds. */
-  private final class RefreshOnSuccess extends ForwardingReply {
-    RefreshOnSuccess(Reply reply) {
-      super(reply);
-    }
-
-    @Override
-    public void answered(Response response) {
-      maps.refresh(null);
-      super.answered(response);
-    }
+  private void refreshAndAnswer(Response response, Reply reply) {
+    maps.refresh(null);
+    reply.answered(response);
   }
 
   /** A call to one group, which follows redirects until a node serves it. */

@@ -170,7 +170,7 @@ public final class ShardMaps {
   private void fetch(Node node) {
     List<Node> all = nodes.ranked(List.of(node));
     long timeoutNanos = TIMEOUT.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
-    Race.start(
+    Race.over(
         all,
         platform.scheduler(),
         // Sending any stamp makes the node include the current time of the eventual pools.
