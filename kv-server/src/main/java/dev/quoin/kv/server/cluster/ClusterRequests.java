@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.core.operation.Operation;
@@ -113,23 +114,46 @@ public final class ClusterRequests implements RequestService {
     boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
     if (type == RequestType.MANY) {
       many(routing, (Request.Many) request, receiver);
-      return;
+    } else if (!isPutOrDelete || !writeDirectly(routing, request, receiver)) {
+      route(routing, request, receiver);
     }
-    Answer moved = cutovers.redirect(routing, request);
-    if (moved != null) {
-      receiver.answer(moved);
-    } else if (cutovers.isBehind(routing, request)) {
+  }
+
+  private boolean writeDirectly(
+      RoutingContext routing, Request write, DirectWrite.Receiver receiver) {
+    KeyspaceRoute keyspace = routing.map().keyspaces().get(write.keyspace());
+    if (keyspace == null || cutovers.redirect(routing, write) != null) {
+      return false;
+    }
+    Bytes key = Objects.requireNonNull(write.key());
+    Shard shard = shards.directTarget(routing, routing.map().shard(keyspace, key));
+    if (shard == null) {
+      return false;
+    }
+    Operation operation = Operation.step(keyspace, write);
+    shards.checkFeatures(write);
+    shards.checkQuota(keyspace, write, operation);
+    DirectWrite direct = new DirectWrite(this, routing, shard.group(), write, receiver);
+    return shard.trySubmit(routing.submission(operation), routing.deadlineNanos(), direct);
+  }
+
+  /** The general path, on which a request waits, is forwarded or redirected, and crosses splits. */
+  void route(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+    try {
       receiver.await(
-          barrier
-              .pass(routing.deadlineNanos())
-              .thenCompose(current -> answerAcrossSplits(routing.withMap(shards.map()), request)));
-    } else if (!isPutOrDelete || !DirectWrite.start(shards, routing, request, receiver)) {
-      receiver.await(answerAcrossSplits(routing, request));
+          cutovers.isBehind(routing, request)
+              ? barrier
+                  .pass(routing.deadlineNanos())
+                  .thenCompose(
+                      current -> answerAcrossSplits(routing.withMap(shards.map()), request))
+              : answerAcrossSplits(routing, request));
+    } catch (KvException e) {
+      receiver.fail(e);
     }
   }
 
   private CompletableFuture<Answer> answerAcrossSplits(RoutingContext routing, Request request) {
-    return cutovers.route(routing, request, now -> answer(now, request));
+    return cutovers.across(routing, now -> answer(now, request));
   }
 
   /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
@@ -164,6 +188,10 @@ public final class ClusterRequests implements RequestService {
   }
 
   private CompletableFuture<Answer> answer(RoutingContext routing, Request request) {
+    Answer moved = cutovers.redirect(routing, request);
+    if (moved != null) {
+      return CompletableFuture.completedFuture(moved);
+    }
     RequestType type = RequestType.of(request);
     // Watches and transactions look up unknown keyspaces themselves.
     if (type != RequestType.WATCH
@@ -261,11 +289,11 @@ public final class ClusterRequests implements RequestService {
     // A client that gets UNSUPPORTED falls back to counter-based fencing tokens, which are smaller.
     // A stale copy of the catalog must not cause that.
     return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
-        ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> route(routing, transact))
-        : route(routing, transact);
+        ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> submit(routing, transact))
+        : submit(routing, transact);
   }
 
-  private CompletableFuture<Answer> route(RoutingContext routing, Request.Transact transact) {
+  private CompletableFuture<Answer> submit(RoutingContext routing, Request.Transact transact) {
     shards.checkFeatures(transact);
     TransactionPlan.keyspaces(transact)
         .forEach(name -> shards.checkOrdered(routing.keyspace(name), "transactions"));

@@ -74,19 +74,6 @@ record Cutovers(Cluster cluster) {
         && routing.seen().index(group) == 0;
   }
 
-  /** Like {@link #across}, for a whole request, whose client is redirected if it has a map. */
-  CompletableFuture<Answer> route(
-      RoutingContext routing,
-      Request request,
-      Function<RoutingContext, CompletableFuture<Answer>> attempt) {
-    return across(
-        routing,
-        now -> {
-          Answer moved = redirect(now, request);
-          return moved == null ? attempt.apply(now) : CompletableFuture.completedFuture(moved);
-        });
-  }
-
   /** Makes an attempt, and another with the new map if the parents have rejected it. */
   CompletableFuture<Answer> across(
       RoutingContext routing, Function<RoutingContext, CompletableFuture<Answer>> attempt) {

@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -74,6 +75,7 @@ final class RangeDeletions {
         || continuing.compareAndSet(session, RequestContext.NO_SESSION)) {
       return CompletableFuture.completedFuture(null);
     }
+    SessionWindow.checkSequence(routing.context());
     Command empty =
         new DeleteRangeOperation(routing.keyspace(delete.keyspace()).number(), NO_KEYS, 1);
     return writeAll(routing.withSequence(CHECK_SEQUENCE), targets, delete, empty)

@@ -11,7 +11,6 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.Command;
@@ -133,19 +132,16 @@ final class Shards {
         : write(routing, shard, request, command);
   }
 
-  /**
-   * Calls {@link Shard#trySubmit}, unless the write needs the general path: because it is traced or
-   * stamped, or because this node must retry it if its outcome is in doubt.
-   */
-  boolean trySubmit(
-      RoutingContext routing, ShardMap.Shard location, Command write, Completion completion) {
+  /** Returns the shard if a {@link DirectWrite} may use it, or else null. */
+  @Nullable Shard directTarget(RoutingContext routing, ShardMap.Shard location) {
     RequestContext context = routing.context();
-    return context.trace() == null
-        && context.stamp() == RequestContext.NO_STAMP
-        && (context.session() == RequestContext.NO_SESSION || shouldRedirect(routing))
-        && cluster
-            .shard(location.group())
-            .trySubmit(routing.submission(write), context.deadlineNanos(), completion);
+    Shard shard = cluster.shard(location.group());
+    // This node must retry a write in a session that is in doubt, unless the client routes it.
+    boolean isDirect =
+        context.trace() == null
+            && context.stamp() == RequestContext.NO_STAMP
+            && (context.session() == RequestContext.NO_SESSION || shouldRedirect(routing));
+    return isDirect && !shard.isEventual() && cluster.node().equals(shard.leader()) ? shard : null;
   }
 
   /** Executes a command, forwarding it to the leader if necessary. */

@@ -1,7 +1,7 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Failure;
@@ -12,6 +12,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -57,11 +58,8 @@ record SplitLeases(Cluster cluster, Cutovers cutovers) {
                     answer.seen()))
         .exceptionally(
             failure -> {
-              KvException why = Failure.of(failure);
-              throw KvException.inDoubt(
-                  why.code(),
-                  "the lease was not renewed in all of its shards: " + why.getMessage(),
-                  why);
+              // The transaction has committed, so the lease is renewed in at least one shard.
+              throw Outcomes.after(Outcome.IN_DOUBT, Failure.of(failure));
             });
   }
 

@@ -351,6 +351,18 @@ class ClusterRequestsTest {
     assertThat(world.refusal(second, delete).code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
   }
 
+  @Test
+  void aRangeDeletionWithAnInvalidSequenceAcknowledgesNothing() {
+    fill("default", 50);
+    Request delete = new Request.DeleteRange("default", KeyRange.all());
+    world.call(new Request.OpenSession(7));
+
+    assertThat(world.refusal(World.PLAIN.withSession(7, 1, 5), delete).code())
+        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(world.call(World.PLAIN.withSession(7, 1, 0), delete))
+        .isEqualTo(new Response.Removed(50, false));
+  }
+
   private void evictSessionsOfOneShard() {
     world
         .shardOf("default", "a")

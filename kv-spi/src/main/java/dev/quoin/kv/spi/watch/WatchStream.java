@@ -36,7 +36,6 @@ public final class WatchStream {
 
   private final Teller teller;
   private final SerialTask pollTask = new SerialTask(this::poll);
-  private WatchToken token;
   private WatchPoll next;
   private boolean started;
   private volatile boolean polling;
@@ -51,7 +50,7 @@ public final class WatchStream {
     this.node = node;
     this.caller = caller;
     this.teller = teller;
-    this.token = WatchToken.decode(request.token());
+    WatchToken token = WatchToken.decode(request.token());
     // The first poll returns at once, to confirm the watch and give the client its token.
     Request.Watch first =
         new Request.Watch(
@@ -96,8 +95,8 @@ public final class WatchStream {
     @Override
     public void answer(Response response, boolean last) {
       Response.Changes changes = (Response.Changes) response;
-      WatchToken before = token;
-      token = before.after(changes);
+      WatchToken before = WatchToken.decode(next.request().token());
+      WatchToken token = before.after(changes);
       next = next.from(token.encode());
       started = true;
       teller.tell(ToldChanges.of(before, changes), token.text());

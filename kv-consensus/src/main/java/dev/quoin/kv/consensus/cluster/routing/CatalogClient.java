@@ -18,8 +18,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,10 +87,10 @@ public final class CatalogClient {
                   .formatted(Feature.ELASTIC_POOLS.level())));
     }
     Bytes encoded = command.encode();
-    LongFunction<CompletableFuture<CatalogResult>> attempt =
+    RetryQueue.Sender<CatalogResult> attempt =
         command instanceof CatalogCommand.CreateKeyspace create
             ? creationAttempt(create, encoded, deadlineNanos)
-            : waitedNanos -> attempt(encoded, deadlineNanos);
+            : (waitedNanos, earlier) -> attempt(encoded, deadlineNanos);
     return retries
         .run(
             new RetryQueue.Task<>(
@@ -104,21 +102,14 @@ public final class CatalogClient {
   }
 
   /** Returns a retryable attempt that detects whether an earlier attempt created the keyspace. */
-  private LongFunction<CompletableFuture<CatalogResult>> creationAttempt(
+  private RetryQueue.Sender<CatalogResult> creationAttempt(
       CatalogCommand.CreateKeyspace create, Bytes encoded, long deadlineNanos) {
     int lastBefore = view.state().lastKeyspace();
-    AtomicBoolean inDoubt = new AtomicBoolean();
-    return waitedNanos ->
+    return (waitedNanos, earlier) ->
         attempt(encoded, retries.attemptDeadline(waitedNanos, deadlineNanos))
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null && Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {
-                    inDoubt.set(true);
-                  }
-                })
             .thenCompose(
                 result ->
-                    inDoubt.get() && result instanceof CatalogResult.Refused
+                    earlier != Outcome.NOT_APPLIED && result instanceof CatalogResult.Refused
                         ? leaderState(deadlineNanos)
                             .thenApply(state -> earlierCreation(create, lastBefore, state, result))
                         : CompletableFuture.completedFuture(result));

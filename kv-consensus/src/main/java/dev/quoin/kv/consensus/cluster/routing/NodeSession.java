@@ -2,10 +2,16 @@ package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.retry.SequenceWindow;
 import dev.quoin.kv.spi.runtime.RandomSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,62 +22,106 @@ import org.jspecify.annotations.Nullable;
  * <p>If the group rejects the session or its window is full, writes are forwarded without it.
  */
 final class NodeSession {
+  /** Sends a command to the leader once. */
+  interface Leader {
+    CompletableFuture<Applied> send(Submission submission);
+  }
+
+  private record Open(long number, SequenceWindow window) {}
+
   private final RandomSource random;
-
-  /** The session id, or {@link Submission#NO_SESSION} while no session is open. */
-  private long number = Submission.NO_SESSION;
-
-  private boolean isOpening;
-  private SequenceWindow window = new SequenceWindow();
+  private final AtomicReference<@Nullable Open> open = new AtomicReference<>();
+  private final AtomicBoolean isOpening = new AtomicBoolean();
 
   NodeSession(RandomSource random) {
     this.random = random;
   }
 
-  /**
-   * Returns the command that opens a new session, or null if one is open. The caller sends it at
-   * most once, and then calls {@link #opened}.
-   *
-   * @throws KvException UNAVAILABLE while another write is opening the session
-   */
-  synchronized Command.@Nullable RegisterSession registration() {
-    if (isOpening) {
-      throw KvException.notApplied(
-          ErrorCode.UNAVAILABLE, "the leader has not opened this node's session yet");
+  /** Opens a session unless one is open. Each registration has a new number and is sent once. */
+  private CompletableFuture<?> ensureOpen(Leader leader) {
+    if (open.get() != null) {
+      return CompletableFuture.completedFuture(null);
+    } else if (!isOpening.compareAndSet(false, true)) {
+      return Failure.unavailable("the leader has not opened this node's session yet");
     }
-    isOpening = number == Submission.NO_SESSION;
-    return isOpening ? new Command.RegisterSession(random.nextLong() | 1) : null;
+    long number = random.nextLong() | 1;
+    return CompletableFuture.completedFuture(Submission.of(new Command.RegisterSession(number)))
+        .thenCompose(leader::send)
+        .handle(
+            (applied, failure) -> {
+              if (applied != null && applied.result() instanceof Result.Done) {
+                open.compareAndSet(null, new Open(number, new SequenceWindow()));
+              }
+              isOpening.set(false);
+              KvException why = failure == null ? null : Failure.of(failure);
+              if (why != null && RetryQueue.isUnavailable(why)) {
+                // Even if the registration is in doubt, the write has not been sent.
+                throw KvException.notApplied(
+                    ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
+              }
+              // A group that has no room for another session may still accept the write.
+              return null;
+            });
   }
 
-  /** Ends a {@link #registration} with the session's id, or with NO_SESSION if it failed. */
-  synchronized void opened(long session) {
-    isOpening = false;
-    number = session;
-    window = new SequenceWindow();
-  }
+  /** The attempts of one write, of which one runs at a time. */
+  final class Write {
+    private final Command command;
 
-  /**
-   * Returns the write with the next sequence number, or unchanged if the session is unavailable.
-   * The caller must pass a sequenced write to {@link #end}.
-   */
-  synchronized Submission assignSequence(Submission write) {
-    long sequence = number == Submission.NO_SESSION ? 0 : window.take();
-    return sequence == 0
-        ? write
-        : new Submission(number, sequence, window.acknowledged(), write.command());
-  }
+    // The write keeps its sequence number in later attempts, even if this node becomes the leader.
+    private volatile @Nullable Open session;
+    private volatile long sequence;
 
-  /** Records that a write will not be retried, so that its result can be acknowledged. */
-  synchronized void end(Submission sent) {
-    if (sent.session() == number) {
-      window.end(sent.sequence());
+    Write(Command command) {
+      this.command = command;
     }
-  }
 
-  /** Records that the group has expired the session in which a write was sent. */
-  synchronized void expired(Submission sent) {
-    if (sent.session() == number) {
-      number = Submission.NO_SESSION;
+    /** Returns whether the write may be resent while it is in doubt. */
+    boolean isInSession() {
+      return session != null;
+    }
+
+    CompletableFuture<Applied> attempt(boolean leadsHere, Leader leader) {
+      return leadsHere || isInSession()
+          ? send(leader)
+          : ensureOpen(leader).thenCompose(done -> join(leader));
+    }
+
+    private CompletableFuture<Applied> join(Leader leader) {
+      Open current = open.get();
+      sequence = current == null ? 0 : current.window.take();
+      session = sequence == 0 ? null : current;
+      return send(leader);
+    }
+
+    private CompletableFuture<Applied> send(Leader leader) {
+      Open joined = session;
+      return joined == null
+          ? leader.send(Submission.of(command))
+          : leader
+              .send(new Submission(joined.number, sequence, joined.window.acknowledged(), command))
+              .thenApply(this::checkSession);
+    }
+
+    private Applied checkSession(Applied applied) {
+      if (applied.result() instanceof Result.Refused refused
+          && refused.code() == ErrorCode.SESSION_EXPIRED) {
+        open.compareAndSet(session, null);
+        // Outside a session, the write is retried only if none of its attempts is in doubt.
+        session = null;
+        throw KvException.notApplied(
+            ErrorCode.UNAVAILABLE,
+            "the node's session expired before the leader confirmed the write");
+      }
+      return applied;
+    }
+
+    /** Releases the sequence number. Must be called after the last attempt. */
+    void end() {
+      Open joined = session;
+      if (joined != null) {
+        joined.window.end(sequence);
+      }
     }
   }
 }

@@ -14,7 +14,6 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +28,14 @@ public final class RetryQueue implements AutoCloseable {
    */
   private static final long MAX_MARGIN_NANOS = 200_000_000;
 
+  /** Makes one attempt, given the previous one's duration and the outcome of all earlier ones. */
+  interface Sender<T> {
+    CompletableFuture<T> send(long waitedNanos, Outcome earlier);
+  }
+
   /**
    * A request to retry.
    *
-   * @param attempt makes one attempt, given how many nanoseconds the previous one took, or 0
    * @param isRepeatable returns whether the request may be retried while it is in doubt, as a read
    *     or a write in a session may
    * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
@@ -40,15 +43,12 @@ public final class RetryQueue implements AutoCloseable {
    *     a split has replaced the group
    */
   record Task<T>(
-      LongFunction<CompletableFuture<T>> attempt,
+      Sender<T> sender,
       BooleanSupplier isRepeatable,
       Supplier<@Nullable KvException> obstacle,
       BooleanSupplier isMisrouted) {
-    Task(
-        LongFunction<CompletableFuture<T>> attempt,
-        boolean isRepeatable,
-        Supplier<@Nullable KvException> obstacle) {
-      this(attempt, () -> isRepeatable, obstacle, () -> false);
+    Task(Sender<T> sender, boolean isRepeatable, Supplier<@Nullable KvException> obstacle) {
+      this(sender, () -> isRepeatable, obstacle, () -> false);
     }
   }
 
@@ -178,21 +178,16 @@ public final class RetryQueue implements AutoCloseable {
       this.endNanos = deadlineNanos - Math.min((deadlineNanos - now) / 8, MAX_MARGIN_NANOS);
     }
 
-    @SuppressWarnings(
-        "FutureReturnValueIgnored") // Failures are reported through the attempt's own future.
     void start() {
       if (future.isDone()) {
         return;
       }
       startedNanos = clock.nanos();
-      CompletableFuture<T> result;
       try {
-        result = task.attempt().apply(waitedNanos);
+        var unused = task.sender().send(waitedNanos, earlier).whenComplete(this::onComplete);
       } catch (KvException e) {
         onComplete(null, e);
-        return;
       }
-      result.whenComplete(this::onComplete);
     }
 
     private void onComplete(@Nullable T result, @Nullable Throwable failure) {

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -120,18 +119,20 @@ public final class RoutedShard implements Shard {
     boolean isRepeatable = isRepeatable(submission);
     if (isRepeatable || localOnly || submission.command() instanceof Command.RegisterSession) {
       return retry(
-          waited -> submitOnce(submission, isRepeatable, waited, deadlineNanos),
+          (waited, earlier) -> submitOnce(submission, isRepeatable, waited, deadlineNanos),
           () -> isRepeatable,
           deadlineNanos);
     }
-    SessionlessWrite write =
-        new SessionlessWrite(
-            submission,
-            session,
-            (sent, waited) -> submitOnce(sent, !sent.equals(submission), waited, deadlineNanos));
+    NodeSession.Write write = session.new Write(submission.command());
     // Each attempt chooses again, because this node may hand over its leadership in between.
     // The copy keeps a cancellation from skipping the callback.
-    return retry(waited -> write.attempt(leadsHere(), waited), write::isInSession, deadlineNanos)
+    return retry(
+            (waited, earlier) ->
+                write.attempt(
+                    leadsHere(),
+                    sent -> submitOnce(sent, !sent.equals(submission), waited, deadlineNanos)),
+            write::isInSession,
+            deadlineNanos)
         .whenComplete((applied, failure) -> write.end())
         .copy();
   }
@@ -148,9 +149,7 @@ public final class RoutedShard implements Shard {
 
   /** Runs an attempt until the group is available. Only a repeatable one is retried in doubt. */
   private <T> CompletableFuture<T> retry(
-      LongFunction<CompletableFuture<T>> attempt,
-      BooleanSupplier isRepeatable,
-      long deadlineNanos) {
+      RetryQueue.Sender<T> attempt, BooleanSupplier isRepeatable, long deadlineNanos) {
     return context.retries.run(
         new RetryQueue.Task<>(
             attempt, isRepeatable, () -> context.quorums.noQuorumError(group), isMisrouted),
@@ -221,7 +220,7 @@ public final class RoutedShard implements Shard {
       return readOnce(query, consistency, seen, 0, deadlineNanos);
     }
     return retry(
-        waited -> readOnce(query, consistency, seen, waited, deadlineNanos),
+        (waited, earlier) -> readOnce(query, consistency, seen, waited, deadlineNanos),
         () -> true,
         deadlineNanos);
   }

@@ -30,7 +30,7 @@ class RetryQueueTest {
   private CompletableFuture<String> run(int deadlineMillis) {
     return attempts.run(
         new RetryQueue.Task<>(
-            waitedNanos -> {
+            (waitedNanos, earlier) -> {
               timeout =
                   Duration.ofNanos(
                       attempts.attemptDeadline(
@@ -99,7 +99,7 @@ class RetryQueueTest {
             CompletableFuture.completedFuture(new Applied(1, expired)));
     CompletableFuture<Applied> call =
         attempts.run(
-            new RetryQueue.Task<>(waitedNanos -> results.get(tries++), true, () -> null),
+            new RetryQueue.Task<>((waitedNanos, earlier) -> results.get(tries++), true, () -> null),
             attempts.deadlineAfter(Duration.ofSeconds(1)));
     attempts.tick();
     return call;
