@@ -5,6 +5,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -60,14 +61,10 @@ final class RangeRemoval extends StagedCall implements Reply {
 
   @Override
   public void failed(KvException failure) {
-    reply.failed(
-        removed.get() == 0
-            ? failure
-            : new KvException(
-                failure.code(),
-                Outcome.PARTIAL,
-                "range deletion in keyspace %s failed after removing %s entries: %s"
-                    .formatted(request.keyspace(), removed.get(), failure.getMessage()),
-                failure));
+    String text =
+        "range deletion in keyspace %s failed after removing %s entries: %s"
+            .formatted(request.keyspace(), removed.get(), failure.getMessage());
+    KvException step = new KvException(failure.code(), failure.outcome(), text, failure);
+    reply.failed(removed.get() == 0 ? failure : Outcomes.after(Outcome.PARTIAL, step));
   }
 }
