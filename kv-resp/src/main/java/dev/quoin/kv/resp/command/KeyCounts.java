@@ -1,14 +1,12 @@
 package dev.quoin.kv.resp.command;
 
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.resp.codec.RespVersion;
+import dev.quoin.kv.resp.codec.UnaryResponder;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.spi.transport.Responder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +59,7 @@ public final class KeyCounts {
   }
 
   /** One background count, made as the user who started it. It outlives the connection. */
-  private final class Count implements Responder {
+  private final class Count implements UnaryResponder {
     private final CompletableFuture<Long> reported = new CompletableFuture<>();
     private final long beganNanos = platform.clock().nanos();
     private final RequestHandler node;
@@ -120,11 +118,6 @@ public final class KeyCounts {
       }
     }
 
-    @Override
-    public void fail(KvException failure) {
-      answer(Response.Failed.of(failure), true);
-    }
-
     private void end(int validityFactor) {
       long now = platform.clock().nanos();
       validUntilNanos = now + validityFactor * (now - beganNanos);
@@ -137,28 +130,8 @@ public final class KeyCounts {
     }
 
     @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void onReady(Runnable task) {
-      // Always ready, so there is no transition to report.
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-
-    @Override
     public String client() {
       return client;
-    }
-
-    @Override
-    public String wire() {
-      return RespVersion.PROTOCOL;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.rewrite;
 
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.UnaryResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -66,7 +66,7 @@ final class RewriteGroup implements Step.Call {
   }
 
   /** The responder for one rewrite. The last one to complete completes the group. */
-  private final class Part implements Responder {
+  private final class Part implements UnaryResponder {
     private final int index;
     private final AtomicInteger left;
     private final Responder all;
@@ -86,21 +86,6 @@ final class RewriteGroup implements Step.Call {
     }
 
     @Override
-    public void fail(KvException failure) {
-      answer(Response.Failed.of(failure), true);
-    }
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void onReady(Runnable task) {
-      // Always ready, so there is no transition to report.
-    }
-
-    @Override
     public boolean isCancelled() {
       return all.isCancelled();
     }
@@ -108,11 +93,6 @@ final class RewriteGroup implements Step.Call {
     @Override
     public String client() {
       return all.client();
-    }
-
-    @Override
-    public String wire() {
-      return all.wire();
     }
 
     @Override

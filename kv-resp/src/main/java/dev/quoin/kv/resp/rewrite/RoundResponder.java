@@ -1,10 +1,8 @@
 package dev.quoin.kv.resp.rewrite;
 
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.resp.codec.RespVersion;
+import dev.quoin.kv.resp.codec.UnaryResponder;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
-import dev.quoin.kv.spi.transport.Responder;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The responder for one request of a {@link RewriteRound}. The round picks up a synchronous
  * response in its own loop rather than through a callback, which would grow the stack.
  */
-final class RoundResponder implements Responder {
+final class RoundResponder implements UnaryResponder {
   /** Marks that the round has stopped polling and expects a callback. */
   private static final Object ASYNC = new Object();
 
@@ -36,26 +34,6 @@ final class RoundResponder implements Responder {
   }
 
   @Override
-  public void fail(KvException failure) {
-    answer(Response.Failed.of(failure), true);
-  }
-
-  @Override
-  public boolean isReady() {
-    return true;
-  }
-
-  @Override
-  public void onReady(Runnable task) {
-    // Always ready, so there is no transition to report.
-  }
-
-  @Override
-  public boolean isCancelled() {
-    return false;
-  }
-
-  @Override
   public String client() {
     return round.client();
   }
@@ -63,11 +41,6 @@ final class RoundResponder implements Responder {
   @Override
   public boolean isSheddable() {
     return false;
-  }
-
-  @Override
-  public String wire() {
-    return RespVersion.PROTOCOL;
   }
 
   @Override
