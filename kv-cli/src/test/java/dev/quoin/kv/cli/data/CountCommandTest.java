@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CountCommandTest {
   @Test
-  void countsInPagesAfterATimeout(@TempDir Path data) {
+  void countsMoreKeysThanOneTimeoutAllows(@TempDir Path data) {
     Thread caller = Thread.currentThread();
     AtomicLong now = new AtomicLong();
     // Each deadline check takes a millisecond.
@@ -51,6 +51,8 @@ final class CountCommandTest {
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
       assertThat(CountCommand.count(limited, KeyRange.all())).isEqualTo(5000);
+      KeyRange part = KeyRange.prefix(Bytes.utf8("k".repeat(200) + 2));
+      assertThat(CountCommand.count(limited, part)).isEqualTo(1111);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

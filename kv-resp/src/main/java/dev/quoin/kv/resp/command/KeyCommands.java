@@ -3,7 +3,6 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -16,6 +15,7 @@ import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
@@ -97,19 +97,7 @@ final class KeyCommands {
   }
 
   private static Step dbsize(RespArguments arguments, RespSession session) {
-    Step.Call atOnce = counted(new Request.Count(session.keyspace(), KeyRange.all()));
-    PagedCount inPages = PagedCount.of(session.keyspace());
-    return new RespCall<>(
-        atOnce.request(),
-        Response.class,
-        (response, out) ->
-            mayHaveTimedOut(response) ? count(inPages) : atOnce.onResponse(response, out));
-  }
-
-  /** A cluster reports a shard that responds too late as unavailable. */
-  private static boolean mayHaveTimedOut(Response response) {
-    return response instanceof Response.Failed failed
-        && (failed.code() == ErrorCode.DEADLINE_EXCEEDED || failed.code() == ErrorCode.UNAVAILABLE);
+    return count(PagedCount.of(session.keyspace()));
   }
 
   private static Step count(PagedCount progress) {

@@ -78,7 +78,7 @@ final class KeyCountsTest {
   }
 
   @Test
-  void dbsizeCountsInPagesAfterATimeout() {
+  void dbsizeCountsInPages() {
     assertThat(client.ask("DBSIZE\r\n")).isEqualTo(":2000\r\n");
     failing = true;
     assertThat(client.ask("DBSIZE\r\n")).startsWith("-TIMEOUT");
