@@ -202,7 +202,8 @@ public interface Keyspace {
    *
    * <p>The operation is not atomic as a whole: a large range is deleted in several steps. If a step
    * fails after earlier ones have deleted entries, the outcome is {@link Outcome#PARTIAL}; repeat
-   * the call to delete the rest.
+   * the call to delete the rest. The {@link #timeout} covers all steps, so use {@link #withTimeout}
+   * for a large range.
    */
   long deleteRange(KeyRange range);
 
@@ -226,7 +227,11 @@ public interface Keyspace {
    */
   Page scan(Scan scan);
 
-  /** Returns the number of entries in a range. Takes time proportional to that number. */
+  /**
+   * Returns the number of entries in a range. Takes time proportional to that number, so use {@link
+   * #withTimeout} for a large range, or count with a {@link ScanIterator}, whose timeout applies to
+   * each page.
+   */
   long count(KeyRange range);
 
   /** Watches a range for changes from now on; see {@link #watch(KeyRange, WatchOptions)}. */

@@ -16,11 +16,13 @@ import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.spi.internal.range.PagedCount;
+import dev.quoin.kv.spi.internal.range.RangeDeletion;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -203,21 +205,30 @@ final class KeyCommands {
   }
 
   private static Step flush(List<String> keyspaces, RespSession session) {
-    List<Request> removals =
-        keyspaces.stream()
-            .<Request>map(name -> new Request.DeleteRange(name, KeyRange.all()))
-            .toList();
-    return ifAllowed(removals, session, flush(removals, 0));
+    List<Request.DeleteRange> removals =
+        keyspaces.stream().map(name -> new Request.DeleteRange(name, KeyRange.all())).toList();
+    return ifAllowed(List.copyOf(removals), session, flush(removals.iterator(), 0));
   }
 
-  /** Empties the keyspaces from index {@code at} onward. Other clients can write meanwhile. */
-  private static Step flush(List<Request> removals, int at) {
-    return at == removals.size()
-        ? (Step.Reply) RespWriter::ok
-        : new RespCall<>(
-            removals.get(at),
-            Response.Removed.class,
-            (removed, out) -> flush(removals, removed.more() ? at : at + 1));
+  /** Empties the remaining keyspaces. Other clients can write meanwhile. */
+  private static Step flush(Iterator<Request.DeleteRange> rest, long removed) {
+    return rest.hasNext()
+        ? flush(new RangeDeletion(rest.next(), removed), rest)
+        : (Step.Reply) RespWriter::ok;
+  }
+
+  private static Step flush(RangeDeletion current, Iterator<Request.DeleteRange> rest) {
+    return new RespCall<>(
+        current.request(),
+        Response.class,
+        (response, out) -> {
+          try {
+            current.answered(response);
+          } catch (KvException e) {
+            return RespErrors.reply(RespErrors.of(e));
+          }
+          return current.isComplete() ? flush(rest, current.removed()) : flush(current, rest);
+        });
   }
 
   private static Step exists(RespArguments arguments, RespSession session) {

@@ -18,13 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** INFO and DBSIZE on a database that is too large to count in one request. */
+/** INFO, DBSIZE and FLUSHDB on a database that is too large for one request. */
 final class KeyCountsTest {
   private final MemoryHandler store = new MemoryHandler();
   private final ManualScheduler scheduler = new ManualScheduler();
   private long now;
   private int pages;
   private boolean failing;
+  private int deletionsUntilFailure = Integer.MAX_VALUE;
   private final Clock clock =
       new Clock() {
         @Override
@@ -48,6 +49,7 @@ final class KeyCountsTest {
       pages++;
       now++;
     }
+    failing |= request instanceof Request.DeleteRange && deletionsUntilFailure-- == 0;
     if (request instanceof Request.GetShardMap) {
       responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no cluster"));
     } else if (failing || request instanceof Request.Count) {
@@ -75,6 +77,14 @@ final class KeyCountsTest {
       scheduler.runAll();
     }
     return client.hear();
+  }
+
+  @Test
+  void flushThatFailsHalfwayReportsWhatItDeleted() {
+    deletionsUntilFailure = 20;
+    assertThat(client.ask("FLUSHDB\r\n"))
+        .startsWith("-TIMEOUT")
+        .contains("after removing 20 entries", "(in doubt)");
   }
 
   @Test
