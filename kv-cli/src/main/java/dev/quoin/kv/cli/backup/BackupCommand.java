@@ -4,6 +4,7 @@ import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.BackupInfo;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Retention;
+import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.OutputFormat;
@@ -70,9 +71,12 @@ public final class BackupCommand {
 
     @Option(
         names = "--rate",
-        paramLabel = "MIB",
-        description = "Maximum read rate in MiB/s (default: 32, or unlimited with --data).")
-    @Nullable Integer rate;
+        paramLabel = "SIZE",
+        converter = RateConverter.class,
+        description =
+            "Maximum to read per second, in MiB or with a unit such as 50MB (default: 32, or"
+                + " unlimited with --data).")
+    @Nullable Long rate;
 
     Create(Terminal terminal) {
       super(terminal);
@@ -94,7 +98,7 @@ public final class BackupCommand {
         client.ping();
       }
       long defaultRate = opened.embedded() == null ? Backup.USUAL_RATE : Long.MAX_VALUE;
-      Backup backup = Backup.of(opened.kv()).rate(rate == null ? defaultRate : (long) rate << 20);
+      Backup backup = Backup.of(opened.kv()).rate(rate == null ? defaultRate : rate);
       try (Backups backups = open(to, terminal())) {
         BackupInfo created = (full ? backup.full() : backup).to(backups);
         printer()
@@ -282,12 +286,13 @@ public final class BackupCommand {
 
     @Option(
         names = "--log-days",
-        paramLabel = "N",
+        paramLabel = "TIME",
+        converter = DurationConverter.Days.class,
         defaultValue = "7",
         description =
-            "Keep the archived changes and backups needed to restore any point in the last N days"
-                + " (default: ${DEFAULT-VALUE}).")
-    int logDays = 7;
+            "Keep the archived changes and backups needed to restore any point in the last TIME,"
+                + " in days or with a unit such as 36h (default: ${DEFAULT-VALUE}).")
+    Duration log = Duration.ofDays(7);
 
     @Option(names = "--dry-run", description = "Show what would be deleted without deleting it.")
     boolean dryRun;
@@ -303,7 +308,7 @@ public final class BackupCommand {
             "no retention policy given; set at least one of --keep-last, --keep-days, --keep-weeks"
                 + " and --keep-months above 0");
       }
-      Retention retention = new Retention(last, days, weeks, months, Duration.ofDays(logDays));
+      Retention retention = new Retention(last, days, weeks, months, log);
       Backups.Pruned pruned = dryRun ? backups.prunable(retention) : backups.prune(retention);
       String action = dryRun ? "would remove" : "removed";
       pruned

@@ -41,4 +41,19 @@ public final class DurationConverter implements ITypeConverter<Duration> {
           : parse(text, "").toMillis() / 1e3;
     }
   }
+
+  /**
+   * Parses a duration in which a number without a unit means days. The command checks the range.
+   */
+  public static final class Days implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      Duration time = Units.duration(text, ChronoUnit.DAYS);
+      if (time == null) {
+        throw new TypeConversionException(
+            text + " (expected: a number of days, or a duration such as 48h)");
+      }
+      return time;
+    }
+  }
 }

@@ -1,11 +1,13 @@
 package dev.quoin.kv.cli.security;
 
+import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,10 +36,13 @@ public final class CertsCommand {
 
     @Option(
         names = "--days",
-        paramLabel = "N",
+        paramLabel = "TIME",
+        converter = DurationConverter.Days.class,
         defaultValue = "365",
-        description = "Validity period of the certificate in days (default: ${DEFAULT-VALUE}).")
-    int days = 365;
+        description =
+            "Validity period of the certificate in whole days, such as 90, 90d or 48h"
+                + " (default: ${DEFAULT-VALUE}).")
+    Duration validity = Duration.ofDays(365);
 
     @Option(
         names = "--force",
@@ -49,12 +54,16 @@ public final class CertsCommand {
     }
 
     final int issue(String name, List<String> hosts) throws IOException {
+      long days = validity.toDays();
+      if (!validity.equals(Duration.ofDays(days))) {
+        throw new UsageException("--days must be a whole number of days, such as 90d or 48h");
+      }
       if (days < 1 || days > CertificateAuthority.DAYS) {
         throw new UsageException(
             "--days: %s (expected: 1 to %s)".formatted(days, CertificateAuthority.DAYS));
       }
       CertificateAuthority authority = CertificateAuthority.in(directory);
-      authority.issue(name, hosts, days, force);
+      authority.issue(name, hosts, (int) days, force);
       terminal()
           .out()
           .printf(

@@ -56,6 +56,30 @@ final class BackupCommandsTest {
   }
 
   @Test
+  void ratesAndDaysAcceptUnits() throws IOException {
+    run(0, "put a 1 --data ~/store");
+    String create = "backup create --data ~/store --to ~/b --rate ";
+    run(0, create + "1");
+    assertThat(run(2, create + "0.5")).contains("524288 bytes per second");
+    assertThat(run(2, create + "900kB/s")).contains("900000 bytes per second");
+    assertThat(run(2, create + "fast")).contains("such as 50MB");
+
+    String prune = "backup prune --to ~/b --keep-last 1 --log-days=";
+    run(0, prune + "0");
+    run(0, prune + "36h");
+    assertThat(run(2, prune + "-2")).contains("log -2 days");
+    assertThat(run(2, prune + "long")).contains("such as 48h");
+    assertThat(run(2, "certs create --dir ~/c --days 36h")).contains("whole number of days");
+    assertThat(run(2, "certs create --dir ~/c --days 96000h")).contains("--days: 4000 ");
+
+    Path config = directory.resolve("c.conf");
+    Files.writeString(config, "quoin.backup { to = b, log.days = 100001h }");
+    run(0, "config --config ~/c.conf");
+    Files.writeString(config, "quoin.backup { to = b, log.days = 100001 }");
+    assertThat(run(2, "config --config ~/c.conf")).contains("0 to 100000 days");
+  }
+
+  @Test
   void damageIsNamedAndMistakesChangeNothing() throws IOException {
     run(0, "put a 1 --data ~/store");
     assertThat(run(1, "backup list --to ~/b")).contains("no backup");

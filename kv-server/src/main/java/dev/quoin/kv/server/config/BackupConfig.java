@@ -70,7 +70,7 @@ public record BackupConfig(
             keep.number("days", 0, MAX_KEPT),
             keep.number("weeks", 0, MAX_KEPT),
             keep.number("months", 0, MAX_KEPT),
-            Duration.ofDays(log.number("days", 0, MAX_KEPT)));
+            log.days("days", MAX_KEPT));
     BackupConfig config =
         new BackupConfig(
             platform -> Backups.target(to, environment, platform),

@@ -8,11 +8,13 @@ import com.typesafe.config.ConfigValue;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.LocatedSettings;
+import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -199,6 +201,15 @@ final class Settings {
     if (time.compareTo(min) < 0 || time.compareTo(max) > 0) {
       throw unexpected(
           name, "a duration from %s ms to %s ms".formatted(min.toMillis(), max.toMillis()));
+    }
+    return time;
+  }
+
+  /** Returns a duration of 0 to {@code max} days. A number without a unit means days. */
+  Duration days(String name, int max) {
+    Duration time = Units.duration(text(name), ChronoUnit.DAYS);
+    if (time == null || time.isNegative() || time.compareTo(Duration.ofDays(max)) > 0) {
+      throw unexpected(name, "0 to " + max + " days, such as 7 or 36h");
     }
     return time;
   }
