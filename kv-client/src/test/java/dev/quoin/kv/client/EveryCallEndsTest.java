@@ -287,7 +287,10 @@ class EveryCallEndsTest {
     assertThat(told).hasValueGreaterThan(2 * CALLS);
   }
 
-  /** A busy machine can delay any one call, so the test takes the best of up to five. */
+  /**
+   * A busy machine can delay any one call, so the test takes the best of up to five. {@code
+   * BulkheadTest} checks the worst case in virtual time.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void callsEndOnTimeWhileTheTransportThreadIsBlocked(boolean async) throws Exception {

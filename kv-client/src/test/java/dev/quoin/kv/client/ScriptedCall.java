@@ -41,6 +41,11 @@ public final class ScriptedCall implements Call {
             Duration.ofNanos(Math.max(0, context.remainingNanos(time.nanos()))));
   }
 
+  /** Keeps the transport from timing out this call, as a blocked I/O thread would. */
+  public void neverTimeOut() {
+    timer.cancel();
+  }
+
   public void answer(Response response) {
     if (leave()) {
       listener.answered(response, true);

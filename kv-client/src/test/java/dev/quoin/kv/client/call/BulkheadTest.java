@@ -11,6 +11,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.RetryOptions;
+import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,32 @@ class BulkheadTest {
     }
     world.pass(10);
     return reads;
+  }
+
+  /** Covers every position of a deadline between the periodic checks, in virtual time. */
+  @Test
+  void everyCallEndsAtMost200MillisecondsLateIfTheTransportIsBlocked() {
+    world.node.behaviour = ScriptedCall::neverTimeOut;
+    List<CompletableFuture<Duration>> lateness = new ArrayList<>();
+    for (int millis = 50; millis < 550; millis++) {
+      Duration timeout = Duration.ofMillis(millis);
+      long deadline = world.time.nanos() + timeout.toNanos();
+      lateness.add(
+          world
+              .within(timeout)
+              .get(KEY)
+              .handle(
+                  (found, failure) -> {
+                    assertThat(failure)
+                        .hasMessageContaining("the transport did not time out the call");
+                    return Duration.ofNanos(world.time.nanos() - deadline);
+                  }));
+    }
+    world.pass(2_000);
+    for (CompletableFuture<Duration> each : lateness) {
+      assertThat(each).isCompleted();
+      assertThat(each.join()).isBetween(Duration.ZERO, Duration.ofMillis(200));
+    }
   }
 
   @Test
