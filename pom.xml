@@ -144,6 +144,7 @@
     <spring-boot4.version>4.2.0</spring-boot4.version>
 
     <!-- Tests. -->
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>

@@ -16,6 +16,8 @@ public final class CommandPages {
       autoload -U +X bashcompinit && bashcompinit
       (( $+functions[compopt] )) || compopt() { :; }
       source "${${(%):-%x}:A:h}/../../bash-completion/completions/kv"
+      # That script registers itself for later completions; this answers the current one.
+      _bash_complete -o default -F _complete_kv
       """;
 
   private CommandPages() {}

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** The archives as a user unpacks them, and processes that run them. */
 final class Distribution {
   static final String VERSION = System.getProperty("quoin.dist.version", "");
-  private static final Path ARCHIVES = Path.of(System.getProperty("quoin.dist.archives", "target"));
+  static final Path ARCHIVES = Path.of(System.getProperty("quoin.dist.archives", "target"));
 
   private final Path home;
   private final Path cache;

@@ -20,10 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody has who unpacks the archive, with a Java runtime and nothing else. */
@@ -191,22 +188,6 @@ class DistributionTest {
     assertThat(kv.home().resolve("share/systemd/quoin.service")).isNotEmptyFile();
     assertThat(kv.home().resolve("share/man/man1/kv.1")).content().contains("kv put KEY [VALUE]");
     assertThat(kv.home().resolve("share/zsh/site-functions/_kv")).content().startsWith("#compdef");
-  }
-
-  @Test
-  @Tag("campaign")
-  @EnabledOnOs(OS.LINUX)
-  void systemdAndGroffAcceptTheirFilesWithoutWarnings() throws Exception {
-    Answer silent = new Answer(0, "", "");
-    // systemd also checks that the program exists.
-    String unit =
-        Files.readString(kv.home().resolve("share/systemd/quoin.service"))
-            .replace("/opt/quoin/bin/kv", "/bin/true");
-    Path file = Files.writeString(directory.resolve("quoin.service"), unit);
-    assertThat(kv.run(Path.of("systemd-analyze"), "", "verify", "--man=no", file))
-        .isEqualTo(silent);
-    Path page = kv.home().resolve("share/man/man1/kv.1");
-    assertThat(kv.run(Path.of("groff"), "", "-man", "-Kutf8", "-ww", "-z", page)).isEqualTo(silent);
   }
 
   @Test

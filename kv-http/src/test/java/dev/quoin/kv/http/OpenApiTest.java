@@ -3,6 +3,8 @@ package dev.quoin.kv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swagger.v3.parser.OpenAPIV3Parser;
+import io.swagger.v3.parser.core.models.ParseOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -40,6 +42,14 @@ final class OpenApiTest {
       }
     }
     return names;
+  }
+
+  @Test
+  void swaggerParsesItWithoutWarnings() {
+    var parsed =
+        new OpenAPIV3Parser().readContents(document.toString(), List.of(), new ParseOptions());
+    assertThat(parsed.getMessages()).isEmpty();
+    assertThat(parsed.getOpenAPI().getPaths()).hasSize(document.get("paths").size());
   }
 
   @Test

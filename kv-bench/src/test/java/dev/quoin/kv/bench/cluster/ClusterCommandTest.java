@@ -18,7 +18,6 @@ import picocli.CommandLine;
 
 /** The command with real nodes, and with a real etcd where there is one. */
 class ClusterCommandTest {
-  private static final Path ETCD = Path.of("/usr/bin/etcd");
 
   @TempDir Path directory;
 
@@ -70,13 +69,15 @@ class ClusterCommandTest {
   @Test
   @Tag("campaign")
   void etcdGetsTheSameLoad() throws Exception {
-    assumeTrue(Files.isExecutable(ETCD), "there is no etcd here");
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v etcd").start().waitFor() == 0,
+        "etcd is not on the PATH");
     int port = FreePorts.next(2);
     String client = "127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + (port + 1);
     Process etcd =
         new ProcessBuilder(
-                ETCD.toString(),
+                "etcd",
                 "--data-dir=" + directory.resolve("etcd"),
                 "--listen-client-urls=http://" + client,
                 "--advertise-client-urls=http://" + client,
