@@ -19,25 +19,36 @@ final class ClusterRatios {
       LoadMetrics quoin = medians.get(new Row.Key(workload, QuoinStore.NAME));
       LoadMetrics etcd = medians.get(new Row.Key(workload, EtcdStore.NAME));
       if (quoin != null && etcd != null) {
-        String name = plan.describe(workload) + ": quoin / etcd";
-        // An open loop has a fixed rate, so only its latencies can differ.
+        String load = plan.describe(workload);
+        String name = load + ": quoin / etcd";
+        Ratio rates = Ratio.ofRates(name, quoin.rate(), etcd.rate());
         ratios.add(
-            workload == Workload.OFFERED
-                ? Ratio.ofMicros(name + ", p50", quoin.p50(), etcd.p50())
-                : Ratio.ofRates(name, quoin.rate(), etcd.rate()));
-        ratios.add(Ratio.ofMicros(name + ", p99", quoin.p99(), etcd.p99()));
+            switch (workload) {
+              // An open loop has a fixed rate, so only its latencies can differ.
+              case OFFERED -> Ratio.ofMicros(name + ", p50", quoin.p50(), etcd.p50());
+              case WRITES -> rates.atLeast(4, load + ": >= 4x of etcd");
+              case READS -> rates.atLeast(3, load + ": >= 3x of etcd");
+              default -> rates;
+            });
+        Ratio p99 = Ratio.ofMicros(name + ", p99", quoin.p99(), etcd.p99());
+        ratios.add(
+            workload == Workload.WRITES
+                ? p99.atMost(1, load + ": p99 no higher than etcd's")
+                : p99);
       }
     }
     LoadMetrics single = medians.get(new Row.Key(Workload.SINGLE, QuoinStore.NAME));
     LoadMetrics fsync = medians.get(new Row.Key(Workload.FSYNC, Row.Key.FLOOR));
     LoadMetrics echo = medians.get(new Row.Key(Workload.ECHO, Row.Key.FLOOR));
     if (single != null && fsync != null && echo != null) {
+      String load = plan.describe(Workload.SINGLE);
       // A write needs one fsync and two round trips: client to leader, and leader to follower.
       ratios.add(
           Ratio.ofMicros(
-              plan.describe(Workload.SINGLE) + ": p50 / (one fsync + two round trips)",
-              single.p50(),
-              fsync.p50() + 2 * echo.p50()));
+                  load + ": p50 / (one fsync + two round trips)",
+                  single.p50(),
+                  fsync.p50() + 2 * echo.p50())
+              .atMost(2, load + ": p50 <= 2x (one fsync + two round trips)"));
     }
     return ratios;
   }

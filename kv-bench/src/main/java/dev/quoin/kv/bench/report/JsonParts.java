@@ -34,13 +34,16 @@ public final class JsonParts {
     json.writeEndArray();
     json.writeArrayFieldStart("bars");
     for (Ratio ratio : ratios) {
-      json.writeStartObject();
-      // A ratio has no threshold to pass or miss.
-      json.writeStringField("verdict", "NONE");
-      json.writeStringField("what", ratio.name());
-      json.writeStringField(
-          "found", ratio.detail().isEmpty() ? Numbers.digits(ratio.value()) : ratio.detail());
-      json.writeEndObject();
+      Ratio.Bar bar = ratio.bar();
+      if (bar != null) {
+        json.writeStartObject();
+        json.writeStringField("verdict", bar.verdict());
+        json.writeStringField("what", bar.what());
+        json.writeStringField(
+            "found",
+            Numbers.ratio(bar.found()) + ": " + ratio.detail().replace(" / ", " against "));
+        json.writeEndObject();
+      }
     }
     json.writeEndArray();
   }

@@ -47,27 +47,42 @@ final class TransportRatios {
     String load =
         "%s, %s, %s, %s connections, pipeline %s: "
             .formatted(engine, model, operation.text(), connections, pipeline);
+    String bar =
+        "%s, %s: %s %s connections, pipeline %s: "
+            .formatted(engine, model, operation.text(), connections, pipeline);
     LoadMetrics resp =
         cell(TransportComparison.RESP, engine, model, operation, connections, pipeline);
     LoadMetrics redis =
         cell(TransportComparison.REDIS, NONE, NONE, operation, connections, pipeline);
     if (resp != null && redis != null) {
-      ratios.add(Ratio.ofRates(load + "resp / redis", resp.rate(), redis.rate()));
+      Ratio rates = Ratio.ofRates(load + "resp / redis", resp.rate(), redis.rate());
+      ratios.add(
+          switch (pipeline) {
+            case 1 -> rates.atLeast(0.75, bar + "resp against redis >= 0.75x");
+            case 16 -> rates.atLeast(0.6, bar + "resp against redis >= 0.6x");
+            default -> rates;
+          });
     }
     LoadMetrics binary =
         cell(TransportComparison.NATIVE, engine, model, operation, connections, pipeline);
     if (binary != null && resp != null && pipeline > 1) {
       ratios.add(Ratio.ofRates(load + "native / resp", binary.rate(), resp.rate()));
-      ratios.add(
+      Ratio cpu =
           Ratio.ofMicros(
               load + "native / resp, server CPU time per op",
               binary.serverMicros(),
-              resp.serverMicros()));
+              resp.serverMicros());
+      Ratio inverse =
+          new Ratio("", 1 / cpu.value(), "")
+              .atLeast(1.2, bar + "native against resp >= 1.2x per CPU second of the server");
+      ratios.add(new Ratio(cpu.name(), cpu.value(), cpu.detail(), inverse.bar()));
     }
     LoadMetrics grpc = cell(GrpcTransport.NAME, engine, model, operation, connections, pipeline);
     LoadMetrics echo = cell("grpc-echo", NONE, NONE, Operation.ECHO, connections, pipeline);
     if (grpc != null && echo != null) {
-      ratios.add(Ratio.ofRates(load + "grpc / grpc-echo", grpc.rate(), echo.rate()));
+      ratios.add(
+          Ratio.ofRates(load + "grpc / grpc-echo", grpc.rate(), echo.rate())
+              .atLeast(0.85, bar + "gRPC against a bare echo >= 0.85x"));
     }
   }
 
@@ -76,17 +91,34 @@ final class TransportRatios {
     LoadMetrics echo = cell("netty-echo", NONE, NONE, Operation.ECHO, 1, 1);
     if (get != null && echo != null) {
       String name = engine + ", " + model + ", p50 of a single get: native / netty-echo";
-      ratios.add(Ratio.ofMicros(name, get.p50(), echo.p50()));
+      String bar =
+          engine + ", " + model + ": native GET round trip, p50 <= 1.5x of a bare Netty echo";
+      ratios.add(Ratio.ofMicros(name, get.p50(), echo.p50()).atMost(1.5, bar));
     }
   }
 
   private void addOverload(OverloadRun.Result result) {
-    String load = result.name() + ", " + Numbers.ratio(result.offeredRatio()) + " offered: p99 of ";
-    OpenStep overloaded = result.overloaded();
-    double light = result.unloaded().p99();
-    ratios.add(Ratio.ofMicros(load + "accepted requests / light load", overloaded.p99(), light));
-    ratios.add(
-        Ratio.ofMicros(load + "refused requests / light load", overloaded.refusedP99(), light));
+    addOverload(result, "accepted", result.overloaded().p99());
+    addOverload(result, "refused", result.overloaded().refusedP99());
+  }
+
+  private void addOverload(OverloadRun.Result result, String kind, double p99) {
+    String name =
+        "%s, %s offered: p99 of %s requests / light load"
+            .formatted(result.name(), Numbers.ratio(result.offeredRatio()), kind);
+    Ratio ratio = Ratio.ofMicros(name, p99, result.unloaded().p99());
+    ProtocolTarget target = result.target();
+    String bar =
+        "%s, %s: %s, %s at %s: p99 of what is %s <= 5x of the unloaded p99"
+            .formatted(
+                target.engine(),
+                target.model(),
+                result.operation().text(),
+                target.name(),
+                Numbers.ratio(plan.overload()),
+                kind);
+    String passed = result.offeredRatio() >= 0.95 * plan.overload() ? "PASS" : "SHORT";
+    ratios.add(ratio.withBar(bar, ratio.value() <= 5 ? passed : "MISS"));
   }
 
   private @Nullable LoadMetrics cell(

@@ -146,6 +146,7 @@ class ReportTest {
   @Test
   void theJsonReportParses() throws Exception {
     rate("mmap", Rows.PUT, 5);
+    Ratio ratio = Ratio.ofRates("a / b", 8, 4);
     StringWriter text = new StringWriter();
     JsonReport.write(
         text,
@@ -153,7 +154,7 @@ class ReportTest {
         Map.of("mmap", "defaults"),
         rows,
         new Medians(rows),
-        List.of(new Ratio("a / b", 2, "")));
+        List.of(ratio, ratio.atLeast(2, "a >= 2x"), ratio.atMost(1, "a <= 1x")));
     List<String> names = new ArrayList<>();
     try (JsonParser json = MeasurementJson.FACTORY.createParser(text.toString())) {
       while (json.nextToken() != null) {
@@ -164,7 +165,12 @@ class ReportTest {
     }
     assertThat(names).contains("header", "settings", "measurements", "medians", "ratios", "bars");
     assertThat(text.toString())
-        .containsIgnoringWhitespaces("\"verdict\": \"NONE\", \"what\": \"a / b\", \"found\": \"2");
+        .containsIgnoringWhitespaces(
+            """
+            "bars": [
+              {"verdict": "PASS", "what": "a >= 2x", "found": "2.00x: 8.00 against 4.00 ops/s"},
+              {"verdict": "MISS", "what": "a <= 1x", "found": "2.00x: 8.00 against 4.00 ops/s"}]
+            """);
   }
 
   @Test
