@@ -19,6 +19,7 @@
     <quoin.module.name>dev.quoin.kv.log</quoin.module.name>
     <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
     <quoin.test.jit/>
+    <quoin.jvm.opens>-Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</quoin.jvm.opens>
   </properties>
 
   <dependencies>
