@@ -34,11 +34,15 @@ public final class EnginesCommand extends BenchCommand {
   @Option(names = "--keys", description = "Number of keys (default: 1000000; quick: 10000).")
   @Nullable Long keys;
 
-  @Option(names = "--key-bytes", description = "Key size in bytes (default: 16).")
+  @Option(
+      names = "--key-bytes",
+      converter = Quantities.InBytes.class,
+      description = "Key size in bytes (default: 16).")
   int keyBytes = 16;
 
   @Option(
       names = "--value-bytes",
+      converter = Quantities.InBytes.class,
       split = ",",
       description = "Value sizes in bytes (default: 1024,100; quick: 1024).")
   @Nullable List<Integer> valueBytes;
@@ -78,6 +82,7 @@ public final class EnginesCommand extends BenchCommand {
 
   @Option(
       names = "--cap-seconds",
+      converter = Quantities.InSeconds.class,
       description =
           "Time limit per workload, in seconds. If loading a store reaches the limit, the remaining"
               + " keys are written in batches (default: 60; quick: 1).")

@@ -9,16 +9,19 @@ import picocli.CommandLine.Option;
 public final class TimingOptions {
   @Option(
       names = "--seconds",
+      converter = Quantities.InSeconds.class,
       description = "Measurement time of each load, in seconds (default: 10).")
   double seconds = 10;
 
   @Option(
       names = "--warmup",
+      converter = Quantities.InSeconds.class,
       description = "Warm-up time before each measurement, in seconds (default: 2).")
   double warmup = 2;
 
   @Option(
       names = "--burn-in",
+      converter = Quantities.InSeconds.class,
       description =
           "Seconds to run each load before the first round. New nodes spend a minute or two on JIT"
               + " compilation (default: ${DEFAULT-VALUE}).")

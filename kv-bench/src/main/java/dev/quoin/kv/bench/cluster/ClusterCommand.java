@@ -2,6 +2,7 @@ package dev.quoin.kv.bench.cluster;
 
 import dev.quoin.kv.bench.BenchCommand;
 import dev.quoin.kv.bench.OutputOptions;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import java.util.List;
@@ -56,7 +57,10 @@ public final class ClusterCommand extends BenchCommand {
   @Option(names = "--keys", description = "Number of keys (default: 10000).")
   int keys = 10_000;
 
-  @Option(names = "--value-bytes", description = "Value size in bytes (default: 256).")
+  @Option(
+      names = "--value-bytes",
+      converter = Quantities.InBytes.class,
+      description = "Value size in bytes (default: 256).")
   int valueBytes = 256;
 
   @Option(names = "--nodes", description = "Number of nodes to start (default: 3).")

@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench.torture;
 
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.tck.aging.Activity;
 import dev.quoin.kv.tck.aging.AgingRun;
 import dev.quoin.kv.tck.aging.AgingWorkload;
@@ -37,6 +38,7 @@ final class AgingOptions {
 
   @Option(
       names = "--unchanging-mib",
+      converter = Quantities.InMib.class,
       description = "With --aging: MiB of values that are written once (default: 100).")
   int unchangingMib = 100;
 
@@ -47,6 +49,7 @@ final class AgingOptions {
 
   @Option(
       names = "--pause-millis",
+      converter = Quantities.InMillis.class,
       description = "With --aging: pause before each measurement (default: 5000).")
   int pauseMillis = 5000;
 

@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.torture;
 
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.cli.CommandContribution;
 import dev.quoin.kv.tck.aging.Activity;
@@ -39,6 +40,7 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
 
   @Option(
       names = "--minutes",
+      converter = Quantities.InMinutes.class,
       description = "Duration of a run with real processes, in minutes (default: 20).")
   double minutes = 20;
 
@@ -82,6 +84,7 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
 
   @Option(
       names = "--seconds",
+      converter = Quantities.InSeconds.class,
       description = "Simulated seconds of fault injection per seed (default: 5).")
   double seconds = 5;
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.transports;
 import dev.quoin.kv.bench.BenchCommand;
 import dev.quoin.kv.bench.OutputOptions;
 import dev.quoin.kv.bench.ProcessOptions;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import java.util.List;
@@ -108,16 +109,21 @@ public final class TransportsCommand extends BenchCommand {
   @Option(names = "--keys", description = "Number of keys (default: 100000; quick: 10000).")
   @Nullable Integer keys;
 
-  @Option(names = "--value-bytes", description = "Value size in bytes (default: 1024).")
+  @Option(
+      names = "--value-bytes",
+      converter = Quantities.InBytes.class,
+      description = "Value size in bytes (default: 1024).")
   int valueBytes = 1024;
 
   @Option(
       names = "--seconds",
+      converter = Quantities.InSeconds.class,
       description = "Measurement time of each load, in seconds (default: 5; quick: 0.5).")
   @Nullable Double seconds;
 
   @Option(
       names = "--warmup",
+      converter = Quantities.InSeconds.class,
       description = "Warm-up time before each measurement, in seconds (default: 1; quick: 0.2).")
   @Nullable Double warmup;
 

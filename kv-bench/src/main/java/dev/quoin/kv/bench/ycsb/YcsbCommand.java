@@ -2,6 +2,7 @@ package dev.quoin.kv.bench.ycsb;
 
 import dev.quoin.kv.bench.BenchCommand;
 import dev.quoin.kv.bench.ProcessOptions;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.ScratchDirectory;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.bench.report.Machine;
@@ -75,7 +76,10 @@ public final class YcsbCommand extends BenchCommand {
   @Option(names = "--threads", description = "Number of client threads (default: 8).")
   int threads = 8;
 
-  @Option(names = "--seconds", description = "Time limit per workload, in seconds (default: 10).")
+  @Option(
+      names = "--seconds",
+      converter = Quantities.InWholeSeconds.class,
+      description = "Time limit per workload, in seconds (default: 10).")
   int seconds = 10;
 
   @Option(names = "--repeats", description = "Number of interleaved rounds (default: 3).")

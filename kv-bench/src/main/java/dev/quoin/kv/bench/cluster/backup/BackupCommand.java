@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.cluster.backup;
 
 import dev.quoin.kv.backup.Backup;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCommand;
 import dev.quoin.kv.bench.load.Payload;
 import java.io.IOException;
@@ -20,7 +21,10 @@ public final class BackupCommand extends ScenarioCommand {
   @Option(names = "--keys", description = "Number of keys (default: 1000000).")
   int keys = 1_000_000;
 
-  @Option(names = "--value-bytes", description = "Value size in bytes (default: 1024).")
+  @Option(
+      names = "--value-bytes",
+      converter = Quantities.InBytes.class,
+      description = "Value size in bytes (default: 1024).")
   int valueBytes = 1024;
 
   @Option(names = "--writes", description = "Writes sent per second (default: 5000).")
@@ -28,6 +32,7 @@ public final class BackupCommand extends ScenarioCommand {
 
   @Option(
       names = "--rate",
+      converter = Quantities.InMib.class,
       description = "Backup read rate in MiB per second (default: same as kv backup create).")
   int rate = (int) (Backup.USUAL_RATE >> 20);
 

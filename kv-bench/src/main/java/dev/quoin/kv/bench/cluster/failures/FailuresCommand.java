@@ -2,6 +2,7 @@ package dev.quoin.kv.bench.cluster.failures;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.Quantities;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCluster;
@@ -53,6 +54,7 @@ public final class FailuresCommand extends BenchCommand {
 
   @Option(
       names = "--seconds",
+      converter = Quantities.InSeconds.class,
       description =
           "Seconds to measure throughput before the node is paused in catch-up (default: 10).")
   double seconds = 10;
