@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.data;
 
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RangeOptions;
@@ -30,8 +31,15 @@ public final class CountCommand extends StoreCommand {
     return 0;
   }
 
-  /** Counts in pages, each with its own timeout. */
+  /** Counts in one request, or in pages if that takes too long. */
   static long count(Keyspace keyspace, KeyRange range) {
+    try {
+      return keyspace.count(range);
+    } catch (KvException e) {
+      if (!PagedCount.mayHelpAfter(e.code())) {
+        throw e;
+      }
+    }
     PagedCount progress = new PagedCount(keyspace.name(), 0, range);
     while (!progress.isComplete()) {
       Page page = keyspace.scan(progress.request().scan());

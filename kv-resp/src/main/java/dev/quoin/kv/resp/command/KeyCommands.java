@@ -99,7 +99,15 @@ final class KeyCommands {
   }
 
   private static Step dbsize(RespArguments arguments, RespSession session) {
-    return count(PagedCount.of(session.keyspace()));
+    Step.Call atOnce = counted(new Request.Count(session.keyspace(), KeyRange.all()));
+    PagedCount inPages = PagedCount.of(session.keyspace());
+    return new RespCall<>(
+        atOnce.request(),
+        Response.class,
+        (response, out) ->
+            response instanceof Response.Failed failed && PagedCount.mayHelpAfter(failed.code())
+                ? count(inPages)
+                : atOnce.onResponse(response, out));
   }
 
   private static Step count(PagedCount progress) {

@@ -88,7 +88,7 @@ final class KeyCountsTest {
   }
 
   @Test
-  void dbsizeCountsInPages() {
+  void dbsizeCountsInPagesAfterATimeout() {
     assertThat(client.ask("DBSIZE\r\n")).isEqualTo(":2000\r\n");
     failing = true;
     assertThat(client.ask("DBSIZE\r\n")).startsWith("-TIMEOUT");

@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.internal.range;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of counting a range in pages, so that no request's duration depends on its size.
+ * This is several times slower than one request, and not a snapshot.
  *
  * @param keys the number of keys counted so far
  * @param rest the range that remains, or null if the count is complete
@@ -23,6 +25,12 @@ public record PagedCount(String keyspace, long keys, @Nullable KeyRange rest) {
   /** Starts a count of a whole keyspace. */
   public static PagedCount of(String keyspace) {
     return new PagedCount(keyspace, 0, KeyRange.all());
+  }
+
+  /** Returns whether a count in one request may have failed because the range is large. */
+  public static boolean mayHelpAfter(ErrorCode code) {
+    // A cluster reports a shard that responds too late as unavailable.
+    return code == ErrorCode.DEADLINE_EXCEEDED || code == ErrorCode.UNAVAILABLE;
   }
 
   /** Returns whether all pages have been counted. */
