@@ -48,11 +48,6 @@ public final class RespProtocol implements WireProtocol {
   }
 
   @Override
-  public boolean closesWhenLoginEnds() {
-    return true;
-  }
-
-  @Override
   public String name() {
     return RespVersion.PROTOCOL;
   }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -110,15 +111,46 @@ class TokenRenewalTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "PING\r\n", "SET late 1\r\n"})
   void aRedisConnectionIsClosedWhenItsTokenExpires(String command) throws IOException {
-    try (Socket socket = new Socket("localhost", node.port("netty"))) {
-      socket.setSoTimeout(20_000);
-      socket.getOutputStream().write(("AUTH default " + token() + "\r\n").getBytes(UTF_8));
-      assertThat(socket.getInputStream().readNBytes(5)).asString(UTF_8).isEqualTo("+OK\r\n");
+    try (Socket socket = loggedIn("SELECT 0")) {
       expireTokens();
       socket.getOutputStream().write(command.getBytes(UTF_8));
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
     assertThat(node.talk("AUTH default " + token(), "EXISTS late")).containsExactly("+OK", ":0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WATCH half, MULTI;SET half 1;EXEC, +OK -NOAUTH -NOAUTH",
+    "WATCH half, GET half, -NOAUTH",
+    "MULTI, SET half 1;EXEC, -NOAUTH -NOAUTH",
+    "MULTI, DISCARD, -NOAUTH"
+  })
+  void aRedisTransactionFailsBeforeItsConnectionIsClosed(String begin, String rest, String replies)
+      throws IOException {
+    try (Socket socket = loggedIn(begin)) {
+      // Waits for the periodic check that closes idle connections.
+      try (Socket idle = loggedIn("SELECT 0")) {
+        expireTokens();
+        assertThat(idle.getInputStream().read()).isEqualTo(-1);
+      }
+      socket.getOutputStream().write((rest + ";PING;").replace(";", "\r\n").getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8).lines())
+          .map(line -> line.split(" ", 2)[0])
+          .containsExactly(replies.split(" ", -1));
+    }
+    assertThat(node.talk("AUTH default " + token(), "EXISTS half")).containsExactly("+OK", ":0");
+  }
+
+  /** Opens a Redis connection and sends one command, which must reply with OK. */
+  private static Socket loggedIn(String command) throws IOException {
+    Socket socket = new Socket("localhost", node.port("netty"));
+    socket.setSoTimeout(20_000);
+    socket
+        .getOutputStream()
+        .write(("AUTH default " + token() + "\r\n" + command + "\r\n").getBytes(UTF_8));
+    assertThat(socket.getInputStream().readNBytes(10)).asString(UTF_8).isEqualTo("+OK\r\n+OK\r\n");
+    return socket;
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class ConnectionContext {
   private volatile @Nullable Identity accepted;
 
   private Runnable onDrained = () -> {};
+  private BooleanSupplier canReconnect = () -> false;
 
   /** Creates a context that does not share its arrival estimator with other connections. */
   public ConnectionContext(Channel channel, ListenerContext shared) {
@@ -131,6 +133,18 @@ public final class ConnectionContext {
       accepted = known;
     }
     return false;
+  }
+
+  /**
+   * Closes the connection when its login has ended, it is idle, and {@code canReconnect} holds. For
+   * protocols whose clients log in only when they connect.
+   */
+  public void closeWhenLoginEnds(BooleanSupplier canReconnect) {
+    this.canReconnect = canReconnect;
+  }
+
+  boolean shouldReconnect() {
+    return canReconnect.getAsBoolean() && !hasRequests() && hasLoginEnded();
   }
 
   /** Discards the identity of the last login. */

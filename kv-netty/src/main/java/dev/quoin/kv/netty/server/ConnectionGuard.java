@@ -120,10 +120,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       refuse(context.isMemoryLow() ? context.overloaded() : tooSlow());
     } else if (!context.isEstablished() && now - acceptedAt >= timeout && connections.isFull()) {
       rejectUndetected();
-    } else if (protocol != null
-        && protocol.closesWhenLoginEnds()
-        && !context.hasRequests()
-        && context.hasLoginEnded()) {
+    } else if (context.shouldReconnect()) {
       context.close(Unpooled.EMPTY_BUFFER);
     }
   }

@@ -44,12 +44,4 @@ public interface WireProtocol {
   default boolean announcesDrain() {
     return false;
   }
-
-  /**
-   * Returns whether to close an idle connection whose credentials have expired or been revoked,
-   * because the protocol's clients log in only when they connect.
-   */
-  default boolean closesWhenLoginEnds() {
-    return false;
-  }
 }

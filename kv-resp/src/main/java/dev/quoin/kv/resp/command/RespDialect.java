@@ -8,6 +8,7 @@ import dev.quoin.kv.resp.codec.RespDecoder;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespProtocolException;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.transaction.RespTransaction;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,7 @@ public final class RespDialect implements Dialect {
     this.session = session;
     this.replies = session.replies();
     this.decoder = new RespDecoder(maxCommandBytes);
+    session.connection.closeWhenLoginEnds(() -> !session.transaction().isActive());
   }
 
   @Override
@@ -73,8 +75,7 @@ public final class RespDialect implements Dialect {
           .connection
           .handler()
           .rejected(command.name(), session.keyspace(), session.connection.client());
-      // Clients pass an error to the application, but after a disconnect they log in again.
-      return hasLoginEnded ? (Step.FinalReply) out -> {} : RespErrors.reply(RespErrors.NO_AUTH);
+      return hasLoginEnded ? afterLogin(command) : RespErrors.reply(RespErrors.NO_AUTH);
     }
     if (!command.takes(arguments.count())) {
       session.transaction().refuse();
@@ -94,6 +95,26 @@ public final class RespDialect implements Dialect {
       session.transaction().refuse();
       return RespErrors.reply(e.error());
     }
+  }
+
+  /**
+   * Rejects a command after the login has ended. Clients log in again only after a disconnect, but
+   * some would then silently run the rest of a transaction without its WATCH or MULTI. The
+   * connection therefore stays open until an error has ended the transaction.
+   */
+  private Step afterLogin(RespCommand command) {
+    RespTransaction transaction = session.transaction();
+    String name = command.name();
+    if (!transaction.isActive()) {
+      return (Step.FinalReply) out -> {};
+    } else if (name.equals("MULTI") && transaction.begin()) {
+      return (Step.Reply) RespWriter::ok;
+    }
+    transaction.refuse();
+    if (!transaction.isBegun() || name.equals("EXEC") || name.equals("DISCARD")) {
+      transaction.end();
+    }
+    return RespErrors.reply(RespErrors.NO_AUTH);
   }
 
   private static String unknown(RespArguments arguments) {

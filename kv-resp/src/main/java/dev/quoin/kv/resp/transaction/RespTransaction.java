@@ -36,6 +36,11 @@ public final class RespTransaction {
     return begun;
   }
 
+  /** Returns whether MULTI or WATCH is in effect. */
+  public boolean isActive() {
+    return begun || watchFailed || !watched.isEmpty();
+  }
+
   /** Starts a transaction; returns false if one is already open. */
   public boolean begin() {
     boolean begins = !begun;
