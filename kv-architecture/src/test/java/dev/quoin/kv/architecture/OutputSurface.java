@@ -4,6 +4,7 @@ import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.NewClassTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import java.io.IOException;
@@ -26,13 +27,13 @@ import javax.tools.ToolProvider;
  */
 final class OutputSurface {
   private static final Pattern WRITES_JSON =
-      Pattern.compile("JsonGenerator|\\.result\\(|printResult\\(");
+      Pattern.compile("JsonGenerator|RowPrinter|\\.result\\(|printResult\\(");
 
   private OutputSurface() {}
 
   static SortedSet<String> lines() throws IOException {
     List<Path> sources = new ArrayList<>();
-    for (String module : List.of("kv-cli", "kv-bench")) {
+    for (String module : List.of("kv-cli", "kv-bench", "kv-netty")) {
       for (Path source : SourceTree.javaFilesUnder(Path.of("..", module, "src/main/java"))) {
         if (WRITES_JSON.matcher(Files.readString(source)).find()) {
           sources.add(source);
@@ -57,12 +58,26 @@ final class OutputSurface {
         new TreeScanner<Void, Void>() {
           @Override
           public Void visitMethodInvocation(MethodInvocationTree call, Void unused) {
-            for (ExpressionTree name : fieldNames(call)) {
+            add(fieldNames(call));
+            return super.visitMethodInvocation(call, null);
+          }
+
+          @Override
+          public Void visitNewClass(NewClassTree creation, Void unused) {
+            // The columns of a table are fields in JSON, unless the format is fixed.
+            if (creation.getIdentifier().toString().equals("RowPrinter")
+                && !creation.getArguments().get(0).toString().equals("OutputFormat.TABLE")) {
+              add(creation.getArguments());
+            }
+            return super.visitNewClass(creation, null);
+          }
+
+          private void add(List<? extends ExpressionTree> names) {
+            for (ExpressionTree name : names) {
               if (name instanceof LiteralTree literal) {
                 lines.add("json " + file + " " + literal.getValue());
               }
             }
-            return super.visitMethodInvocation(call, null);
           }
         }.scan(unit, null);
       }

@@ -60,7 +60,10 @@ class LinkageTest {
   void brokenReferencesAreReported() {
     ClassWriter broken = new ClassWriter(0);
     broken.visit(
-        Opcodes.V17, 0, "Broken", null, "java/lang/Object", new String[] {"java/lang/Runnable"});
+        Opcodes.V17, 0, "Broken", null, "java/lang/Void", new String[] {"java/lang/Runnable"});
+    broken
+        .visitMethod(0, "notify", "()V", null, null)
+        .visitMethodInsn(Opcodes.INVOKESTATIC, "java/lang/Object", "wait", "()V", false);
     broken.newClass("[Lorg/slf4j/Gone;");
     broken.newField("org/slf4j/Logger", "GONE", "I");
     broken.newMethod("org/slf4j/Logger", "getName", "()I", true);
@@ -68,10 +71,13 @@ class LinkageTest {
     broken.newMethod("org/slf4j/LoggerFactory", "<init>", "()V", false);
     assertEquals(
         List.of(
+            "final class java/lang/Void",
+            "final method notify ()V",
             "missing class org/slf4j/Gone",
             "missing member org/slf4j/Logger.GONE I",
             "missing member org/slf4j/Logger.getName ()I",
             "missing member org/slf4j/LoggerFactory.<init> ()V",
+            "static mismatch java/lang/Object.wait ()V",
             "unimplemented run ()V"),
         List.copyOf(linker.problems(broken.toByteArray())));
   }

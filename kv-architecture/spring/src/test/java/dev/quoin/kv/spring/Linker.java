@@ -16,6 +16,7 @@ import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.FieldVisitor;
 import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 
 /**
@@ -64,11 +65,69 @@ final class Linker {
     if (!Modifier.isAbstract(self.access())) {
       unimplemented(self).forEach(method -> problems.add("unimplemented " + method));
     }
+    checkInheritance(self, problems);
+    checkStatic(reader, problems);
     return problems;
+  }
+
+  private void checkInheritance(Type self, Set<String> problems) {
+    for (Type parent : hierarchy(self).skip(1).toList()) {
+      if (Modifier.isFinal(parent.access())) {
+        problems.add("final class " + parent.name());
+      }
+      for (String member : self.members().keySet()) {
+        int access = parent.members().getOrDefault(member, 0);
+        if (member.contains("(")
+            && (access & (Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE)) == Modifier.FINAL
+            && isAccessible(parent, member)) {
+          problems.add("final method " + member);
+        }
+      }
+    }
+  }
+
+  /** Only the instructions say whether a member is expected to be static. */
+  private void checkStatic(ClassReader reader, Set<String> problems) {
+    MethodVisitor code =
+        new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
+          @Override
+          public void visitMethodInsn(
+              int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            check(owner, name + " " + descriptor, opcode == Opcodes.INVOKESTATIC);
+          }
+
+          @Override
+          public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            check(
+                owner,
+                name + " " + descriptor,
+                opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC);
+          }
+
+          private void check(String owner, String member, boolean isStatic) {
+            find(owner).stream()
+                .flatMap(Linker.this::hierarchy)
+                .filter(type -> type.members().containsKey(member))
+                .findFirst()
+                .filter(type -> Modifier.isStatic(type.members().get(member)) != isStatic)
+                .ifPresent(type -> problems.add("static mismatch " + owner + "." + member));
+          }
+        };
+    reader.accept(
+        new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            return code;
+          }
+        },
+        ClassReader.SKIP_DEBUG);
   }
 
   private boolean resolves(Type owner, int tag, String member) {
     if (tag != FIELD && Modifier.isInterface(owner.access()) != (tag == INTERFACE_METHOD)) {
+      return false;
+    } else if (!Modifier.isPublic(owner.access()) && !owner.name().startsWith("dev/quoin/")) {
       return false;
     }
     return (member.startsWith("<init>") ? Stream.of(owner) : hierarchy(owner))

@@ -1,6 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
@@ -26,27 +27,48 @@ final class RangeDeleter {
   private static final int KEYS = 6;
   private static final int MAX_TIMEOUT_MILLIS = 1_500;
 
+  /** The additional keys of a large range: more than a shard deletes in one step. */
+  private static final int EXTRA_KEYS = 1_100;
+
+  /** A run splits a shard at most twice, and each descendant may repeat its count. */
+  private static final int MAX_DESCENDANTS = 4;
+
   private final VirtualCluster cluster;
   private final SplittableRandom random;
+  private final int largeRange;
   private final Map<Integer, KvException> failures = new HashMap<>();
   private AsyncKeyspace keyspace;
   private int ended;
 
   /** Writes the ranges, which needs a cluster without faults. */
-  RangeDeleter(VirtualCluster cluster) {
+  RangeDeleter(VirtualCluster cluster, boolean hasLargeRange) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
+    this.largeRange = hasLargeRange ? random.nextInt(RANGES) : -1;
+    if (hasLargeRange) {
+      Batch.Builder extra = Batch.builder();
+      keys(largeRange).stream().skip(KEYS).forEach(key -> extra.put(key, Bytes.EMPTY));
+      cluster.await(keyspace.batch(extra.build()));
+    }
     for (int range = 0; range < RANGES; range++) {
       keys(range).stream()
+          .limit(KEYS)
           .map(key -> keyspace.put(key, Bytes.EMPTY))
           .toList()
           .forEach(cluster::await);
     }
   }
 
-  private static List<Bytes> keys(int range) {
-    return IntStream.range(0, KEYS).mapToObj(key -> Bytes.utf8(prefix(range) + key)).toList();
+  private int size(int range) {
+    return range == largeRange ? KEYS + EXTRA_KEYS : KEYS;
+  }
+
+  /** The additional keys share a tag, and therefore a shard. */
+  private List<Bytes> keys(int range) {
+    return IntStream.range(0, size(range))
+        .mapToObj(key -> Bytes.utf8(prefix(range) + (key < KEYS ? "" : "{extra}") + key))
+        .toList();
   }
 
   private static String prefix(int range) {
@@ -77,8 +99,8 @@ final class RangeDeleter {
     var unused =
         read.whenComplete(
             (count, failure) -> {
-              if (failure == null && count != KEYS) {
-                wrongCount("a read", range, count);
+              if (failure == null && count != size(number)) {
+                wrongCount("a read", number, count);
               }
               delete(client, number, range);
             });
@@ -98,19 +120,22 @@ final class RangeDeleter {
                           || cluster.catalog().lineage().hasCutoverAfter(before.epoch(), null);
                   if (failure != null) {
                     failures.put(number, Failure.of(failure));
-                  } else if (count < KEYS || (count > KEYS && !maySplit)) {
-                    wrongCount("a deletion", range, count);
+                  } else if (count < size(number)
+                      || count > (long) size(number) * (maySplit ? MAX_DESCENDANTS : 1)) {
+                    wrongCount("a deletion", number, count);
                   }
                   ended++;
                 });
   }
 
-  private void wrongCount(String call, KeyRange range, long count) {
+  private void wrongCount(String call, int range, long count) {
     cluster
         .world()
         .invariants()
         .broken(
-            "%s of %s counted %s entries instead of %s".formatted(call, range, count, KEYS), null);
+            "%s of %s counted %s entries instead of %s"
+                .formatted(call, prefix(range), count, size(range)),
+            null);
   }
 
   boolean hasEnded() {
@@ -125,17 +150,31 @@ final class RangeDeleter {
           failure == null
               ? left == 0
               : switch (failure.outcome()) {
-                case NOT_APPLIED -> left == KEYS;
+                case NOT_APPLIED -> left == size(range);
                 case IN_DOUBT -> true;
-                case PARTIAL -> left < KEYS;
+                case PARTIAL -> left < size(range);
               };
       if (!isTrue) {
         throw new AssertionError(
             "the deletion of %s reported %s, but left %s of %s entries"
                 .formatted(
-                    prefix(range), failure == null ? "success" : failure.outcome(), left, KEYS),
+                    prefix(range),
+                    failure == null ? "success" : failure.outcome(),
+                    left,
+                    size(range)),
             failure);
       }
+    }
+  }
+
+  /** Deletes what the failed calls have left. This must succeed now that the faults have ended. */
+  void deleteRest(Map<Bytes, Bytes> contents) {
+    KeyRange all = KeyRange.prefix(Bytes.utf8("range-"));
+    long left = contents.keySet().stream().filter(all::contains).count();
+    long count = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).deleteRange(all);
+    if (count != left) {
+      throw new AssertionError(
+          "the last deletion counted %s entries instead of %s".formatted(count, left));
     }
   }
 }

@@ -103,7 +103,8 @@ public final class Simulation {
 
   private Outcome run(VirtualCluster cluster, MembershipChange membership, long seed) {
     // A run of transactions alone must find their defects without this workload.
-    RangeDeleter deleter = clients == 0 && transacting > 0 ? null : new RangeDeleter(cluster);
+    RangeDeleter deleter =
+        clients == 0 && transacting > 0 ? null : new RangeDeleter(cluster, clients == 0);
     AtomicLong ticks = new AtomicLong();
     History history = new History();
     List<Operation> observed = new ArrayList<>();
@@ -197,6 +198,9 @@ public final class Simulation {
             "replicas of " + keyspace + " to be equal", () -> areReplicasEqual(cluster, keyspace));
       }
       eventual.check(faults.hasLostDisk());
+    }
+    if (deleter != null) {
+      deleter.deleteRest(contents);
     }
     cluster.until("all replicas to be equal", () -> areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));
     return new Outcome(
