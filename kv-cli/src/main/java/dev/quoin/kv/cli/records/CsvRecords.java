@@ -19,7 +19,7 @@ final class CsvRecords {
 
   private static final Pattern PADDED_HEADER =
       Pattern.compile(
-          "(?i)(?=.* ) *(\"?)(key|value)\\1 *[,;|:\t] *(\"?)(?!\\2)(key|value)\\3 *\r?");
+          "(?i)(?=.* ) *(\"?)(key|value)\\1 *[,;|:\t] *(\"?)(?!\\2)(key|value)\\3[ ,;|:\t]*\r?");
 
   private final List<Bytes> fields = new ArrayList<>();
   private final ByteArrayOutputStream field = new ByteArrayOutputStream();

@@ -222,6 +222,7 @@ class RecordFormatsTest {
       strings = {
         "value,key\n1,a",
         "key, value\na , 1 \n  \n",
+        "key, value,\na, 1,",
         "\"Value\" ; \"KEY\"\r\n\"1\" ; \"a\"\r\n",
         "sep=,\nkey,value\na,1",
         "\uFEFF\"sep=|\"\r\na|1\r\n",
