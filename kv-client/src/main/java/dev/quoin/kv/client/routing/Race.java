@@ -1,6 +1,5 @@
 package dev.quoin.kv.client.routing;
 
-import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Pending;
@@ -148,17 +147,18 @@ public abstract class Race implements Pending {
     @Override
     public void failed(KvException cause) {
       nextStage();
-      KvException result;
       synchronized (Race.this) {
         open--;
         failure = Outcomes.stronger(failure, cause);
         stopped |= !triesNextAfter(cause.code());
-        boolean isOver = open == 0 && (stopped || attempts.size() == targets);
-        result = isOver ? failure : null;
       }
-      if (result == null) {
-        tryTarget(index + 1, false);
-      } else if (end()) {
+      tryTarget(index + 1, false);
+      // Checked afterwards, because a cancellation may have prevented that attempt.
+      KvException result;
+      synchronized (Race.this) {
+        result = open == 0 && (stopped || attempts.size() == targets) ? failure : null;
+      }
+      if (result != null && end()) {
         Race.this.cancel();
         reply.failed(result);
       }

@@ -21,8 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the steps of range deletions. A step deletes the first entries of the range in each
@@ -43,8 +44,10 @@ final class RangeDeletions {
 
   private final Shards shards;
 
-  /** The session whose deletion last had more steps to come. Its next step needs no check. */
-  private final AtomicLong continuing = new AtomicLong(RequestContext.NO_SESSION);
+  private record Step(long session, long sequence, String keyspace) {}
+
+  /** The step that continues the latest unfinished deletion, and so needs no check. */
+  private final AtomicReference<@Nullable Step> expected = new AtomicReference<>();
 
   RangeDeletions(Shards shards) {
     this.shards = shards;
@@ -62,7 +65,8 @@ final class RangeDeletions {
         .thenApply(
             answer -> {
               if (((Response.Removed) answer.response()).more()) {
-                continuing.set(routing.context().session());
+                RequestContext done = routing.context();
+                expected.set(new Step(done.session(), done.sequence() + 1, delete.keyspace()));
               }
               return answer;
             });
@@ -72,7 +76,8 @@ final class RangeDeletions {
       RoutingContext routing, List<Shard> targets, Request.DeleteRange delete) {
     long session = routing.context().session();
     if (session == RequestContext.NO_SESSION
-        || continuing.compareAndSet(session, RequestContext.NO_SESSION)) {
+        || new Step(session, routing.context().sequence(), delete.keyspace())
+            .equals(expected.getAndSet(null))) {
       return CompletableFuture.completedFuture(null);
     }
     SessionWindow.checkSequence(routing.context());

@@ -363,6 +363,18 @@ class ClusterRequestsTest {
         .isEqualTo(new Response.Removed(50, false));
   }
 
+  @Test
+  void aDeletionThatWasFinishedElsewhereDoesNotExemptTheNextFromTheSessionCheck() {
+    fill("default", 5 * RangeDeletions.REMOVED_PER_STEP);
+    Request delete = new Request.DeleteRange("default", KeyRange.all());
+    world.call(new Request.OpenSession(7));
+    world.call(World.PLAIN.withSession(7, 1, 0), delete);
+    evictSessionsOfOneShard();
+
+    assertThat(world.refusal(World.PLAIN.withSession(7, 3, 2), delete).outcome())
+        .isEqualTo(Outcome.NOT_APPLIED);
+  }
+
   private void evictSessionsOfOneShard() {
     world
         .shardOf("default", "a")

@@ -3,14 +3,15 @@ package dev.quoin.kv.spi.internal.retry;
 import java.util.BitSet;
 
 /**
- * The sliding window of a session's sequence numbers. At most {@link #SIZE} are outstanding, which
- * is the number of results that a node retains per session. Thread-safe.
+ * The sliding window of a session's sequence numbers. At most {@link #SIZE} are outstanding,
+ * because a shard retains 1,024 results per session, and the session check of a range deletion may
+ * take one. Thread-safe.
  *
  * <p>A sequence number ends when its write completes or will not be sent again. Once it is
  * acknowledged, the node rejects any delayed duplicate of that write.
  */
 public final class SequenceWindow {
-  public static final int SIZE = 1024;
+  public static final int SIZE = 1023;
 
   private final BitSet ended = new BitSet(SIZE);
   private long last;
