@@ -56,6 +56,7 @@
     <module>kv-server</module>
     <module>kv-testkit</module>
     <module>kv-opentelemetry</module>
+    <module>kv-opener</module>
     <module>kv-jcache</module>
     <module>kv-spring-boot-starter</module>
     <module>kv-cli</module>
@@ -205,6 +206,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-opener</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

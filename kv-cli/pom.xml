@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-opener</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-storage-rocks</artifactId>
     </dependency>
     <dependency>

@@ -53,6 +53,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-opener</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-transport-netty</artifactId>
     </dependency>
     <dependency>

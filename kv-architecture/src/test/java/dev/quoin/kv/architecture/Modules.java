@@ -42,8 +42,16 @@ final class Modules {
     module("kv-client", "dev.quoin.kv.client..", "kv-spi");
     module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
     module(
+        "kv-opener",
+        "dev.quoin.kv.opener",
+        "kv-core",
+        "kv-client",
+        "kv-storage-mmap",
+        "kv-transport-netty");
+    module(
         "kv-jcache",
         "dev.quoin.kv.jcache..",
+        "kv-opener",
         "kv-core",
         "kv-client",
         "kv-storage-mmap",
@@ -51,6 +59,7 @@ final class Modules {
     module(
         "kv-spring-boot-starter",
         "dev.quoin.kv.boot..",
+        "kv-opener",
         "kv-core",
         "kv-client",
         "kv-storage-mmap",
@@ -65,6 +74,7 @@ final class Modules {
     module(
         "kv-cli",
         "dev.quoin.kv.cli..",
+        "kv-opener",
         "kv-core",
         "kv-server",
         "kv-client",

@@ -1,9 +1,9 @@
 package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.Units;
-import dev.quoin.kv.spi.internal.connect.StoreSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -49,7 +49,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
         throw new CacheException("Cannot find " + uri + " on the class path");
       }
       Properties file = new Properties();
-      file.load(new StringReader(StoreSettings.decode(in.readAllBytes())));
+      file.load(new StringReader(StoreOpener.decode(in.readAllBytes())));
       return file;
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("Cannot read the cache settings in " + uri + ": " + e, e);
@@ -62,8 +62,8 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     return value == null || value.isBlank() ? null : value.strip();
   }
 
-  StoreSettings store() {
-    return new StoreSettings(this::get);
+  StoreOpener opener() {
+    return new StoreOpener(this::get);
   }
 
   /** Returns the settings under {@code quoin.engine-settings}, without that prefix. */

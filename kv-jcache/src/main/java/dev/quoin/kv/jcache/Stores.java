@@ -3,16 +3,8 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.core.EmbeddedOptions;
-import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.internal.TemporaryDirectory;
-import dev.quoin.kv.spi.internal.connect.StoreSettings;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngineFactory;
-import dev.quoin.kv.storage.mmap.MmapEngineFactory;
-import dev.quoin.kv.transport.netty.NettyOptions;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,14 +51,7 @@ final class Stores {
   }
 
   private static Store connect(String endpoints, Settings settings) {
-    StoreSettings store = settings.store();
-    KvClient client =
-        KvClient.builder()
-            .endpoints(endpoints)
-            .timeout(store.timeout())
-            .credentials(store.credentials())
-            .transport(NettyTransport.client(NettyOptions.builder().tls(store.tls()).build()))
-            .build();
+    KvClient client = settings.opener().client(endpoints, StoreOpener::netty).build();
     try {
       spread(client, settings);
       return new Store(client, client::close);
@@ -77,17 +62,7 @@ final class Stores {
   }
 
   private static Kv embedded(Path directory, Settings settings) {
-    StoreSettings store = settings.store();
-    EmbeddedOptions options =
-        EmbeddedOptions.defaults().durability(store.durability()).timeout(store.timeout());
-    String engine = settings.get("quoin.engine");
-    // The default must work even if the manager's class loader cannot see Quoin's service files.
-    StorageEngineFactory factory =
-        engine == null ? new MmapEngineFactory() : StoreSettings.engine(engine, settings.loader());
-    return EmbeddedKv.open(
-        factory.open(
-            directory, Platform.system(), StorageListener.logging(), settings.engineSettings()),
-        options);
+    return settings.opener().embed(directory, settings.engineSettings(), settings.loader()).kv();
   }
 
   private synchronized Store openDirectory(Path directory, Settings settings) {

@@ -1,6 +1,6 @@
 package dev.quoin.kv.boot;
 
-import dev.quoin.kv.spi.internal.connect.StoreSettings;
+import dev.quoin.kv.opener.StoreOpener;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -30,15 +30,18 @@ final class FileProperties extends AbstractBindHandler {
     super(parent);
   }
 
-  /** Returns the settings in an environment, under any spelling that Spring Boot accepts. */
-  static StoreSettings settings(QuoinProperties properties, Environment environment) {
+  /** Returns an opener that reads the environment, under any spelling that Spring Boot accepts. */
+  static StoreOpener opener(QuoinProperties properties, Environment environment) {
     Binder binder = Binder.get(environment);
-    return new StoreSettings(
+    return new StoreOpener(
         name ->
             switch (name) {
               case "quoin.username" -> Objects.requireNonNullElse(properties.username(), "");
               case "quoin.password" -> Objects.requireNonNullElse(properties.password(), "");
               case "quoin.token" -> Objects.requireNonNullElse(properties.token(), "");
+              case "quoin.timeout" -> properties.timeout();
+              case "quoin.durability" -> properties.durability();
+              case "quoin.engine" -> properties.engine();
               default -> binder.bind(name, String.class).orElse("");
             });
   }

@@ -40,7 +40,7 @@ public final class QuoinAutoConfiguration {
       ApplicationContext context) {
     return new StoreFactory(
             properties,
-            FileProperties.settings(properties, context.getEnvironment()),
+            FileProperties.opener(properties, context.getEnvironment()),
             observer.getIfAvailable(() -> StoreObserver.NONE),
             bundles.getIfAvailable(),
             context.getClassLoader())

@@ -5,15 +5,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.core.EmbeddedOptions;
-import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.connect.StoreSettings;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.tls.Tls;
-import dev.quoin.kv.transport.netty.NettyOptions;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +20,7 @@ import org.springframework.boot.ssl.SslBundles;
 /** Opens the store that the properties select. Reports failures as {@link StartupException}s. */
 record StoreFactory(
     QuoinProperties properties,
-    StoreSettings settings,
+    StoreOpener opener,
     StoreObserver observer,
     @Nullable SslBundles bundles,
     @Nullable ClassLoader loader) {
@@ -50,21 +43,9 @@ record StoreFactory(
 
   private Kv embed(String data) {
     try {
-      StorageEngine engine =
-          StoreSettings.engine(properties.engine(), loader)
-              .open(
-                  Path.of(data),
-                  Platform.system(),
-                  StorageListener.logging(),
-                  properties.engineSettings());
-      Kv kv =
-          EmbeddedKv.open(
-              engine,
-              EmbeddedOptions.defaults()
-                  .durability(properties.durability())
-                  .timeout(properties.timeout()));
-      observer.opened(engine);
-      return kv;
+      StoreOpener.Embedded store = opener.embed(Path.of(data), properties.engineSettings(), loader);
+      observer.opened(store.engine());
+      return store.kv();
     } catch (KvException | InvalidPathException e) {
       throw new StartupException(
           "Cannot open the embedded store in %s: %s".formatted(data, e.getMessage()),
@@ -76,29 +57,18 @@ record StoreFactory(
   }
 
   private Kv connect(List<String> endpoints) {
-    KvClientBuilder builder = KvClient.builder().timeout(properties.timeout());
-    try {
-      builder.endpoints(String.join(",", endpoints));
-    } catch (KvException e) {
-      throw new StartupException(
-          "quoin.endpoints is malformed: " + e.getMessage(),
-          "List the nodes as host:port,host:port, without a scheme.",
-          e);
-    }
     checkCredentials();
-    NettyOptions options;
+    KvClientBuilder builder;
     try {
-      builder.credentials(settings.credentials());
-      options = transportOptions();
+      builder = opener.client(String.join(",", endpoints), files -> StoreOpener.netty(tls(files)));
     } catch (KvException | InvalidPathException e) {
       throw new StartupException(
-          "Cannot load the credentials or certificates for Quoin: " + e.getMessage(),
-          "Check quoin.token-file, quoin.password-file and quoin.tls.",
+          "Cannot configure the client for Quoin: " + e.getMessage(),
+          "Check quoin.endpoints (host:port,host:port, without a scheme), and any files in quoin.token-file, quoin.password-file and quoin.tls.",
           e);
     }
     observer.configure(builder);
-    KvClient client = builder.transport(NettyTransport.client(options)).build();
-
+    KvClient client = builder.build();
     try {
       if (properties.connectAtStartup()) {
         var unused = client.keyspaces();
@@ -119,7 +89,7 @@ record StoreFactory(
     String username = Objects.requireNonNullElse(properties.username(), "");
     String password = Objects.requireNonNullElse(properties.password(), "");
     String token = Objects.requireNonNullElse(properties.token(), "");
-    boolean hasPassword = !password.isEmpty() || settings.isSet("quoin.password-file");
+    boolean hasPassword = !password.isEmpty() || opener.isSet("quoin.password-file");
     if (username.isEmpty() == hasPassword || (!username.isEmpty() && !token.isEmpty())) {
       throw new StartupException(
           "The credentials for Quoin are incomplete or ambiguous.",
@@ -128,11 +98,10 @@ record StoreFactory(
     }
   }
 
-  private NettyOptions transportOptions() {
+  private @Nullable Tls tls(@Nullable Tls files) {
     String name = properties.ssl().bundle();
-    Tls files = settings.tls();
     if (name == null || name.isBlank()) {
-      return NettyOptions.builder().tls(files).build();
+      return files;
     }
     if (files != null) {
       throw new StartupException(
@@ -145,7 +114,7 @@ record StoreFactory(
       AtomicReference<SSLContext> context =
           new AtomicReference<>(bundles.getBundle(name).createSslContext());
       bundles.addBundleUpdateHandler(name, updated -> context.set(updated.createSslContext()));
-      return NettyOptions.builder().tls(Tls.client(context::get)).build();
+      return Tls.client(context::get);
     } catch (NoSuchSslBundleException | IllegalStateException e) {
       throw new StartupException(
           "Cannot load the SSL bundle '%s': %s".formatted(name, e.getMessage()),

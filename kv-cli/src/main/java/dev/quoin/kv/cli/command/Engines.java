@@ -1,23 +1,18 @@
 package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
-import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 public final class Engines {
-  /** The engine of a new store unless the user chooses another. */
-  static final String DEFAULT = "mmap";
-
   /** Shipped separately, because RocksDB is larger than the rest of the distribution. */
   private static final String ROCKS = "rocks";
 
@@ -35,8 +30,7 @@ public final class Engines {
 
   /** Returns the factory of the named engine, or null if it is not installed. */
   static @Nullable StorageEngineFactory named(String name) {
-    // Skip the class path scan for the default engine.
-    return name.equals(DEFAULT) ? new MmapEngineFactory() : all().get(name);
+    return StoreOpener.find(name, Thread.currentThread().getContextClassLoader());
   }
 
   /** Returns a {@link NodeStorage} for offline access to node directories with the named engine. */
@@ -64,9 +58,6 @@ public final class Engines {
   }
 
   private static Map<String, StorageEngineFactory> all() {
-    Map<String, StorageEngineFactory> known = new TreeMap<>();
-    ServiceLoader.load(StorageEngineFactory.class)
-        .forEach(factory -> known.put(factory.name(), factory));
-    return known;
+    return StoreOpener.engines(Thread.currentThread().getContextClassLoader());
   }
 }

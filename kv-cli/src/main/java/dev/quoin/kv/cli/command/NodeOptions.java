@@ -3,19 +3,16 @@ package dev.quoin.kv.cli.command;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.client.RetryOptions;
-import dev.quoin.kv.spi.internal.connect.CredentialsFile;
-import dev.quoin.kv.spi.tls.Tls;
-import dev.quoin.kv.spi.tls.TlsFiles;
-import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -105,17 +102,6 @@ public final class NodeOptions {
     return ca != null ? "--ca" : certificate != null ? "--cert" : key != null ? "--key" : null;
   }
 
-  private @Nullable Tls tls() {
-    String variable = variable("KV_CA");
-    Path trusted = ca == null && variable != null ? Path.of(variable) : ca;
-    if (trusted == null && (certificate != null || key != null)) {
-      throw new UsageException(
-          "%s requires --ca, because client certificates are used only with TLS"
-              .formatted(certificate != null ? "--cert" : "--key"));
-    }
-    return trusted == null ? null : Tls.open(new TlsFiles(certificate, key, trusted));
-  }
-
   /** Returns the value of an environment variable, or null if it is unset or empty. */
   private static @Nullable String variable(String name) {
     String value = System.getenv(name);
@@ -134,53 +120,46 @@ public final class NodeOptions {
 
   /** Returns a builder for a client that keeps retrying until a request times out. */
   KvClientBuilder builder() {
-    KvClientBuilder builder =
-        KvClient.builder()
-            .transport((transportKind == null ? TransportKind.NETTY : transportKind).client(tls()))
-            .endpoints(endpoints == null ? new String[] {firstListening()} : endpoints);
-    Supplier<Credentials> credentials = credentials();
-    return credentials == null ? builder : builder.credentials(credentials);
+    Map<String, @Nullable Object> settings = new HashMap<>(credentials());
+    Object trusted = ca == null ? variable("KV_CA") : ca;
+    if (trusted == null && (certificate != null || key != null)) {
+      throw new UsageException(
+          "%s requires --ca, because client certificates are used only with TLS"
+              .formatted(certificate != null ? "--cert" : "--key"));
+    }
+    settings.put("quoin.tls.ca", trusted);
+    settings.put("quoin.tls.certificate", certificate);
+    settings.put("quoin.tls.key", key);
+    TransportKind kind = transportKind == null ? TransportKind.NETTY : transportKind;
+    return new StoreOpener(settings::get)
+        .client(endpoints == null ? firstListening() : String.join(",", endpoints), kind::client);
   }
 
-  /** Returns the credentials, if any. Options take precedence over environment variables. */
-  private @Nullable Supplier<Credentials> credentials() {
+  /** Returns the settings for credentials. Options take precedence over environment variables. */
+  private Map<String, Object> credentials() {
     if (user != null && tokenFile != null) {
       throw new UsageException("--user and --token-file cannot be used together");
     }
-    if (user == null && tokenFile != null) {
-      return fromFile("--token-file", "", tokenFile);
+    if (tokenFile != null) {
+      return Map.of("quoin.token-file", tokenFile);
     }
     String name = user == null ? variable("KV_USER") : user;
-    if (user == null && name != null && variable("KV_TOKEN") != null) {
+    String token = variable("KV_TOKEN");
+    if (name == null) {
+      return token == null ? Map.of() : Map.of("quoin.token", token);
+    }
+    if (user == null && token != null) {
       throw new UsageException("KV_USER and KV_TOKEN are both set; unset one of them");
     }
-    if (name != null) {
-      return passwordFile == null
-          ? fromEnvironment(name)
-          : fromFile("--password-file", name, passwordFile);
+    if (passwordFile != null) {
+      return Map.of("quoin.username", name, "quoin.password-file", passwordFile);
     }
-    String token = variable("KV_TOKEN");
-    return token == null ? null : () -> Credentials.ofToken(token);
-  }
-
-  private static Supplier<Credentials> fromEnvironment(String name) {
     String password = System.getenv("KV_PASSWORD");
     if (password == null) {
       throw new UsageException(
           "no password for user " + name + "; use --password-file or set KV_PASSWORD");
     }
-    return () -> new Credentials(name, password);
-  }
-
-  private static Supplier<Credentials> fromFile(String option, String name, Path file) {
-    try {
-      return new CredentialsFile(name, file);
-    } catch (IOException e) {
-      throw new UsageException(
-          e instanceof NoSuchFileException
-              ? "%s: %s does not exist".formatted(option, file)
-              : "%s: cannot read %s: %s".formatted(option, file, e.getMessage()));
-    }
+    return Map.of("quoin.username", name, "quoin.password", password);
   }
 
   /** Returns the first {@code kv dev} endpoint that accepts a connection, or else the default. */

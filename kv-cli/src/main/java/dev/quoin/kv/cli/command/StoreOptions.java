@@ -5,13 +5,12 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.Salvage;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -184,7 +183,8 @@ public final class StoreOptions {
           "%s was created with engine %s, not %s; omit --engine or choose another directory"
               .formatted(directory, found, engine));
     }
-    return factory(engine != null ? engine : found != null ? found : Engines.DEFAULT, directory);
+    return factory(
+        engine != null ? engine : found != null ? found : StoreOpener.DEFAULT_ENGINE, directory);
   }
 
   private static boolean isWritable(Path directory) {
@@ -198,12 +198,10 @@ public final class StoreOptions {
     if (mayBeReadOnly && found != null && !isWritable(directory)) {
       effective.putIfAbsent("read-only", "true");
     }
-    StorageEngine opened =
-        select(directory, found, mustExist)
-            .open(directory, Platform.system(), new HintPrinter(terminal), effective);
-    EmbeddedOptions options = EmbeddedOptions.defaults();
-    EmbeddedKv kv =
-        EmbeddedKv.open(opened, durability == null ? options : options.durability(durability));
+    StorageEngineFactory factory = select(directory, found, mustExist);
+    StoreOpener opener =
+        new StoreOpener(name -> name.equals("quoin.durability") ? durability : null);
+    EmbeddedKv kv = opener.embed(directory, factory, effective, new HintPrinter(terminal)).kv();
     return new OpenStore(kv, kv);
   }
 

@@ -1,11 +1,10 @@
 package dev.quoin.kv.cli.command;
 
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.netty.NettyOptions;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import org.jspecify.annotations.Nullable;
 
 /** The transport selected by {@code --transport}. */
@@ -18,7 +17,7 @@ public enum TransportKind {
   /** Returns a new client transport, which uses TLS unless {@code tls} is null. */
   public ClientTransport client(@Nullable Tls tls) {
     return this == NETTY
-        ? NettyTransport.client(NettyOptions.builder().tls(tls).build())
+        ? StoreOpener.netty(tls)
         : GrpcTransport.client(GrpcOptions.defaults().tls(tls));
   }
 }

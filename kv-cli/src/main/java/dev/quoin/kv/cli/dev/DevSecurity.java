@@ -1,18 +1,17 @@
 package dev.quoin.kv.cli.dev;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.Passwords;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.security.CertificateAuthority;
 import dev.quoin.kv.cli.security.KeyFiles;
 import dev.quoin.kv.cli.security.TokenSigner;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.opener.CredentialsFile;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Credentials;
-import dev.quoin.kv.transport.netty.NettyOptions;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +60,7 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
     TokenSigner signer = TokenSigner.read(TokenSigner.keyIn(absolute));
     // The token carries the admin role, so it stays valid if the user is changed or removed.
     String token = signer.sign(ADMIN, List.of("admin"), TOKEN_VALIDITY, "quoin", "quoin");
-    return new DevSecurity(absolute, Passwords.in(password), token);
+    return new DevSecurity(absolute, CredentialsFile.read(password), token);
   }
 
   boolean isEnabled() {
@@ -103,12 +102,10 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
 
   private KvClientBuilder client(Credentials credentials) {
     if (directory == null) {
-      return KvClient.builder().transport(NettyTransport.client());
+      return KvClient.builder().transport(StoreOpener.netty(null));
     }
     Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
-    return KvClient.builder()
-        .transport(NettyTransport.client(NettyOptions.builder().tls(tls).build()))
-        .credentials(() -> credentials);
+    return KvClient.builder().transport(StoreOpener.netty(tls)).credentials(() -> credentials);
   }
 
   /**

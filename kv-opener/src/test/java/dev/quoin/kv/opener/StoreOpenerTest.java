@@ -1,7 +1,8 @@
-package dev.quoin.kv.spi.internal.connect;
+package dev.quoin.kv.opener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -14,11 +15,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoreSettingsTest {
+class StoreOpenerTest {
   @TempDir Path directory;
 
-  private static StoreSettings of(Map<String, String> values) {
-    return new StoreSettings(name -> values.get(name.substring("quoin.".length())));
+  private static StoreOpener of(Map<String, String> values) {
+    return new StoreOpener(name -> values.get(name.substring("quoin.".length())));
   }
 
   @Test
@@ -36,7 +37,7 @@ class StoreSettingsTest {
 
   @Test
   void settingsHaveDefaultsAndUnits() {
-    StoreSettings none = of(Map.of());
+    StoreOpener none = of(Map.of());
     assertThat(none.credentials().get()).isEqualTo(Credentials.NONE);
     assertThat(none.tls()).isNull();
     assertThat(none.timeout()).hasSeconds(10);
@@ -58,6 +59,16 @@ class StoreSettingsTest {
         .hasMessageContaining("quoin.username");
     assertThatThrownBy(of(Map.of("timeout", "0"))::timeout).hasMessageContaining("quoin.timeout");
     assertThatThrownBy(of(Map.of("durability", "x"))::durability).hasMessageContaining("sync");
-    assertThatThrownBy(() -> StoreSettings.engine("x", null)).hasMessageContaining("class path");
+    assertThatThrownBy(() -> of(Map.of("engine", "x")).embed(directory, Map.of(), null))
+        .hasMessageContaining("class path");
+  }
+
+  @Test
+  void aBadSettingOpensNeitherAnEngineNorATransport() {
+    StoreOpener opener = of(Map.of("timeout", "soon"));
+    assertThatThrownBy(() -> opener.embed(directory, Map.of(), null)).hasMessageContaining("soon");
+    assertThat(directory).isEmptyDirectory();
+    assertThatThrownBy(() -> opener.client("localhost:1", tls -> fail("a transport was created")))
+        .hasMessageContaining("soon");
   }
 }

@@ -1,40 +1,91 @@
-package dev.quoin.kv.spi.internal.connect;
+package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Units;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.transport.netty.NettyOptions;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code quoin.*} settings with which integrations open a store. A method throws {@code
+ * Opens an embedded store or a client from the {@code quoin.*} settings. A method throws {@code
  * INVALID_ARGUMENT} if its settings are unusable.
  */
-public final class StoreSettings {
-  private final Function<String, @Nullable String> source;
+public final class StoreOpener {
+  /** The engine of a new store unless the user chooses another. */
+  public static final String DEFAULT_ENGINE = "mmap";
 
-  /** Reads settings by their full names. One that is null or empty is not set. */
-  public StoreSettings(Function<String, @Nullable String> source) {
+  /** An embedded store, and the engine that it owns. */
+  public record Embedded(EmbeddedKv kv, StorageEngine engine) {}
+
+  private final Function<String, @Nullable Object> source;
+
+  /** Reads settings by their full names, as text or typed values. Null and "" mean not set. */
+  public StoreOpener(Function<String, @Nullable Object> source) {
     this.source = source;
   }
 
+  /** Opens or creates a store with the engine that {@code quoin.engine} names. */
+  public Embedded embed(Path directory, Map<String, String> tuning, @Nullable ClassLoader loader) {
+    return embed(directory, engine(loader), tuning, StorageListener.logging());
+  }
+
+  /** Opens or creates a store. The engine takes its own settings from {@code tuning}. */
+  public Embedded embed(
+      Path directory,
+      StorageEngineFactory factory,
+      Map<String, String> tuning,
+      StorageListener listener) {
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults().durability(durability()).timeout(timeout());
+    StorageEngine engine = factory.open(directory, Platform.system(), listener, tuning);
+    return new Embedded(EmbeddedKv.open(engine, options), engine);
+  }
+
+  /** Configures a client. The transport is created last, so that a bad setting cannot leak it. */
+  public KvClientBuilder client(
+      String endpoints, Function<@Nullable Tls, ClientTransport> transport) {
+    return KvClient.builder()
+        .endpoints(endpoints)
+        .timeout(timeout())
+        .credentials(credentials())
+        .transport(transport.apply(tls()));
+  }
+
+  /** Returns a new transport for the native protocol, with TLS unless {@code tls} is null. */
+  public static ClientTransport netty(@Nullable Tls tls) {
+    return NettyTransport.client(NettyOptions.builder().tls(tls).build());
+  }
+
   /** Returns the client's credentials, which follow the changes of a token or password file. */
-  public Supplier<Credentials> credentials() {
+  Supplier<Credentials> credentials() {
     String user = text("quoin.username");
     String password = text("quoin.password");
     String token = text("quoin.token");
@@ -56,13 +107,14 @@ public final class StoreSettings {
     try {
       return new CredentialsFile(user, file);
     } catch (IOException e) {
+      String problem = e instanceof NoSuchFileException ? "does not exist" : "cannot be read: " + e;
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "cannot read the credentials in " + file + ": " + e, e);
+          ErrorCode.INVALID_ARGUMENT, "the credentials file " + file + " " + problem, e);
     }
   }
 
   /** Returns the TLS configuration from PEM files, or null if none is set. */
-  public @Nullable Tls tls() {
+  @Nullable Tls tls() {
     Path certificate = path("quoin.tls.certificate");
     Path key = path("quoin.tls.key");
     Path ca = path("quoin.tls.ca");
@@ -72,7 +124,10 @@ public final class StoreSettings {
   }
 
   /** Returns the time limit of a call. A number without a unit is in seconds. */
-  public Duration timeout() {
+  Duration timeout() {
+    if (source.apply("quoin.timeout") instanceof Duration given) {
+      return given;
+    }
     String value = text("quoin.timeout");
     Duration time = Units.duration(value.isEmpty() ? "10s" : value, ChronoUnit.SECONDS);
     if (time == null || time.compareTo(Duration.ZERO) <= 0) {
@@ -81,8 +136,7 @@ public final class StoreSettings {
     return time;
   }
 
-  /** Returns the durability of an embedded store. */
-  public Durability durability() {
+  Durability durability() {
     String value = text("quoin.durability");
     return value.isEmpty()
         ? Durability.BUFFERED
@@ -92,17 +146,27 @@ public final class StoreSettings {
             .orElseThrow(() -> invalid("quoin.durability", value, "none, buffered or sync"));
   }
 
-  /** Finds the engine that {@code quoin.engine} names. */
-  public static StorageEngineFactory engine(String name, @Nullable ClassLoader loader) {
-    Map<String, StorageEngineFactory> engines = new TreeMap<>();
+  /** Returns the installed engines by name. */
+  public static SortedMap<String, StorageEngineFactory> engines(@Nullable ClassLoader loader) {
+    SortedMap<String, StorageEngineFactory> engines = new TreeMap<>();
     ServiceLoader.load(StorageEngineFactory.class, loader)
         .forEach(found -> engines.put(found.name(), found));
-    StorageEngineFactory factory = engines.get(name);
+    return engines;
+  }
+
+  /** Returns the named engine, or null. The default needs no scan of the class path. */
+  public static @Nullable StorageEngineFactory find(String name, @Nullable ClassLoader loader) {
+    return name.equals(DEFAULT_ENGINE) ? new MmapEngineFactory() : engines(loader).get(name);
+  }
+
+  private StorageEngineFactory engine(@Nullable ClassLoader loader) {
+    String name = isSet("quoin.engine") ? text("quoin.engine") : DEFAULT_ENGINE;
+    StorageEngineFactory factory = find(name, loader);
     if (factory == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "the storage engine '%s' is not on the class path; set quoin.engine to one of %s, or add the engine's module, such as dev.quoin:kv-storage-rocks"
-              .formatted(name, engines.keySet()));
+              .formatted(name, engines(loader).keySet()));
     }
     return factory;
   }
@@ -120,11 +184,14 @@ public final class StoreSettings {
   }
 
   private String text(String name) {
-    String value = source.apply(name);
-    return value == null ? "" : value;
+    Object value = source.apply(name);
+    return value == null ? "" : value.toString();
   }
 
   private @Nullable Path path(String name) {
+    if (source.apply(name) instanceof Path given) {
+      return given;
+    }
     String value = text(name);
     return value.isBlank() ? null : Path.of(value.strip());
   }

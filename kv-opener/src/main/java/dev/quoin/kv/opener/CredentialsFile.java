@@ -1,5 +1,7 @@
-package dev.quoin.kv.spi.internal.connect;
+package dev.quoin.kv.opener;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,20 +23,20 @@ public final class CredentialsFile implements Supplier<Credentials> {
   private volatile Credentials last;
 
   /** Reads the password of {@code user}, or a token if {@code user} is empty. */
-  public CredentialsFile(String user, Path file) throws IOException {
+  CredentialsFile(String user, Path file) throws IOException {
     this.user = user;
     this.file = file;
     this.isRegular = Files.isRegularFile(file);
-    this.last = new Credentials(user, firstLine(file));
+    this.last = new Credentials(user, read(file));
   }
 
   @Override
   public Credentials get() {
     try {
       if (isRegular) {
-        last = new Credentials(user, firstLine(file));
+        last = new Credentials(user, read(file));
       }
-    } catch (IOException e) {
+    } catch (IOException | KvException e) {
       System.getLogger(CredentialsFile.class.getName())
           .log(
               System.Logger.Level.WARNING,
@@ -45,14 +47,23 @@ public final class CredentialsFile implements Supplier<Credentials> {
     return last;
   }
 
-  /** Uses a stream, because a FileStore cannot read a pipe. */
-  private static String firstLine(Path file) throws IOException {
+  /** Returns the secret in a file. Uses a stream, because a FileStore cannot read a pipe. */
+  public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      String line = StoreSettings.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0];
-      if (line.isEmpty()) {
-        throw new IOException("the first line is empty; it must contain the password or token");
-      }
-      return line;
+      return firstLine(in, file.toString());
     }
+  }
+
+  /**
+   * Returns the first line of {@code source}, or throws {@code INVALID_ARGUMENT} if it is empty.
+   */
+  public static String firstLine(InputStream in, String source) throws IOException {
+    String line = StoreOpener.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0];
+    if (line.isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the first line of " + source + " is empty; it must contain the password or token");
+    }
+    return line;
   }
 }
