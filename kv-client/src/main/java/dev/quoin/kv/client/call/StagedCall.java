@@ -1,11 +1,13 @@
 package dev.quoin.kv.client.call;
 
+import dev.quoin.kv.spi.transport.Call;
+
 /**
  * A call that goes through several stages, such as queued, sent, backing off and resent. Cancelling
  * it cancels the current stage and every later one. Thread-safe.
  */
 public class StagedCall implements Pending {
-  private Pending current = Pending.ENDED;
+  private Call current = Pending.ENDED;
   private int stage;
   private boolean cancelled;
 
@@ -17,6 +19,11 @@ public class StagedCall implements Pending {
 
   /** Sets the handle that cancels a stage. Does nothing if a later stage has already begun. */
   public final void attach(int stageNumber, Pending pending) {
+    attachCall(stageNumber, pending);
+  }
+
+  /** Like {@link #attach}, for a transport's handle. A new call is in stage 0. */
+  public final void attachCall(int stageNumber, Call pending) {
     boolean alreadyCancelled;
     synchronized (this) {
       if (stageNumber != stage) {
@@ -32,7 +39,7 @@ public class StagedCall implements Pending {
 
   @Override
   public final void cancel() {
-    Pending handle;
+    Call handle;
     synchronized (this) {
       cancelled = true;
       handle = current;

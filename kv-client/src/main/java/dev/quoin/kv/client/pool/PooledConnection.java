@@ -6,18 +6,17 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.AnswerListener;
-import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A connection in a pool, with a count of its in-flight calls. A retired connection accepts no new
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A connection logs in once, so its credentials can expire or be revoked. A call that the node
  * rejects for that reason goes back to the pool, to be sent on a new connection. This happens below
- * the circuit breaker and the retry limit, because the node is healthy and has applied nothing.
+ * the circuit breaker and the retry limit, because the node is healthy and has applied nothing. It
+ * also covers the calls that are never retried, such as those to a named node.
  */
 final class PooledConnection {
   private static final long RESPONSE_RESOLUTION_NANOS = 1_000_000;
@@ -97,7 +97,7 @@ final class PooledConnection {
     boolean isLongPoll = RequestType.of(request).isLongPoll();
     ActiveCall call = new ActiveCall(context, request, reply, !isLongPoll);
     reply.sent();
-    call.started(connection.call(context, request, call));
+    call.attachCall(0, connection.call(context, request, call));
     if (isLongPoll) {
       // A long poll is idle most of the time, so it does not keep its slot.
       release();
@@ -209,15 +209,12 @@ final class PooledConnection {
   }
 
   /** A call on this connection. Only its first response or failure is passed to the reply. */
-  private final class ActiveCall implements AnswerListener, Pending {
+  private final class ActiveCall extends StagedCall implements AnswerListener {
     private final RequestContext context;
     private final Request request;
     private final Reply reply;
     private final boolean holdsSlot;
     private boolean ended;
-    private @Nullable Pending moved;
-    private @Nullable Call call;
-    private boolean cancelled;
 
     ActiveCall(RequestContext context, Request request, Reply reply, boolean holdsSlot) {
       this.context = context;
@@ -236,17 +233,6 @@ final class PooledConnection {
     private void releaseSlot() {
       if (holdsSlot) {
         release();
-      }
-    }
-
-    void started(Call transportCall) {
-      boolean alreadyCancelled;
-      synchronized (this) {
-        call = transportCall;
-        alreadyCancelled = cancelled;
-      }
-      if (alreadyCancelled) {
-        transportCall.cancel();
       }
     }
 
@@ -270,7 +256,7 @@ final class PooledConnection {
       if (needsNewLogin(failure)) {
         pool.renew(PooledConnection.this);
         releaseSlot();
-        move();
+        attach(nextStage(), pool.call(context, request, new Moved(reply)));
       } else {
         releaseSlot();
         reply.failed(translate(failure));
@@ -289,34 +275,6 @@ final class PooledConnection {
         case CLOSED -> stale;
         default -> false;
       };
-    }
-
-    private void move() {
-      Pending next = pool.call(context, request, new Moved(reply));
-      boolean alreadyCancelled;
-      synchronized (this) {
-        moved = next;
-        alreadyCancelled = cancelled;
-      }
-      if (alreadyCancelled) {
-        next.cancel();
-      }
-    }
-
-    @Override
-    public void cancel() {
-      Call current;
-      Pending next;
-      synchronized (this) {
-        cancelled = true;
-        current = call;
-        next = moved;
-      }
-      if (next != null) {
-        next.cancel();
-      } else if (current != null) {
-        current.cancel();
-      }
     }
   }
 }
