@@ -174,7 +174,8 @@ public final class AsyncTypedKeyspace<K, V> {
     }
     try {
       result.complete(mapper.apply(value));
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
+      // Other JVM languages throw checked exceptions without declaring them.
       result.completeExceptionally(e);
     }
   }

@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Receives the events of a {@link KvClient}, for example to record metrics as {@link
  * KvClientMetrics} does.
  *
- * <p>Methods are called concurrently on any thread, including I/O threads, and must not block.
- * Exceptions that they throw are logged and otherwise ignored.
+ * <p>{@link #opened} and {@link #closed} run on the threads that build and close the client. The
+ * other methods run on a background thread, in order and one at a time, so an event may arrive
+ * after its call has returned. They may block, but the client drops events and logs a warning while
+ * 65,536 are queued. Closing the client delivers the queued events for up to 5 seconds. Anything
+ * that a method throws is logged and otherwise ignored.
  */
 public interface ClientListener {
   /** A listener that ignores all events. */

@@ -77,7 +77,8 @@ public final class KvClient implements Kv, BackupSource {
       ClientTransport transport,
       Calls calls,
       Bulkhead bulkhead,
-      Nodes nodes) {
+      Nodes nodes,
+      ClientListener listener) {
     this.calls = calls;
     this.bulkhead = bulkhead;
     this.nodes = nodes;
@@ -87,7 +88,7 @@ public final class KvClient implements Kv, BackupSource {
     this.platform = builder.platform;
     this.scheduler = builder.platform.scheduler();
     this.callbacks = new Callbacks(builder.platform);
-    this.listener = builder.listener;
+    this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
     this.blocking = new ClientTransactions(calls, this::keyspace, scheduler);
     this.transactions = new Transactions(blocking, platform, timeout);

@@ -17,7 +17,6 @@ import dev.quoin.kv.client.retry.Retry;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.session.ReadTokens;
 import dev.quoin.kv.client.session.Sessions;
-import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -41,8 +40,8 @@ public final class KvClientBuilder {
   Duration timeout = Duration.ofSeconds(10);
   Duration closePatience = Duration.ofSeconds(5);
   Platform platform = Platform.system();
-  ClientListener listener = ClientListener.NONE;
   boolean ownsTransport = true;
+  private ClientListener givenListener = ClientListener.NONE;
   private PoolOptions pool = PoolOptions.defaults();
   private BreakerOptions breaker = BreakerOptions.defaults();
   private RetryOptions retry = RetryOptions.defaults();
@@ -183,13 +182,16 @@ public final class KvClientBuilder {
    * default.
    */
   public KvClientBuilder listener(ClientListener clientListener) {
-    listener = new GuardedClientListener(Objects.requireNonNull(clientListener, "listener"));
+    givenListener = Objects.requireNonNull(clientListener, "listener");
     return this;
   }
 
   /**
    * Sets the tracer that records a span for each call, such as {@code OpenTelemetryTracer} from
    * kv-opentelemetry. The default is the platform's tracer, which normally records nothing.
+   *
+   * <p>The tracer must not block. A span begins on the calling thread, which has its parent, and
+   * ends on the thread that completes the call, usually an I/O thread.
    */
   public KvClientBuilder tracer(Tracer callTracer) {
     tracer = Objects.requireNonNull(callTracer, "tracer");
@@ -226,6 +228,10 @@ public final class KvClientBuilder {
         credentials == null
             ? configured
             : new AuthenticatingTransport(configured, credentials, platform.scheduler());
+    ClientListener listener =
+        givenListener == ClientListener.NONE
+            ? givenListener
+            : new ClientEvents(givenListener, platform);
     ReadTokens tokens = new ReadTokens();
     Nodes nodes =
         new Nodes(
@@ -242,7 +248,7 @@ public final class KvClientBuilder {
                     listener,
                     retry.attempts() > 1 ? isAnyAvailable : () -> false));
     Router router = new Router(nodes, effective.name(), tokens, platform);
-    Bulkhead admission = new Bulkhead(chain(router), bulkhead, platform);
+    Bulkhead admission = new Bulkhead(chain(router, listener), bulkhead, platform);
     Interceptor timed =
         listener == ClientListener.NONE
             ? admission
@@ -252,13 +258,13 @@ public final class KvClientBuilder {
             new SharedWatches(timed, platform),
             platform.clock(),
             new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer));
-    KvClient client = new KvClient(this, effective, calls, admission, nodes);
+    KvClient client = new KvClient(this, effective, calls, admission, nodes, listener);
     listener.opened(client);
     return client;
   }
 
   /** Builds the interceptor chain between the bulkhead and the router. */
-  private Interceptor chain(Router router) {
+  private Interceptor chain(Router router, ClientListener listener) {
     boolean hedging = endpoints.size() > 1 || pool.maxConnections() > 1;
     Interceptor chain =
         hedgeAfter != null && hedging
@@ -270,68 +276,5 @@ public final class KvClientBuilder {
             ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
             : retrying;
     return new EventualCalls(strict, retrying, router, platform.scheduler());
-  }
-
-  /** Wraps the application's listener so that its exceptions cannot affect a call. */
-  private record GuardedClientListener(ClientListener listener, ListenerGuard guard)
-      implements ClientListener {
-    GuardedClientListener(ClientListener listener) {
-      this(listener, new ListenerGuard(listener));
-    }
-
-    @Override
-    public void opened(KvClient client) {
-      guard.tell(() -> listener.opened(client));
-    }
-
-    @Override
-    public void closed(KvClient client) {
-      guard.tell(() -> listener.closed(client));
-    }
-
-    @Override
-    public void called(Verb verb, @Nullable ErrorCode failure, long nanos) {
-      guard.tell(() -> listener.called(verb, failure, nanos));
-    }
-
-    @Override
-    public void retried(Verb verb, ErrorCode failure) {
-      guard.tell(() -> listener.retried(verb, failure));
-    }
-
-    @Override
-    public void hedged(Verb verb) {
-      guard.tell(() -> listener.hedged(verb));
-    }
-
-    @Override
-    public void hedgeWon(Verb verb) {
-      guard.tell(() -> listener.hedgeWon(verb));
-    }
-
-    @Override
-    public void connected(Endpoint endpoint, boolean again) {
-      guard.tell(() -> listener.connected(endpoint, again));
-    }
-
-    @Override
-    public void connectFailed(Endpoint endpoint, KvException failure) {
-      guard.tell(() -> listener.connectFailed(endpoint, failure));
-    }
-
-    @Override
-    public void disconnected(Endpoint endpoint, @Nullable KvException failure) {
-      guard.tell(() -> listener.disconnected(endpoint, failure));
-    }
-
-    @Override
-    public void breakerChanged(Endpoint endpoint, BreakerState state) {
-      guard.tell(() -> listener.breakerChanged(endpoint, state));
-    }
-
-    @Override
-    public void sessionExpired() {
-      guard.tell(listener::sessionExpired);
-    }
   }
 }

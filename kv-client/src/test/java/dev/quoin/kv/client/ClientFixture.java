@@ -103,8 +103,14 @@ public final class ClientFixture {
   }
 
   /** What the client told its listener. */
-  public static final class Told implements ClientListener {
-    public final List<String> events = new ArrayList<>();
+  public final class Told implements ClientListener {
+    private final List<String> events = new ArrayList<>();
+
+    /** Returns all events, after delivering those that are still queued. */
+    public List<String> events() {
+      time.run();
+      return events;
+    }
 
     @Override
     public void retried(Verb verb, ErrorCode failure) {
@@ -132,7 +138,7 @@ public final class ClientFixture {
     }
 
     public long count(String event) {
-      return events.stream().filter(event::equals).count();
+      return events().stream().filter(event::equals).count();
     }
   }
 }

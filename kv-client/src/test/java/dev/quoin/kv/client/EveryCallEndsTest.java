@@ -287,6 +287,32 @@ class EveryCallEndsTest {
     assertThat(told).hasValueGreaterThan(2 * CALLS);
   }
 
+  @Test
+  void callsCompleteWhileTheListenerIsBlocked() throws Exception {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    AtomicInteger events = new AtomicInteger();
+    Keyspace keyspace =
+        open(
+            node,
+            watcher(
+                () -> {
+                  // The first event is opened(), which runs on this thread.
+                  if (events.incrementAndGet() > 1) {
+                    released.join();
+                  }
+                }));
+    try {
+      for (int call = 0; call < CALLS; call++) {
+        assertThat(ended(keyspace.async().put(KEY, VALUE))).isNotNull();
+      }
+      assertThat(events).hasValueLessThanOrEqualTo(2);
+    } finally {
+      released.complete(true);
+    }
+    client.close();
+    assertThat(events).hasValueGreaterThan(CALLS);
+  }
+
   /**
    * A busy machine can delay any one call, so the test takes the best of up to five. {@code
    * BulkheadTest} checks the worst case in virtual time.

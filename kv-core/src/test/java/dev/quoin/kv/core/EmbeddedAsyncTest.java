@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -19,6 +21,7 @@ import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Table;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +34,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -193,5 +198,48 @@ class EmbeddedAsyncTest {
         + " "
         + unboxed
         + (method.isDefault() ? " default" : "");
+  }
+
+  /** Throws a checked exception without declaring it, as Kotlin code can. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Throwable> String throwUndeclared(Throwable failure) throws E {
+    throw (E) failure;
+  }
+
+  @Test
+  void anUndeclaredCheckedExceptionFailsItsCallOrWatch() {
+    IOException thrown = new IOException("malformed");
+    try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
+      Keyspace keyspace = kv.keyspace("k");
+      CompletableFuture<Throwable> reported = new CompletableFuture<>();
+      keyspace.put(utf8("a"), utf8("1"));
+      keyspace
+          .watch(KeyRange.all())
+          .subscribe(
+              new Flow.Subscriber<Change>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                  subscription.request(1);
+                }
+
+                @Override
+                public void onNext(Change change) {
+                  throwUndeclared(thrown);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                  reported.complete(failure);
+                }
+
+                @Override
+                public void onComplete() {}
+              });
+      keyspace.put(utf8("a"), utf8("2"));
+      assertThat(reported).succeedsWithin(Duration.ofSeconds(20)).isSameAs(thrown);
+      Codec<String> broken = Codec.of(Bytes::utf8, bytes -> throwUndeclared(thrown));
+      var read = keyspace.typed(Codec.utf8(), broken).async().get("a");
+      assertThatThrownBy(() -> read.get(20, TimeUnit.SECONDS)).hasCause(thrown);
+    }
   }
 }

@@ -44,7 +44,7 @@ class RenewalTest {
     fixture.pass(20);
     reads.forEach(ClientFixture::assertAnswered);
     assertThat(fixture.node.connects).isEqualTo(8);
-    assertThat(fixture.told.events).isEmpty();
+    assertThat(fixture.told.events()).isEmpty();
   }
 
   @Test

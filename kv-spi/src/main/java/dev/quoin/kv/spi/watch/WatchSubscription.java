@@ -105,7 +105,8 @@ final class WatchSubscription implements Flow.Subscription {
         ended = true;
         subscriber.onComplete();
       }
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
+      // Other JVM languages throw checked exceptions without declaring them.
       ended = true;
       try {
         watch.close();
