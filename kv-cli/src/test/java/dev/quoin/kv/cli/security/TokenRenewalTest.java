@@ -173,4 +173,22 @@ class TokenRenewalTest {
           .hasRootCause(thrown);
     }
   }
+
+  @ParameterizedTest
+  @EnumSource(TransportKind.class)
+  void aTokenThatExpiresWhileConnectingIsReplaced(TransportKind kind) {
+    String expired = token();
+    expireTokens();
+    AtomicLong fetches = new AtomicLong();
+    try (KvClient client =
+        KvClient.builder()
+            .transport(kind.client(null))
+            .endpoints(endpoint(kind).toString())
+            .credentials(
+                () -> Credentials.ofToken(fetches.getAndIncrement() == 0 ? expired : token()))
+            .build()) {
+      client.ping();
+      assertThat(fetches).hasValue(2);
+    }
+  }
 }

@@ -1,5 +1,8 @@
 package dev.quoin.kv.client.pool;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.connect.ConnectSuppliers;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -21,8 +24,28 @@ public record AuthenticatingTransport(
 
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
-    return ConnectSuppliers.get("credentials", credentials, scheduler, timeout)
-        .thenCompose(found -> delegate.connect(endpoint, timeout, found));
+    return fetch(timeout)
+        .thenCompose(
+            first ->
+                delegate
+                    .connect(endpoint, timeout, first)
+                    .exceptionallyCompose(
+                        failure -> loginAgain(endpoint, timeout, first, failure)));
+  }
+
+  /** Logs in once more if the credentials have changed, as a token can expire while connecting. */
+  private CompletableFuture<Connection> loginAgain(
+      Endpoint endpoint, Duration timeout, Credentials first, Throwable failure) {
+    CompletableFuture<Connection> failed = CompletableFuture.failedFuture(failure);
+    return Futures.unwrap(failure) instanceof KvException e && e.code() == ErrorCode.UNAUTHENTICATED
+        ? fetch(timeout)
+            .thenCompose(
+                next -> next.equals(first) ? failed : delegate.connect(endpoint, timeout, next))
+        : failed;
+  }
+
+  private CompletableFuture<Credentials> fetch(Duration timeout) {
+    return ConnectSuppliers.get("credentials", credentials, scheduler, timeout);
   }
 
   @Override
