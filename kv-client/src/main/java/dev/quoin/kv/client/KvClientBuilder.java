@@ -6,6 +6,7 @@ import dev.quoin.kv.client.call.Bulkhead;
 import dev.quoin.kv.client.call.CallTimer;
 import dev.quoin.kv.client.call.CallTracer;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.call.ClientEvents;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.keyspace.SharedWatches;
 import dev.quoin.kv.client.pool.AuthenticatingTransport;

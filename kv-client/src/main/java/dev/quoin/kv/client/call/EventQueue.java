@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Runs a listener's events on the scheduler, in order and one at a time. A listener that blocks
  * holds one thread, and loses the events that do not fit in the queue. Thread-safe.
  */
-public final class EventQueue {
+final class EventQueue {
   static final int CAPACITY = 65_536;
 
   private final Queue<Runnable> events = new LinkedBlockingQueue<>(CAPACITY);
@@ -26,7 +26,7 @@ public final class EventQueue {
   private final Clock clock;
   private final BackgroundTask delivery;
 
-  public EventQueue(ListenerGuard guard, Platform platform) {
+  EventQueue(ListenerGuard guard, Platform platform) {
     this.guard = guard;
     this.clock = platform.clock();
     this.delivery =
@@ -38,7 +38,7 @@ public final class EventQueue {
   }
 
   /** Queues an event, or drops it if the queue is full. Never waits for the listener. */
-  public void add(Runnable event) {
+  void add(Runnable event) {
     if (events.offer(event)) {
       delivery.request();
     } else {
@@ -47,7 +47,7 @@ public final class EventQueue {
   }
 
   /** Delivers the queued events, and drops those that remain after the timeout or an interrupt. */
-  public void flush(Duration timeout) {
+  void flush(Duration timeout) {
     long start = clock.nanos();
     try {
       // The caller delivers them itself if it can, because it may be the scheduler's only thread.

@@ -1,8 +1,12 @@
-package dev.quoin.kv.client;
+package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.call.EventQueue;
+import dev.quoin.kv.client.BreakerState;
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientMetrics;
+import dev.quoin.kv.client.Verb;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -10,14 +14,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers events to the application's listener, which can neither fail nor delay a call. */
-final class ClientEvents implements ClientListener {
+public final class ClientEvents implements ClientListener {
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClientListener listener;
   private final ListenerGuard guard;
   private final EventQueue queue;
 
-  ClientEvents(ClientListener listener, Platform platform) {
+  public ClientEvents(ClientListener listener, Platform platform) {
     this.listener = listener;
     this.guard = new ListenerGuard(listener);
     this.queue = new EventQueue(guard, platform);
