@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the two results that are compared, as "a / b"
  * @param value the quotient, or NaN if either result is missing
  * @param detail the two values with their unit, or an empty string
- * @param bar the ratio's entry in the deprecated JSON field {@code bars}, if it has one
+ * @param bar the ratio's entry in the deprecated JSON field "bars", if it has one
  */
 public record Ratio(String name, double value, String detail, @Nullable Bar bar) {
   /** The result of a threshold. Scripts may match the label and verdict, so do not reword them. */
