@@ -122,7 +122,9 @@ class TokenRenewalTest {
   @ParameterizedTest
   @CsvSource({
     "WATCH half, MULTI;SET half 1;EXEC, +OK -NOAUTH -NOAUTH",
-    "WATCH half, GET half, -NOAUTH",
+    "WATCH half, PING;MULTI;SET half 1;EXEC, -NOAUTH +OK -NOAUTH -NOAUTH",
+    "WATCH half, GET half;WATCH half, -NOAUTH",
+    "WATCH half, UNWATCH, -NOAUTH",
     "MULTI, SET half 1;EXEC, -NOAUTH -NOAUTH",
     "MULTI, DISCARD, -NOAUTH"
   })

@@ -100,18 +100,24 @@ public final class RespDialect implements Dialect {
   /**
    * Rejects a command after the login has ended. Clients log in again only after a disconnect, but
    * some would then silently run the rest of a transaction without its WATCH or MULTI. The
-   * connection therefore stays open until an error has ended the transaction.
+   * connection therefore stays open until the client ends the transaction, or starts over after an
+   * error.
    */
   private Step afterLogin(RespCommand command) {
     RespTransaction transaction = session.transaction();
     String name = command.name();
-    if (!transaction.isActive()) {
+    boolean startsOver =
+        name.equals("WATCH") && transaction.isWatchFailed() && !transaction.isBegun();
+    if (!transaction.isActive() || startsOver) {
       return (Step.FinalReply) out -> {};
     } else if (name.equals("MULTI") && transaction.begin()) {
       return (Step.Reply) RespWriter::ok;
     }
     transaction.refuse();
-    if (!transaction.isBegun() || name.equals("EXEC") || name.equals("DISCARD")) {
+    transaction.markWatchFailed();
+    if (transaction.isBegun()
+        ? name.equals("EXEC") || name.equals("DISCARD")
+        : name.equals("UNWATCH")) {
       transaction.end();
     }
     return RespErrors.reply(RespErrors.NO_AUTH);
