@@ -9,11 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Receives the events of a {@link KvClient}, for example to record metrics as {@link
  * KvClientMetrics} does.
  *
- * <p>{@link #opened} and {@link #closed} run on the threads that build and close the client. The
- * other methods run on a background thread, in order and one at a time, so an event may arrive
- * after its call has returned. They may block, but the client drops events and logs a warning while
- * 65,536 are queued. Closing the client delivers the queued events for up to 5 seconds. Anything
- * that a method throws is logged and otherwise ignored.
+ * <p>Methods are called concurrently on any thread, including I/O threads, and must not block
+ * unless {@link #mayBlock} returns true. Anything that they throw is logged and otherwise ignored.
  */
 public interface ClientListener {
   /** A listener that ignores all events. */
@@ -67,4 +64,16 @@ public interface ClientListener {
    * session.
    */
   default void sessionExpired() {}
+
+  /**
+   * Returns whether this listener may be slow; false by default. The client asks once, when it is
+   * built.
+   *
+   * <p>If so, events other than {@link #opened} and {@link #closed} are delivered in order on a
+   * background thread, possibly after their call has returned. The client drops events and logs a
+   * warning while 65,536 are queued. Closing it delivers the queued events for up to 5 seconds.
+   */
+  default boolean mayBlock() {
+    return false;
+  }
 }

@@ -103,14 +103,8 @@ public final class ClientFixture {
   }
 
   /** What the client told its listener. */
-  public final class Told implements ClientListener {
-    private final List<String> events = new ArrayList<>();
-
-    /** Returns all events, after delivering those that are still queued. */
-    public List<String> events() {
-      time.run();
-      return events;
-    }
+  public static final class Told implements ClientListener {
+    public final List<String> events = new ArrayList<>();
 
     @Override
     public void retried(Verb verb, ErrorCode failure) {
@@ -138,7 +132,7 @@ public final class ClientFixture {
     }
 
     public long count(String event) {
-      return events().stream().filter(event::equals).count();
+      return events.stream().filter(event::equals).count();
     }
   }
 }

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -259,7 +260,7 @@ class EveryCallEndsTest {
             new Class<?>[] {ClientListener.class},
             (proxy, method, arguments) -> {
               deed.run();
-              return null;
+              return false;
             });
   }
 
@@ -294,23 +295,28 @@ class EveryCallEndsTest {
     Keyspace keyspace =
         open(
             node,
-            watcher(
-                () -> {
-                  // The first event is opened(), which runs on this thread.
-                  if (events.incrementAndGet() > 1) {
-                    released.join();
-                  }
-                }));
+            new ClientListener() {
+              @Override
+              public boolean mayBlock() {
+                return true;
+              }
+
+              @Override
+              public void called(Verb verb, @Nullable ErrorCode failure, long nanos) {
+                events.incrementAndGet();
+                released.join();
+              }
+            });
     try {
       for (int call = 0; call < CALLS; call++) {
         assertThat(ended(keyspace.async().put(KEY, VALUE))).isNotNull();
       }
-      assertThat(events).hasValueLessThanOrEqualTo(2);
+      assertThat(events).hasValueLessThanOrEqualTo(1);
     } finally {
       released.complete(true);
     }
     client.close();
-    assertThat(events).hasValueGreaterThan(CALLS);
+    assertThat(events).hasValueGreaterThanOrEqualTo(CALLS);
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.client.KvClientMetrics;
 import dev.quoin.kv.client.Verb;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -13,26 +12,27 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers events to the application's listener, which can neither fail nor delay a call. */
+/** Delivers events to the application's listener, whose failures must not affect a call. */
 public final class ClientEvents implements ClientListener {
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClientListener listener;
   private final ListenerGuard guard;
   private final EventQueue queue;
+  private volatile boolean isQueued;
 
   public ClientEvents(ClientListener listener, Platform platform) {
     this.listener = listener;
     this.guard = new ListenerGuard(listener);
     this.queue = new EventQueue(guard, platform);
+    guard.tell(() -> isQueued = listener.mayBlock());
   }
 
   private void deliver(Runnable event) {
-    // Updating a meter does not block, and a dropped event would make its count wrong.
-    if (listener instanceof KvClientMetrics) {
-      guard.tell(event);
-    } else {
+    if (isQueued) {
       queue.add(event);
+    } else {
+      guard.tell(event);
     }
   }
 

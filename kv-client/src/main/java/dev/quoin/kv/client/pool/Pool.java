@@ -207,7 +207,9 @@ final class Pool implements Interceptor {
       if (terminalFailure != null) {
         return terminalFailure;
       }
-      if (connecting > 0 || open.size() >= options.maxConnections()) {
+      // A connection whose login has ended takes no new calls, but may drain for long.
+      if (connecting > 0
+          || open.stream().filter(each -> !each.isStale()).count() >= options.maxConnections()) {
         return null;
       }
       if (backingOff) {

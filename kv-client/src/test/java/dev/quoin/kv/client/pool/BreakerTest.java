@@ -92,7 +92,7 @@ class BreakerTest {
     assertAnswered(get());
     assertAnswered(get());
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
-    assertThat(world.told.events())
+    assertThat(world.told.events)
         .containsExactly(
             "breaker OPEN",
             "breaker HALF_OPEN",

@@ -44,7 +44,7 @@ class RenewalTest {
     fixture.pass(20);
     reads.forEach(ClientFixture::assertAnswered);
     assertThat(fixture.node.connects).isEqualTo(8);
-    assertThat(fixture.told.events()).isEmpty();
+    assertThat(fixture.told.events).isEmpty();
   }
 
   @Test
@@ -52,6 +52,18 @@ class RenewalTest {
     fixture.node.behaviour = RenewalTest::reject;
     assertFailed(get(), ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED);
     assertThat(fixture.node.connects).isEqualTo(2);
+  }
+
+  @Test
+  void renewalDoesNotWaitForASlowCallOnTheOldConnection() {
+    fixture.builder.pool(PoolOptions.defaults().connections(1, 1));
+    CompletableFuture<?> slow = get();
+    CompletableFuture<?> rejected = get();
+    fixture.nodeAnswers();
+    reject(fixture.node.calls.get(1));
+    fixture.pass(20);
+    ClientFixture.assertAnswered(rejected);
+    assertThat(slow).isNotDone();
   }
 
   @Test

@@ -51,7 +51,7 @@ class HedgeTest {
       assertAnswered(read);
     }
     assertThat(calls()).hasSize(10);
-    assertThat(world.told.events()).isEmpty();
+    assertThat(world.told.events).isEmpty();
   }
 
   @Test
@@ -67,7 +67,7 @@ class HedgeTest {
     fast.answer(Response.Found.NOTHING);
     assertAnswered(read);
     assertThat(slow.cancelled).isTrue();
-    assertThat(world.told.events()).containsExactly("hedged", "hedge won");
+    assertThat(world.told.events).containsExactly("hedged", "hedge won");
     assertThat(world.client().status().nodes()).allMatch(node -> node.callsUnderWay() == 0);
   }
 
@@ -80,7 +80,7 @@ class HedgeTest {
     first.answer(Response.Found.NOTHING);
     assertAnswered(read);
     assertThat(calls()).filteredOn(call -> call != first).allMatch(call -> call.cancelled);
-    assertThat(world.told.events()).containsExactly("hedged");
+    assertThat(world.told.events).containsExactly("hedged");
   }
 
   @Test

@@ -46,7 +46,10 @@ final class RangeDeletions {
 
   private record Step(long session, long sequence, String keyspace) {}
 
-  /** The step that continues the latest unfinished deletion, and so needs no check. */
+  /**
+   * The step that continues the latest unfinished deletion, and so needs no check. Concurrent
+   * deletions displace each other, which only costs more checks.
+   */
   private final AtomicReference<@Nullable Step> expected = new AtomicReference<>();
 
   RangeDeletions(Shards shards) {
