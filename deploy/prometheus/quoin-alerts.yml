@@ -29,7 +29,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} members of {{ $labels.job }} are unreachable from other nodes"
+          summary: "Nodes of {{ $labels.job }} cannot reach {{ $value }} of its members"
           description: >-
             Run 'kv status' to find the unreachable nodes. Restart them, or drain and remove them.
       - alert: QuoinReplicaMissing

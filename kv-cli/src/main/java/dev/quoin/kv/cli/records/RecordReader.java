@@ -69,6 +69,7 @@ final class RecordReader {
   private @Nullable FileRecord nextCsv() throws IOException {
     long first = lines() + 1;
     for (int length = readLine(); length >= 0; length = readLine()) {
+      warnIfNotUtf8(length);
       try {
         FileRecord record = csv.add(lines.line(), length);
         if (record != null) {
@@ -85,11 +86,17 @@ final class RecordReader {
     return null;
   }
 
+  private void warnIfNotUtf8(int length) {
+    if (warning.isEmpty() && !TextInput.isUtf8(lines.line(), length)) {
+      warning = "line " + lines() + " is not valid UTF-8; keys and values are loaded as raw bytes";
+    }
+  }
+
   /** Such a record may be real data, as in a dump, so it is not skipped. */
   private FileRecord warnIfHeader(FileRecord record) {
     if (warning.isEmpty() && Columns.resemblesHeader(record)) {
       warning =
-          "line %s looks like a header but was loaded as an entry; if it is one, delete the key %s"
+          "line %s looks like a header but was loaded as an entry; if it is one, delete the key \"%s\" and any title rows above it"
               .formatted(lines(), record.key());
     }
     return record;
@@ -169,13 +176,9 @@ final class RecordReader {
     if (tab == 0) {
       throw new UsageException("the key is empty (expected: key<TAB>value)");
     }
-    if (warning.isEmpty()) {
-      if (!TextInput.isUtf8(line, length)) {
-        warning =
-            "line " + lines() + " is not valid UTF-8; keys and values are loaded as raw bytes";
-      } else if (tab > 1 && line[0] == '"' && line[tab - 1] == '"') {
-        warning = "line " + lines() + " has a quoted key; the quotes are loaded as part of the key";
-      }
+    warnIfNotUtf8(length);
+    if (warning.isEmpty() && tab > 1 && line[0] == '"' && line[tab - 1] == '"') {
+      warning = "line " + lines() + " has a quoted key; the quotes are loaded as part of the key";
     }
     return new FileRecord(
         Bytes.copyOf(line, 0, tab), Bytes.copyOf(line, tab + 1, length - tab - 1));

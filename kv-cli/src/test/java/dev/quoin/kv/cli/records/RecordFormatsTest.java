@@ -256,4 +256,12 @@ class RecordFormatsTest {
     assertThat(reader.next()).isNotNull();
     assertThat(reader.warning()).startsWith("line 1 looks like a header");
   }
+
+  @Test
+  void csvInAnotherEncodingIsLoadedWithAWarning() throws IOException {
+    byte[] latin1 = {'k', ';', (byte) 0xFC};
+    RecordReader reader = new RecordReader(new ByteArrayInputStream(latin1), RecordFormat.CSV);
+    assertThat(reader.next()).isNotNull();
+    assertThat(reader.warning()).startsWith("line 1 is not valid UTF-8");
+  }
 }

@@ -209,7 +209,7 @@ public final class Bulkhead implements Interceptor {
               ErrorCode.DEADLINE_EXCEEDED,
               request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
               "the deadline passed and the transport did not time out the call;"
-                  + " check whether a listener blocks an I/O thread"));
+                  + " the process is overloaded, or a listener or tracer blocks an I/O thread"));
       cancel();
     }
 

@@ -43,7 +43,7 @@ class VerbsTest {
     assertFailed(removal, ErrorCode.UNAVAILABLE, Outcome.PARTIAL);
     assertThat(failure(removal))
         .hasMessage(
-            "range deletion in keyspace users failed after removing 4000 entries: the node says"
+            "range deletion in keyspace users failed after removing at least 4000 entries: the node says"
                 + " UNAVAILABLE");
   }
 

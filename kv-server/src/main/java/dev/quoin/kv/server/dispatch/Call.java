@@ -83,14 +83,15 @@ final class Call implements RequestService.Write {
 
   /** Returns an error if the call was cancelled or its deadline has passed, and otherwise null. */
   @Nullable KvException abandoned(long nowNanos) {
-    if (responder.isCancelled()) {
-      return new RejectedRequestException(ErrorCode.CANCELLED, "the client cancelled the request");
-    }
-    if (context.remainingNanos(nowNanos) <= 0) {
+    // A transport also reports a call as cancelled once its deadline has passed.
+    boolean isCancelled = responder.isCancelled();
+    if (context.remainingNanos(isCancelled ? dispatcher.nanos() : nowNanos) <= 0) {
       return new RejectedRequestException(
           ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the request was executed");
     }
-    return null;
+    return isCancelled
+        ? new RejectedRequestException(ErrorCode.CANCELLED, "the client cancelled the request")
+        : null;
   }
 
   @Override

@@ -193,12 +193,16 @@ class DispatcherTest {
     Awaits.until(() -> service.begun.get() == 3);
     FakeResponder late = new FakeResponder();
     dispatching.handle(RequestContext.until(clock.nanos() + 1_000_000), PUT, late);
+    FakeResponder timedOut = new FakeResponder();
+    dispatching.handle(RequestContext.until(clock.nanos() + 1_000_000), PUT, timedOut);
+    timedOut.cancel();
     FakeResponder cancelled = handle(PUT);
     cancelled.cancel();
     clock.pass(Duration.ofMillis(5));
     service.open();
     assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(timedOut.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(cancelled.code()).isEqualTo(ErrorCode.CANCELLED);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
     assertThat(service.executed.get()).isEqualTo(3);

@@ -84,7 +84,7 @@ final class KeyCountsTest {
     deletionsUntilFailure = 20;
     assertThat(client.ask("FLUSHDB\r\n"))
         .startsWith("-TIMEOUT")
-        .contains("after removing 20 entries", "(in doubt)");
+        .contains("after removing at least 20 entries", "(in doubt)");
   }
 
   @Test

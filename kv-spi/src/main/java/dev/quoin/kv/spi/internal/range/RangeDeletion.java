@@ -108,7 +108,7 @@ public final class RangeDeletion {
       return;
     }
     String text =
-        "range deletion in keyspace %s failed after removing %s entries: %s"
+        "range deletion in keyspace %s failed after removing at least %s entries: %s"
             .formatted(rest.keyspace(), removed, failure.getMessage());
     KvException step = new KvException(failure.code(), failure.outcome(), text, failure);
     throw removed == 0 ? failure : Outcomes.after(Outcome.PARTIAL, step);
