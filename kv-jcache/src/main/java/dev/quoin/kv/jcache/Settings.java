@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 record Settings(URI uri, ClassLoader loader, Properties given, Properties file, String namespace) {
   static final String TRUSTED_CLASSES = "quoin.trusted-classes";
+  private static final String ENGINE_PREFIX = "quoin.engine-settings.";
+  private static final Set<String> NAMES =
+      Set.of(
+          "quoin.data",
+          "quoin.default-ttl-seconds",
+          "quoin.endpoints",
+          "quoin.keyspace",
+          QuoinCachingProvider.KV,
+          TRUSTED_CLASSES);
 
   static Settings of(URI uri, ClassLoader loader, Properties given) {
     boolean isFile = uri.toString().endsWith(".properties");
@@ -62,19 +73,33 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     return value == null || value.isBlank() ? null : value.strip();
   }
 
+  /** Logs misspelled names. Skips the system properties, which other parts of Quoin read too. */
+  void warnOfUnknownNames() {
+    Set<String> known = new TreeSet<>(NAMES);
+    known.addAll(StoreOpener.SETTINGS);
+    for (Properties source : List.of(given, file)) {
+      for (String name : source.stringPropertyNames()) {
+        if (name.startsWith("quoin.") && !name.startsWith(ENGINE_PREFIX) && !known.contains(name)) {
+          Resources.LOG.log(
+              System.Logger.Level.WARNING,
+              "Ignoring the unknown setting " + name + "; the settings are " + known);
+        }
+      }
+    }
+  }
+
   StoreOpener opener() {
     return new StoreOpener(this::get);
   }
 
   /** Returns the settings under {@code quoin.engine-settings}, without that prefix. */
   Map<String, String> engineSettings() {
-    String prefix = "quoin.engine-settings.";
     Map<String, String> found = new TreeMap<>();
     for (Properties source : List.of(given, file, System.getProperties())) {
       for (String name : source.stringPropertyNames()) {
-        String value = name.startsWith(prefix) ? get(name) : null;
+        String value = name.startsWith(ENGINE_PREFIX) ? get(name) : null;
         if (value != null) {
-          found.put(name.substring(prefix.length()), value);
+          found.put(name.substring(ENGINE_PREFIX.length()), value);
         }
       }
     }

@@ -21,6 +21,7 @@ final class Stores {
   private final Map<Path, Shared> directories = new HashMap<>();
 
   Store open(Settings settings) {
+    settings.warnOfUnknownNames();
     Object given = settings.given().get(QuoinCachingProvider.KV);
     String endpoints = settings.get("quoin.endpoints");
     String data = settings.get("quoin.data");

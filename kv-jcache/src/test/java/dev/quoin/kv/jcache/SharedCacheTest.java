@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -297,6 +298,22 @@ final class SharedCacheTest {
       }
       count++;
     }
+  }
+
+  @Test
+  void aMisspelledSettingCausesAWarning() {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(QuoinCache.class.getName());
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      assertThat(
+              process(null, Map.of("quoin.timout", "1s", "quoin.timeout", "9s", "other", "x"))
+                  .getCacheNames())
+          .isEmpty();
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings).singleElement().asString().contains("unknown setting quoin.timout");
   }
 
   @Test

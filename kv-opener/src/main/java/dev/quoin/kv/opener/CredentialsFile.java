@@ -2,49 +2,72 @@ package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.connect.FallbackSupplier;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Credentials whose password or token is the first line of a file, read again for each connection.
  * While the file is missing or empty, as it may be during its replacement, the last credentials
- * stay in use. A pipe is read only once. Thread-safe.
+ * stay in use until a node rejects them. A pipe is read only once. Thread-safe.
  */
-public final class CredentialsFile implements Supplier<Credentials> {
+public final class CredentialsFile implements FallbackSupplier<Credentials> {
   private static final int MAX_BYTES = 32 << 10;
 
   private final String user;
   private final Path file;
   private final boolean isRegular;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile Credentials last;
 
   /** Reads the password of {@code user}, or a token if {@code user} is empty. */
-  CredentialsFile(String user, Path file) throws IOException {
+  CredentialsFile(String user, Path file) {
     this.user = user;
     this.file = file;
     this.isRegular = Files.isRegularFile(file);
-    this.last = new Credentials(user, read(file));
+    this.last = load(user, file);
   }
 
   @Override
   public Credentials get() {
     try {
-      if (isRegular) {
-        last = new Credentials(user, read(file));
+      return current();
+    } catch (KvException e) {
+      if (!hasWarned.getAndSet(true)) {
+        System.getLogger(CredentialsFile.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "using the previous credentials, because " + e.getMessage());
       }
-    } catch (IOException | KvException e) {
-      System.getLogger(CredentialsFile.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "cannot read {0}, so the previous credentials stay in use: {1}",
-              file,
-              e.toString());
+      return last;
+    }
+  }
+
+  @Override
+  public Credentials current() {
+    if (isRegular) {
+      last = load(user, file);
+      hasWarned.set(false);
     }
     return last;
+  }
+
+  private static Credentials load(String user, Path file) {
+    try {
+      String line = read(file);
+      return user.isEmpty()
+          ? Credentials.ofToken(requireSecret(line.strip(), file.toString()))
+          : new Credentials(user, line);
+    } catch (IOException e) {
+      String problem = e instanceof NoSuchFileException ? "does not exist" : "cannot be read: " + e;
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "the credentials file " + file + " " + problem, e);
+    }
   }
 
   /** Returns the secret in a file. Uses a stream, because a FileStore cannot read a pipe. */
@@ -58,7 +81,10 @@ public final class CredentialsFile implements Supplier<Credentials> {
    * Returns the first line of {@code source}, or throws {@code INVALID_ARGUMENT} if it is empty.
    */
   public static String firstLine(InputStream in, String source) throws IOException {
-    String line = StoreOpener.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0];
+    return requireSecret(StoreOpener.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0], source);
+  }
+
+  private static String requireSecret(String line, String source) {
     if (line.isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,

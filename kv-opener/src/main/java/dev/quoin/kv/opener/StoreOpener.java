@@ -19,15 +19,14 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -41,6 +40,21 @@ import org.jspecify.annotations.Nullable;
 public final class StoreOpener {
   /** The engine of a new store unless the user chooses another. */
   public static final String DEFAULT_ENGINE = "mmap";
+
+  /** The settings that this class reads. */
+  public static final Set<String> SETTINGS =
+      Set.of(
+          "quoin.durability",
+          "quoin.engine",
+          "quoin.password",
+          "quoin.password-file",
+          "quoin.timeout",
+          "quoin.tls.ca",
+          "quoin.tls.certificate",
+          "quoin.tls.key",
+          "quoin.token",
+          "quoin.token-file",
+          "quoin.username");
 
   /** An embedded store, and the engine that it owns. */
   public record Embedded(EmbeddedKv kv, StorageEngine engine) {}
@@ -72,11 +86,25 @@ public final class StoreOpener {
   /** Configures a client. The transport is created last, so that a bad setting cannot leak it. */
   public KvClientBuilder client(
       String endpoints, Function<@Nullable Tls, ClientTransport> transport) {
+    warnIfChanged("quoin.durability", Durability.BUFFERED.name());
+    warnIfChanged("quoin.engine", DEFAULT_ENGINE);
     return KvClient.builder()
         .endpoints(endpoints)
         .timeout(timeout())
         .credentials(credentials())
         .transport(transport.apply(tls()));
+  }
+
+  /** Warns of an embedded store's setting on a client. The starter always passes the defaults. */
+  private void warnIfChanged(String name, String defaultValue) {
+    if (isSet(name) && !text(name).equalsIgnoreCase(defaultValue)) {
+      System.getLogger(StoreOpener.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "{0}={1} is ignored, because it applies only to an embedded store; configure the nodes instead",
+              name,
+              text(name));
+    }
   }
 
   /** Returns a new transport for the native protocol, with TLS unless {@code tls} is null. */
@@ -88,7 +116,7 @@ public final class StoreOpener {
   Supplier<Credentials> credentials() {
     String user = text("quoin.username");
     String password = text("quoin.password");
-    String token = text("quoin.token");
+    String token = text("quoin.token").strip();
     Path tokenFile = path("quoin.token-file");
     Path passwordFile = path("quoin.password-file");
     Path file = tokenFile != null ? tokenFile : passwordFile;
@@ -97,20 +125,18 @@ public final class StoreOpener {
           token.isEmpty() ? new Credentials(user, password) : Credentials.ofToken(token);
       return () -> fixed;
     }
-    boolean isComplete =
-        tokenFile != null ? user.isEmpty() && passwordFile == null : !user.isEmpty();
-    if (!isComplete || !password.isEmpty() || !token.isEmpty()) {
+    if (tokenFile == null && user.isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "quoin.password-file is set, but the user name is missing; set quoin.username");
+    }
+    boolean isAmbiguous = tokenFile != null && (!user.isEmpty() || passwordFile != null);
+    if (isAmbiguous || !password.isEmpty() || !token.isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "set only quoin.token-file, or only quoin.username and quoin.password-file");
     }
-    try {
-      return new CredentialsFile(user, file);
-    } catch (IOException e) {
-      String problem = e instanceof NoSuchFileException ? "does not exist" : "cannot be read: " + e;
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "the credentials file " + file + " " + problem, e);
-    }
+    return new CredentialsFile(user, file);
   }
 
   /** Returns the TLS configuration from PEM files, or null if none is set. */

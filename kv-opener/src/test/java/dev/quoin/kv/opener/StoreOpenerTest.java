@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,15 +27,54 @@ class StoreOpenerTest {
 
   @Test
   void aTokenFileIsReadAgainAndItsLatestTokenSurvivesAReplacement() throws IOException {
-    Path file = Files.writeString(directory.resolve("token"), "\uFEFFone\r\nignored");
+    Path file = Files.writeString(directory.resolve("token"), "\uFEFFone \r\nignored");
     var credentials = of(Map.of("token-file", file.toString())).credentials();
     assertThat(credentials.get()).isEqualTo(Credentials.ofToken("one"));
     Files.writeString(file, "two", StandardCharsets.UTF_16);
     assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
-    Files.writeString(file, "");
-    assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+    for (String blank : List.of("", " \r\n")) {
+      Files.writeString(file, blank);
+      assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+    }
     Files.delete(file);
     assertThat(credentials.get()).isEqualTo(Credentials.ofToken("two"));
+  }
+
+  private static List<LogRecord> warnings(Class<?> source, Runnable action) {
+    List<LogRecord> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(source.getName());
+    log.setFilter(entry -> !warnings.add(entry));
+    try {
+      action.run();
+    } finally {
+      log.setFilter(null);
+    }
+    return warnings;
+  }
+
+  @Test
+  void aPasswordKeepsItsSpacesAndEachLossOfItsFileIsLoggedOnce() throws IOException {
+    Path file = Files.writeString(directory.resolve("password"), "first");
+    var credentials = new CredentialsFile("ann", file);
+    Runnable read = () -> assertThat(credentials.get().password()).isEqualTo(" secret ");
+    for (int i = 0; i < 2; i++) {
+      Files.writeString(file, " secret ");
+      read.run();
+      Files.delete(file);
+      assertThat(warnings(CredentialsFile.class, read)).hasSize(1);
+      assertThat(warnings(CredentialsFile.class, read)).isEmpty();
+    }
+  }
+
+  @Test
+  void aClientWarnsOfTheSettingsOfAnEmbeddedStore() {
+    StoreOpener opener = of(Map.of("durability", "sync", "engine", "mmap"));
+    assertThat(
+            warnings(
+                StoreOpener.class,
+                () -> opener.client("localhost:1", StoreOpener::netty).build().close()))
+        .extracting(entry -> entry.getParameters()[0])
+        .containsExactly("quoin.durability");
   }
 
   @Test
@@ -56,7 +98,7 @@ class StoreOpenerTest {
           .hasMessageContaining("set only");
     }
     assertThatThrownBy(of(Map.of("password-file", file))::credentials)
-        .hasMessageContaining("quoin.username");
+        .hasMessageContaining("user name is missing; set quoin.username");
     assertThatThrownBy(of(Map.of("timeout", "0"))::timeout).hasMessageContaining("quoin.timeout");
     assertThatThrownBy(of(Map.of("durability", "x"))::durability).hasMessageContaining("sync");
     assertThatThrownBy(() -> of(Map.of("engine", "x")).embed(directory, Map.of(), null))

@@ -17,7 +17,7 @@ import org.springframework.core.env.Environment;
  * handler binds them along with that record, so that Spring Boot does not reject them as unknown.
  */
 final class FileProperties extends AbstractBindHandler {
-  private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("quoin");
+  static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("quoin");
   private static final List<String> NAMES =
       List.of(
           "quoin.token-file",

@@ -26,8 +26,8 @@ public final class QuoinAutoConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static ConfigurationPropertiesBindHandlerAdvisor quoinFileProperties() {
-    return FileProperties::new;
+  static ConfigurationPropertiesBindHandlerAdvisor quoinBindHandlers() {
+    return parent -> new DurationProperties(new FileProperties(parent));
   }
 
   @Bean

@@ -1,5 +1,6 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.storage.Durability;
 import java.time.Duration;
@@ -90,7 +91,10 @@ public record QuoinProperties(
 
     /** Spring Boot would read a plain number in a map as milliseconds. */
     private static Duration parse(String cache, String text) {
-      Duration time = DurationStyle.detectAndParse(text.strip(), ChronoUnit.SECONDS);
+      Duration time = Units.duration(text, ChronoUnit.SECONDS);
+      if (time == null) {
+        time = DurationStyle.detectAndParse(text.strip(), ChronoUnit.SECONDS);
+      }
       checkPositive("quoin.cache.ttls." + cache, time);
       return time;
     }

@@ -57,7 +57,9 @@ record StoreFactory(
   }
 
   private Kv connect(List<String> endpoints) {
-    checkCredentials();
+    if (!opener.isSet("quoin.password-file")) {
+      checkCredentials();
+    }
     KvClientBuilder builder;
     try {
       builder = opener.client(String.join(",", endpoints), files -> StoreOpener.netty(tls(files)));
@@ -89,8 +91,7 @@ record StoreFactory(
     String username = Objects.requireNonNullElse(properties.username(), "");
     String password = Objects.requireNonNullElse(properties.password(), "");
     String token = Objects.requireNonNullElse(properties.token(), "");
-    boolean hasPassword = !password.isEmpty() || opener.isSet("quoin.password-file");
-    if (username.isEmpty() == hasPassword || (!username.isEmpty() && !token.isEmpty())) {
+    if (username.isEmpty() != password.isEmpty() || (!username.isEmpty() && !token.isEmpty())) {
       throw new StartupException(
           "The credentials for Quoin are incomplete or ambiguous.",
           "Set both quoin.username and quoin.password, or only quoin.token.",

@@ -35,6 +35,8 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -125,6 +127,40 @@ final class AutoConfigurationTest {
                           .getMaxInactiveInterval())
                   .hasSeconds(90);
             });
+  }
+
+  @ConfigurationProperties("app")
+  record AppProperties(Duration timeout) {}
+
+  @EnableConfigurationProperties(AppProperties.class)
+  static class App {}
+
+  @Test
+  void onlyQuoinsDurationsUseItsGrammar() {
+    embedded()
+        .withPropertyValues(
+            "quoin.timeout=${unset:1.5s }",
+            "quoin.cache.ttl=1.5h",
+            "quoin.cache.ttls.a=2 seconds",
+            "quoin.cache.ttls.b=5M",
+            "quoin.lock.lease=20 seconds")
+        .run(
+            context -> {
+              QuoinProperties properties = context.getBean(QuoinProperties.class);
+              assertThat(properties.timeout()).hasMillis(1500);
+              assertThat(properties.cache().ttl()).hasMinutes(90);
+              assertThat(properties.cache().ttlOf("a")).hasSeconds(2);
+              assertThat(properties.cache().ttlOf("b")).hasMinutes(5);
+              assertThat(properties.lock().lease()).hasSeconds(20);
+            });
+    for (String wrong : List.of("quoin.timeout=soon", "app.timeout=1.5s")) {
+      embedded()
+          .withUserConfiguration(App.class)
+          .withPropertyValues(wrong)
+          .run(
+              context ->
+                  assertThat(context).getFailure().hasStackTraceContaining("not a valid duration"));
+    }
   }
 
   @Test
@@ -218,6 +254,7 @@ final class AutoConfigurationTest {
     assertExplained("segment-byte", data, "quoin.engine-settings.segment-byte=1");
     assertExplained("quoin.session.keyspace", data, "quoin.session.keyspace=a b");
     assertExplained("quoin.password", endpoints, "quoin.username=a");
+    assertExplained("user name is missing", endpoints, "quoin.password-file=a");
     assertExplained("missing.jwt", endpoints, "quoin.token-file=missing.jwt");
     assertExplained("spring.ssl.bundle", endpoints, "quoin.ssl.bundle=none");
     assertExplained("nodes are running", endpoints, "quoin.timeout=200ms");

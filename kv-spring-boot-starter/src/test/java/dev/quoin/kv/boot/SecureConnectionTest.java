@@ -2,8 +2,13 @@ package dev.quoin.kv.boot;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.RetryOptions;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
@@ -49,6 +54,23 @@ final class SecureConnectionTest {
         directory.resolve(file),
         "-----BEGIN %1$s-----%n%2$s%n-----END %1$s-----%n"
             .formatted(label, Base64.getMimeEncoder().encodeToString(der)));
+  }
+
+  private Kv clientOfDeletedFile(Node node, String password) throws IOException {
+    Path file = Files.writeString(directory.resolve("deleted"), password);
+    Map<String, Object> settings =
+        Map.of(
+            "quoin.username",
+            "admin",
+            "quoin.password-file",
+            file,
+            "quoin.tls.ca",
+            directory.resolve("node.pem"));
+    var builder =
+        new StoreOpener(settings::get)
+            .client("localhost:" + node.endpoints().get("main").port(), StoreOpener::netty);
+    Files.delete(file);
+    return builder.retry(RetryOptions.defaults().attempts(1)).build();
   }
 
   @Test
@@ -101,6 +123,15 @@ final class SecureConnectionTest {
                 Files.writeString(password, "sesame");
                 assertThat(context.getBean(Kv.class).keyspaces()).contains("users");
               });
+      try (Kv kv = clientOfDeletedFile(node, "sesame")) {
+        assertThat(kv.keyspaces()).contains("users");
+      }
+      try (Kv kv = clientOfDeletedFile(node, "outdated")) {
+        assertThatThrownBy(kv::keyspaces)
+            .hasStackTraceContaining("does not exist")
+            .isInstanceOfSatisfying(
+                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+      }
       runner
           .withPropertyValues(ca)
           .run(context -> assertThat(context).getFailure().hasMessageContaining("Both"));

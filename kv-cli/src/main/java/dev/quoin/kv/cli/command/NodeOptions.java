@@ -140,10 +140,16 @@ public final class NodeOptions {
     if (user != null && tokenFile != null) {
       throw new UsageException("--user and --token-file cannot be used together");
     }
+    String name = user == null ? variable("KV_USER") : user;
+    if (passwordFile != null && (name == null || tokenFile != null)) {
+      System.getLogger(NodeOptions.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "--password-file is ignored; it requires --user or KV_USER, and no --token-file");
+    }
     if (tokenFile != null) {
       return Map.of("quoin.token-file", tokenFile);
     }
-    String name = user == null ? variable("KV_USER") : user;
     String token = variable("KV_TOKEN");
     if (name == null) {
       return token == null ? Map.of() : Map.of("quoin.token", token);

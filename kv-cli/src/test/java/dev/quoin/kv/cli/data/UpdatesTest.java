@@ -33,7 +33,7 @@ class UpdatesTest {
 
   @Test
   void aTimeIsInSecondsUnlessItHasAUnit() {
-    for (String time : List.of("0s", "5 months", "-1s", "soon", "PT5M")) {
+    for (String time : List.of("0s", "5 months", "-1s", "soon", "5M", "P5M", "-PT5M")) {
       Answer answer = run("put", "k", "v", "--ttl=" + time);
       assertThat(answer.code()).as(time).isEqualTo(2);
       assertThat(answer.err()).contains(time + " (expected: a number followed by ms, s, m, h or d");

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.command.NodeOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,5 +88,19 @@ class AccountCommandsTest {
         .contains("is empty; it must contain the password");
     assertThat(kv.run("get", "k", "--user", "ann", "--password-file", "none").err())
         .contains("none does not exist");
+  }
+
+  @Test
+  void aPasswordFileWithoutAUserCausesAWarning() {
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(NodeOptions.class.getName());
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      assertThat(kv.run("get", "k", "--password-file", "none", "--cert", "none").err())
+          .contains("requires --ca");
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings).singleElement().asString().contains("--password-file is ignored");
   }
 }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.connect.ConnectSuppliers;
+import dev.quoin.kv.spi.internal.connect.FallbackSupplier;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
@@ -24,7 +25,7 @@ public record AuthenticatingTransport(
 
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
-    return fetch(timeout)
+    return fetch(credentials, timeout)
         .thenCompose(
             first ->
                 delegate
@@ -37,15 +38,18 @@ public record AuthenticatingTransport(
   private CompletableFuture<Connection> loginAgain(
       Endpoint endpoint, Duration timeout, Credentials first, Throwable failure) {
     CompletableFuture<Connection> failed = CompletableFuture.failedFuture(failure);
+    // A rejected fallback says nothing about the current credentials, so the call must be retried.
+    Supplier<Credentials> current =
+        credentials instanceof FallbackSupplier<Credentials> source ? source::current : credentials;
     return Futures.unwrap(failure) instanceof KvException e && e.code() == ErrorCode.UNAUTHENTICATED
-        ? fetch(timeout)
+        ? fetch(current, timeout)
             .thenCompose(
                 next -> next.equals(first) ? failed : delegate.connect(endpoint, timeout, next))
         : failed;
   }
 
-  private CompletableFuture<Credentials> fetch(Duration timeout) {
-    return ConnectSuppliers.get("credentials", credentials, scheduler, timeout);
+  private CompletableFuture<Credentials> fetch(Supplier<Credentials> supplier, Duration timeout) {
+    return ConnectSuppliers.get("credentials", supplier, scheduler, timeout);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.internal;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -20,8 +21,8 @@ public final class Units {
   private Units() {}
 
   /**
-   * Parses a duration such as {@code 500ms} or {@code 1.5 hours}, to the nearest millisecond. Units
-   * are in lower case, because {@code M} could mean months.
+   * Parses a duration such as {@code 500ms}, {@code 1.5 hours} or {@code PT5S}, to the nearest
+   * millisecond. Case is ignored, but the unit {@code M} is rejected because it could mean months.
    *
    * @param bareUnit the unit of a number that has none, or null to require a unit
    * @return null if the text is malformed, overflows, or is not zero but rounds to zero
@@ -29,20 +30,35 @@ public final class Units {
   public static @Nullable Duration duration(String text, @Nullable ChronoUnit bareUnit) {
     Matcher parts = QUANTITY.matcher(text);
     if (!parts.matches()) {
-      return null;
+      return isoDuration(text.strip());
     }
     ChronoUnit unit =
-        switch (parts.group(2)) {
+        switch (parts.group(2).toLowerCase(Locale.ROOT)) {
           case "" -> bareUnit;
           case "ms", "milli", "millis", "millisecond", "milliseconds" -> ChronoUnit.MILLIS;
           case "s", "second", "seconds" -> ChronoUnit.SECONDS;
-          case "m", "minute", "minutes" -> ChronoUnit.MINUTES;
+          case "m" -> parts.group(2).equals("M") ? null : ChronoUnit.MINUTES;
+          case "minute", "minutes" -> ChronoUnit.MINUTES;
           case "h", "hour", "hours" -> ChronoUnit.HOURS;
           case "d", "day", "days" -> ChronoUnit.DAYS;
           default -> null;
         };
     Long millis = unit == null ? null : multiply(parts.group(1), unit.getDuration().toMillis());
     return millis == null ? null : Duration.ofMillis(millis);
+  }
+
+  private static @Nullable Duration isoDuration(String text) {
+    try {
+      Duration exact = Duration.parse(text);
+      long millis =
+          exact
+              .plusNanos(exact.isNegative() ? -500_000 : 500_000)
+              .truncatedTo(ChronoUnit.MILLIS)
+              .toMillis();
+      return millis == 0 && !exact.isZero() ? null : Duration.ofMillis(millis);
+    } catch (DateTimeParseException | ArithmeticException e) {
+      return null;
+    }
   }
 
   /**

@@ -117,6 +117,9 @@ class SettingsReaderTest {
     "1.5s,PT1.5S",
     "2 minutes,PT2M",
     "1 hour,PT1H",
+    "5S,PT5S",
+    "PT1M5S,PT65S",
+    "pt0.0015s,PT0.002S",
     "7d,P7D"
   })
   void durationsAcceptUnits(String text, Duration time) {
@@ -125,7 +128,18 @@ class SettingsReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "m", "1,5m", "3 weeks", "0.0001", "9223372036854775807m"})
+  @ValueSource(
+      strings = {
+        "",
+        "m",
+        "1,5m",
+        "3 weeks",
+        "P1M",
+        "PT0.0001S",
+        "PT9223372036854775807S",
+        "0.0001",
+        "9223372036854775807m"
+      })
   void malformedOrUnrepresentableQuantitiesAreRejected(String text) {
     refused(
         () -> settings("x", text).size("x", read::add),
