@@ -14,8 +14,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
 class RaceTest {
-  private static final KvException FAILURE = KvException.notApplied(ErrorCode.UNAVAILABLE, "down");
-
   @Test
   void aCancellationBetweenTwoAttemptsEndsTheCall() throws InterruptedException {
     for (int round = 0; round < 300; round++) {
@@ -23,7 +21,7 @@ class RaceTest {
       CancelledRace race = new CancelledRace(results);
       race.start();
       race.canceller.join();
-      assertThat(results.all).containsExactly(FAILURE);
+      assertThat(results.all).containsExactly(ErrorCode.UNAVAILABLE);
     }
   }
 
@@ -35,7 +33,7 @@ class RaceTest {
 
     @Override
     public void failed(KvException failure) {
-      all.add(failure);
+      all.add(failure.code());
     }
   }
 
@@ -49,7 +47,7 @@ class RaceTest {
 
     @Override
     protected Pending send(int index, boolean isPreviousSlow, Reply attempt) {
-      attempt.failed(FAILURE);
+      attempt.failed(KvException.notApplied(ErrorCode.UNAVAILABLE, "down"));
       return Pending.ENDED;
     }
 
