@@ -21,8 +21,17 @@ public final class ForeignClient implements AutoCloseable {
   private final ManagedChannel channel;
 
   public ForeignClient(Endpoint endpoint) {
-    channel =
-        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()).usePlaintext().build();
+    this(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()));
+  }
+
+  private ForeignClient(NettyChannelBuilder builder) {
+    channel = builder.usePlaintext().build();
+  }
+
+  /** Returns a client that buffers at most {@code bytes} of each unread response. */
+  public static ForeignClient withWindow(Endpoint endpoint, int bytes) {
+    return new ForeignClient(
+        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()).flowControlWindow(bytes));
   }
 
   public ManagedChannel channel() {

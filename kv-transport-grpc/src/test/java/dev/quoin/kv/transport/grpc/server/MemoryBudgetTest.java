@@ -79,9 +79,10 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void answersThatNobodyReadsAreRefusedWhenThereIsNoRoom() throws Exception {
+  void unreadResponsesExhaustOnlyTheirConnectionsShare() throws Exception {
+    // A response that fits the flow control window leaves the server even if it is never read.
     try (ForeignClient modest = new ForeignClient(listener.endpoint());
-        ForeignClient greedy = new ForeignClient(listener.endpoint())) {
+        ForeignClient greedy = ForeignClient.withWindow(listener.endpoint(), VALUE / 2)) {
       put(modest);
       Queue<Status.Code> ends = new ConcurrentLinkedQueue<>();
       List<ClientCall<ScanRequest, ScanResponse>> unread = new ArrayList<>();
@@ -89,7 +90,7 @@ final class MemoryBudgetTest {
         unread.add(begin(greedy, ends));
       }
       Awaits.until(
-          "those without room are refused", () -> ends.size() >= CALLS - 2 * LIMIT / VALUE);
+          "the calls over budget are rejected", () -> ends.size() >= CALLS - LIMIT / VALUE);
       assertThat(ends).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
       GetResponse read = modest.call(GetRequest.newBuilder().setKey(utf8("large")).build());
       assertThat(read.getEntry().getValue().size()).isEqualTo(VALUE);
@@ -111,7 +112,10 @@ final class MemoryBudgetTest {
     ClientCall<ScanRequest, ScanResponse> call =
         client
             .channel()
-            .newCall((MethodDescriptor<ScanRequest, ScanResponse>) scan, CallOptions.DEFAULT);
+            .newCall(
+                (MethodDescriptor<ScanRequest, ScanResponse>) scan,
+                // Outlasts the test, unlike the default timeout of the listener.
+                CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.MINUTES));
     call.start(
         new ClientCall.Listener<>() {
           @Override
