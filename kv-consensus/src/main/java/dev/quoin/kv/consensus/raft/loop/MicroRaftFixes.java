@@ -10,11 +10,12 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a node's inbound and outbound messages to work around six bugs in MicroRaft 0.7.
+ * Rewrites a node's inbound and outbound messages to work around seven bugs in MicroRaft 0.7.
  * Confined to the loop thread, which handles a message and its response in one step.
  *
  * <p><b>Responses from an older term</b> are dropped. MicroRaft would count such a success for the
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * node with the longer log is then rejected forever for its term, and the other for its log. The
  * rejection is turned into a vote request that its sender cannot win, which makes the node adopt
  * the term unless it has a leader.
+ *
+ * <p><b>A learner's vote</b> is dropped. MicroRaft asks only voters, but counts the response of any
+ * member, so that two candidates could win one term. Learners of earlier releases send such votes.
  *
  * <p><b>A snapshot over an uncommitted membership change.</b> MicroRaft assumes that a snapshot's
  * membership is at least as new as its own. If not, it aborts the installation halfway and never
@@ -74,10 +78,14 @@ final class MicroRaftFixes {
           .setGroupId(response.getGroupId())
           .setSender(response.getSender())
           .setTerm(response.getTerm())
-          .setLastLogTerm(0)
+          // Older than an empty log, so that no node grants the vote.
+          .setLastLogTerm(-1)
           .setLastLogIndex(0)
           .setSticky(true)
           .build();
+    }
+    if (message instanceof VoteResponse && !state.otherVoters().contains(message.getSender())) {
+      return null;
     }
     if (isResponse(message) && message.getTerm() < state.term()) {
       return null;

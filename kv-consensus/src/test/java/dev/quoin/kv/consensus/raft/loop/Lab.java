@@ -159,27 +159,33 @@ final class Lab implements Outbox {
     int term = term();
     while (!leads()) {
       if (!take(PreVoteRequest.class).isEmpty()) {
-        tell(
-            MODELS
-                .createPreVoteResponseBuilder()
-                .setGroupId(1L)
-                .setSender(voter)
-                .setTerm(term + 1)
-                .setGranted(true)
-                .build());
+        tell(preVote(voter, term + 1, true));
       }
       if (!take(VoteRequest.class).isEmpty()) {
-        tell(
-            MODELS
-                .createVoteResponseBuilder()
-                .setGroupId(1L)
-                .setSender(voter)
-                .setTerm(term())
-                .setGranted(true)
-                .build());
+        tell(grantedVote(voter, term()));
       }
       advance(Duration.ofMillis(50));
     }
+  }
+
+  static RaftMessage preVote(NodeId sender, int term, boolean granted) {
+    return MODELS
+        .createPreVoteResponseBuilder()
+        .setGroupId(1L)
+        .setSender(sender)
+        .setTerm(term)
+        .setGranted(granted)
+        .build();
+  }
+
+  static RaftMessage grantedVote(NodeId sender, int term) {
+    return MODELS
+        .createVoteResponseBuilder()
+        .setGroupId(1L)
+        .setSender(sender)
+        .setTerm(term)
+        .setGranted(true)
+        .build();
   }
 
   static RaftMessage append(

@@ -15,6 +15,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,15 +143,18 @@ class MicroRaftFixesTest {
     int term = lab.term();
     lab.advance(Duration.ofSeconds(1));
     lab.take(PreVoteRequest.class);
-    lab.tell(
-        Lab.MODELS
-            .createPreVoteResponseBuilder()
-            .setGroupId(1L)
-            .setSender(B)
-            .setTerm(term + 5)
-            .setGranted(false)
-            .build());
+    lab.tell(Lab.preVote(B, term + 5, false));
     assertThat(lab.term()).isEqualTo(bare ? term : term + 5);
+  }
+
+  @Test
+  void nodeWithAnEmptyLogAdoptsATermWithoutVoting() {
+    Lab lab = new Lab(new MemoryLog());
+    lab.advance(Duration.ofSeconds(1));
+    lab.tell(Lab.preVote(B, 5, false));
+    assertThat(lab.term()).isEqualTo(5);
+    assertThat(lab.group.node().getTerm().getVotedEndpoint()).isNull();
+    assertThat(lab.take(VoteResponse.class)).noneMatch(VoteResponse::isGranted);
   }
 
   /** A node is restarted, hears of the leader it had, and then of nobody. */

@@ -102,6 +102,24 @@ class VotersTest {
     assertThat(lab.leads()).isFalse();
   }
 
+  @Test
+  void candidateDoesNotCountALearnersVote() {
+    Lab lab = new Lab(new MemoryLog());
+    lab.elect(B);
+    answer(lab, Set.of(B, C), 5);
+    var added = lab.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
+    answer(lab, Set.of(B, C, LEARNER), 5);
+    assertThat(added).isCompleted();
+
+    Lab restarted = new Lab(lab.log);
+    int term = restarted.term() + 1;
+    restarted.tell(Lab.preVote(B, term, true));
+    restarted.tell(Lab.grantedVote(LEARNER, term));
+    assertThat(restarted.leads()).isFalse();
+    restarted.tell(Lab.grantedVote(B, term));
+    assertThat(restarted.leads()).isTrue();
+  }
+
   /** With four voters, as there are while a replica moves. */
   @Test
   void whatHalfOfTheVotersHaveIsNotCommitted() {
@@ -143,26 +161,10 @@ class VotersTest {
   /** Returns a leader whose first entry is committed. */
   private static Lab leaderOfFour() {
     Lab lab = new Lab(new MemoryLog(), A, List.of(A, B, C, new NodeId("d")), 10_000);
-    for (NodeId voter : List.of(B, C)) {
-      lab.tell(
-          Lab.MODELS
-              .createPreVoteResponseBuilder()
-              .setGroupId(1L)
-              .setSender(voter)
-              .setTerm(1)
-              .setGranted(true)
-              .build());
-    }
-    for (NodeId voter : List.of(B, C)) {
-      lab.tell(
-          Lab.MODELS
-              .createVoteResponseBuilder()
-              .setGroupId(1L)
-              .setSender(voter)
-              .setTerm(1)
-              .setGranted(true)
-              .build());
-    }
+    lab.tell(Lab.preVote(B, 1, true));
+    lab.tell(Lab.preVote(C, 1, true));
+    lab.tell(Lab.grantedVote(B, 1));
+    lab.tell(Lab.grantedVote(C, 1));
     assertThat(lab.leads()).isTrue();
     answer(lab, Set.of(B, C));
     answer(lab, Set.of(B, C));
