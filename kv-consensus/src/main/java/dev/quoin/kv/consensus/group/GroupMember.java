@@ -237,7 +237,8 @@ public final class GroupMember {
 
   /**
    * Removes a member. The removed node is not notified, so its replica must be stopped separately.
-   * A leader that removes itself remains leader until the removal commits.
+   * A leader must transfer leadership instead of removing itself, because MicroRaft would still
+   * count it toward a majority of the remaining voters.
    */
   public CompletableFuture<Void> remove(NodeId node) {
     return change(node, MembershipChangeMode.REMOVE_MEMBER);

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a node's inbound and outbound messages to work around seven bugs in MicroRaft 0.7.
- * Confined to the loop thread, which handles a message and its response in one step.
+ * Rewrites a node's inbound and outbound messages to work around bugs in MicroRaft 0.7. Confined to
+ * the loop thread, which handles a message and its response in one step.
  *
  * <p><b>Responses from an older term</b> are dropped. MicroRaft would count such a success for the
  * current term and commit entries that the follower does not have.
@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * applies another entry; with assertions off, a learner whose promotion was overwritten stays a
  * voter. So a change that the snapshot proves overwritten is reverted first, and a node whose log
  * matches the snapshot commits its own entries instead.
+ *
+ * <p><b>Entries after a conflicting snapshot</b> are truncated. MicroRaft keeps them, so the node
+ * would vote as if its log ended in a term older than its snapshot.
  */
 final class MicroRaftFixes {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
@@ -68,7 +71,7 @@ final class MicroRaftFixes {
       return skipSnapshotPrefix(request);
     }
     if (message instanceof InstallSnapshotRequest request) {
-      return fixSnapshotOverChange(request);
+      return resolveConflicts(request);
     }
     if (message instanceof PreVoteResponse response
         && !response.isGranted()
@@ -143,19 +146,23 @@ final class MicroRaftFixes {
   }
 
   /**
-   * Handles a snapshot chunk that conflicts with an uncommitted membership change. The preceding
-   * snapshot offer has already made this node a follower in the sender's term.
+   * Handles a snapshot chunk that conflicts with the log or its last membership change. The
+   * preceding snapshot offer has already made this node a follower in the sender's term.
    */
-  private RaftMessage fixSnapshotOverChange(InstallSnapshotRequest request) {
+  private RaftMessage resolveConflicts(InstallSnapshotRequest request) {
     long index = request.getSnapshotIndex();
     if (request.getSnapshotChunk() == null
         || request.getTerm() != state.term()
-        || index <= state.commitIndex()
-        || state.membersIndex() <= request.getGroupMembersView().getLogIndex()) {
+        || index <= state.commitIndex()) {
       return request;
     }
+    boolean lacksChange = state.hasChangeMissingFrom(request.getGroupMembersView());
     if (!state.contains(index, request.getSnapshotTerm())) {
-      state.undoChange(Math.min(index, state.membersIndex()));
+      // Earlier entries may be committed, so they must stay until the snapshot is durable.
+      state.truncateFrom(lacksChange ? Math.min(index, state.membersIndex()) : index);
+      return request;
+    }
+    if (!lacksChange) {
       return request;
     }
     state.forgetOffer();

@@ -16,6 +16,7 @@ import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.util.ArrayRingbuffer;
 import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,14 +171,31 @@ final class NodeState {
   }
 
   /**
-   * Truncates the entries from {@code index} on, which can never commit, and reverts the membership
+   * Returns whether the last membership change is after a snapshot's, or is at the same index with
+   * other voters.
+   */
+  boolean hasChangeMissingFrom(RaftGroupMembersView snapshot) {
+    if (membersIndex() != snapshot.getLogIndex()) {
+      return membersIndex() > snapshot.getLogIndex();
+    }
+    return membersIndex() > commitIndex()
+        && !Set.copyOf(state().votingMembers()).equals(Set.copyOf(snapshot.getVotingMembers()));
+  }
+
+  /**
+   * Truncates any entries from {@code index} on, which can never commit, and reverts a membership
    * change among them, as MicroRaft does for conflicting entries.
    */
-  void undoChange(long index) {
+  void truncateFrom(long index) {
+    if (!contains(index)) {
+      return;
+    }
     log().truncateEntriesFrom(index);
     state().invalidateFuturesFrom(index, node.newNotLeaderException());
-    node.setStatus(RaftNodeStatus.ACTIVE);
-    node.revertGroupMembers();
+    if (membersIndex() >= index) {
+      node.setStatus(RaftNodeStatus.ACTIVE);
+      node.revertGroupMembers();
+    }
   }
 
   /**

@@ -14,12 +14,15 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import io.microraft.MembershipChangeMode;
+import io.microraft.RaftEndpoint;
+import io.microraft.RaftRole;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot reaches a follower whose entry 3 is an uncommitted change of members. */
@@ -30,6 +33,10 @@ class SnapshotOverChangeTest {
 
   @BeforeEach
   void beginAChange() {
+    appendChange(lab);
+  }
+
+  private static void appendChange(Lab lab) {
     var change =
         MODELS
             .createUpdateRaftGroupMembersOpBuilder()
@@ -78,12 +85,41 @@ class SnapshotOverChangeTest {
     assertThat(lab.group.node().getCommittedMembers().getMembers()).containsOnly(A, B, C, D);
   }
 
+  @Test
+  void promotionIsRevertedIfTheSnapshotHasAnotherChangeAtItsIndex() {
+    Lab learner = new Lab(new MemoryLog(), D, List.of(A, B, C), 10_000);
+    appendChange(learner);
+    learner.tell(snapshot(5, 2, 3, List.of(A, B, C, D)));
+
+    var report = learner.group.node().getReport();
+    learner.run();
+    assertThat(learner.snapshotIndex()).isEqualTo(5);
+    assertThat(report.join().getResult().getRole()).isEqualTo(RaftRole.LEARNER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 8", "2, 5"})
+  void entriesAfterASnapshotAreKeptOnlyIfTheLogMatchesIt(int snapshotTerm, long lastIndex) {
+    Lab follower = new Lab(Lab.written(A, 8));
+    follower.tell(append(C, 2, 20, 2, 1));
+    follower.tell(snapshot(5, snapshotTerm));
+
+    assertThat(follower.snapshotIndex()).isEqualTo(5);
+    assertThat(follower.lastIndex()).isEqualTo(lastIndex);
+    assertThat(new Lab(follower.log).lastIndex()).isEqualTo(lastIndex);
+  }
+
   private static RaftMessage snapshot(long index, int term) {
+    return snapshot(index, term, 0, List.of(A, B, C));
+  }
+
+  private static RaftMessage snapshot(
+      long index, int term, long membersIndex, List<RaftEndpoint> nodes) {
     var members =
         MODELS
             .createRaftGroupMembersViewBuilder()
-            .setLogIndex(0)
-            .setMembers(List.of(A, B, C))
+            .setLogIndex(membersIndex)
+            .setMembers(nodes)
             .setVotingMembers(List.of(A, B, C))
             .build();
     var chunk =
