@@ -30,6 +30,11 @@
       <artifactId>microraft</artifactId>
     </dependency>
     <dependency>
+      <!-- MicroRaft logs through SLF4J. It has no module descriptor, so ours requires the API. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-storage-mmap</artifactId>
       <scope>test</scope>
@@ -37,12 +42,6 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- MicroRaft reports some failures only through SLF4J. -->
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

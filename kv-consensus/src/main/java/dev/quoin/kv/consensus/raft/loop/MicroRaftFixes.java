@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * is rewritten to start after the snapshot. If the log ends at the snapshot, the snapshot index
  * becomes the previous index. Otherwise the previous index becomes 0, which MicroRaft does not
  * check, and the index in the response is shifted to match. In that case the request carries no
- * commit index; the next one will.
+ * commit index, and therefore only one entry: MicroRaft adopts just the first uncommitted
+ * membership change of a request.
  *
  * <p><b>Backtracking by one entry per round trip.</b> A follower's rejection now carries its last
  * index, or its commit index if the terms conflict, and the leader jumps there directly.
@@ -193,6 +194,7 @@ final class MicroRaftFixes {
     int covered = (int) Math.min(snapshot - previous, request.getLogEntries().size());
     List<LogEntry> entries = request.getLogEntries();
     boolean endsAtSnapshot = state.lastIndex() == snapshot;
+    int end = endsAtSnapshot ? entries.size() : Math.min(covered + 1, entries.size());
     indexOffset = endsAtSnapshot ? 0 : snapshot;
     return MODELS
         .createAppendEntriesRequestBuilder()
@@ -202,7 +204,7 @@ final class MicroRaftFixes {
         .setPreviousLogIndex(endsAtSnapshot ? snapshot : 0)
         .setPreviousLogTerm(endsAtSnapshot ? state.snapshotTerm() : 0)
         .setCommitIndex(endsAtSnapshot ? request.getCommitIndex() : 0)
-        .setLogEntries(entries.subList(covered, entries.size()))
+        .setLogEntries(entries.subList(covered, end))
         .setQuerySequenceNumber(request.getQuerySequenceNumber())
         .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
         .build();

@@ -94,9 +94,10 @@ class MicroRaftFixesTest {
     lab.tell(append(B, 2, previous, previousTerm, 13, array));
     assertThat(lab.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
-        .containsExactly(14L);
+        .containsExactly(11L);
 
-    lab.tell(append(B, 2, 14, suffixTerm, 14));
+    var rest = entries.subList(11 - previous, entries.size()).toArray(LogEntry[]::new);
+    lab.tell(append(B, 2, 11, suffixTerm, 14, rest));
 
     assertThat(lab.commitIndex()).isEqualTo(14);
     String term = "t" + suffixTerm;

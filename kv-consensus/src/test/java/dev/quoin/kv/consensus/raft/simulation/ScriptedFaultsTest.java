@@ -1,0 +1,72 @@
+package dev.quoin.kv.consensus.raft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Schedules of crashes and lost messages that a group with the default options must survive. {@link
+ * SafetyChecks} runs throughout each of them.
+ */
+class ScriptedFaultsTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
+
+  /** Long enough for a few heartbeats, and too short for an election. */
+  private static final Duration MOMENT = Duration.ofMillis(250);
+
+  private final SimulatedGroup group =
+      new SimulatedGroup(GroupOptions.defaults(), 1, List.of(A, B, C));
+  private final Network network = group.network;
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  @Test
+  void restartedReplicaThatMissedAMoveCannotBeElectedByTheRemovedVoter() {
+    SimulatedReplica first = group.elect(B);
+    group.awaitCaughtUp();
+    compact(first);
+    // The entry after B's snapshot conflicts with the next leader's log.
+    network.isolate(B);
+    var unused = group.propose(first);
+    group.run(MOMENT);
+    group.kill(B);
+    network.heal();
+    addVoter(D);
+    SimulatedReplica leader = group.elect(C);
+    group.onLeader("the removal of A", current -> current.member.remove(A));
+
+    SimulatedReplica restarted = group.start(B);
+    group.await("B to receive the move", () -> restarted.lastIndex() == leader.lastIndex());
+    assertThat(restarted.member.voters()).containsExactlyInAnyOrder(B, C, D);
+
+    network.isolate(A, B);
+    group.commit(1);
+    group.run(Duration.ofSeconds(5));
+    assertThat(group.leader()).isSameAs(leader);
+  }
+
+  private void addVoter(NodeId id) {
+    group.start(id);
+    group.onLeader("the addition of " + id, leader -> leader.member.addLearner(id));
+    group.awaitCaughtUp();
+    group.onLeader("the promotion of " + id, leader -> leader.member.add(id));
+  }
+
+  /** Replaces a replica's committed entries by a snapshot. */
+  private void compact(SimulatedReplica replica, NodeId... absent) {
+    long index = replica.commitIndex();
+    replica.compactUpTo(index, absent);
+    group.await(replica.id + " to take a snapshot", () -> replica.snapshotIndex() == index);
+  }
+}
