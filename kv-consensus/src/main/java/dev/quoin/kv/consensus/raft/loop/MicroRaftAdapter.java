@@ -117,16 +117,14 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
    * the leader and the commit index.
    */
   private RaftMessage withoutEntries(AppendEntriesRequest request) {
-    long previous = request.getPreviousLogIndex();
     return MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(request.getGroupId())
         .setSender(request.getSender())
         .setTerm(request.getTerm())
-        .setPreviousLogIndex(previous)
+        .setPreviousLogIndex(request.getPreviousLogIndex())
         .setPreviousLogTerm(request.getPreviousLogTerm())
-        // MicroRaft adopts min(this, previous), even if that lowers its commit index.
-        .setCommitIndex(previous >= state.commitIndex() ? request.getCommitIndex() : 0)
+        .setCommitIndex(request.getCommitIndex())
         .setLogEntries(List.of())
         .setQuerySequenceNumber(request.getQuerySequenceNumber())
         .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * commit index, and therefore only one entry: MicroRaft adopts just the first uncommitted
  * membership change of a request.
  *
+ * <p><b>A request that ends below the commit index</b> loses its commit index. MicroRaft would
+ * lower its own to the end of the request.
+ *
  * <p><b>Backtracking by one entry per round trip.</b> A follower's rejection now carries its last
  * index, or its commit index if the terms conflict, and the leader jumps there directly.
  *
@@ -69,7 +72,7 @@ final class MicroRaftFixes {
   /** Returns the message to deliver in place of {@code message}, or null to drop it. */
   @Nullable RaftMessage inbound(RaftMessage message) {
     if (message instanceof AppendEntriesRequest request) {
-      return skipSnapshotPrefix(request);
+      return keepCommitIndex(skipSnapshotPrefix(request));
     }
     if (message instanceof InstallSnapshotRequest request) {
       return resolveConflicts(request);
@@ -181,7 +184,25 @@ final class MicroRaftFixes {
         .build();
   }
 
-  private RaftMessage skipSnapshotPrefix(AppendEntriesRequest request) {
+  private AppendEntriesRequest keepCommitIndex(AppendEntriesRequest request) {
+    if (request.getPreviousLogIndex() + request.getLogEntries().size() >= state.commitIndex()) {
+      return request;
+    }
+    return MODELS
+        .createAppendEntriesRequestBuilder()
+        .setGroupId(request.getGroupId())
+        .setSender(request.getSender())
+        .setTerm(request.getTerm())
+        .setPreviousLogIndex(request.getPreviousLogIndex())
+        .setPreviousLogTerm(request.getPreviousLogTerm())
+        .setCommitIndex(0)
+        .setLogEntries(request.getLogEntries())
+        .setQuerySequenceNumber(request.getQuerySequenceNumber())
+        .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
+        .build();
+  }
+
+  private AppendEntriesRequest skipSnapshotPrefix(AppendEntriesRequest request) {
     long previous = request.getPreviousLogIndex();
     long snapshot = state.snapshotIndex();
     if (snapshot == 0

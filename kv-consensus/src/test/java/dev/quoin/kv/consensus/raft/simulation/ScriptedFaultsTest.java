@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.consensus.raft.simulation.Network.Packet;
+import io.microraft.model.message.AppendEntriesRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +60,32 @@ class ScriptedFaultsTest {
     assertThat(group.leader()).isSameAs(leader);
   }
 
+  @Test
+  void lateRequestDoesNotLowerTheCommitIndex() {
+    group.elect(A);
+    group.awaitCaughtUp();
+    group.kill(C);
+    group.commit(3 * group.options.maxPerRequest());
+    SimulatedReplica follower = group.start(C);
+    Packet late =
+        intercept(
+            packet ->
+                packet.to().equals(C)
+                    && packet.message() instanceof AppendEntriesRequest request
+                    && !request.getLogEntries().isEmpty());
+    long lateEnd = follower.lastIndex() + group.options.maxPerRequest() + 1;
+    group.await(
+        "C to commit more than the late request holds", () -> follower.commitIndex() > lateEnd);
+    network.isolate(C);
+    long committed = follower.commitIndex();
+    assertThat(((AppendEntriesRequest) late.message()).getCommitIndex()).isGreaterThan(committed);
+
+    network.deliver(late);
+    group.run(MOMENT);
+
+    assertThat(follower.commitIndex()).isEqualTo(committed);
+  }
+
   private void addVoter(NodeId id) {
     group.start(id);
     group.onLeader("the addition of " + id, leader -> leader.member.addLearner(id));
@@ -68,5 +98,14 @@ class ScriptedFaultsTest {
     long index = replica.commitIndex();
     replica.compactUpTo(index, absent);
     group.await(replica.id + " to take a snapshot", () -> replica.snapshotIndex() == index);
+  }
+
+  /** Waits for a matching packet and returns it undelivered. Leaves the network healed. */
+  private Packet intercept(Predicate<Packet> condition) {
+    List<Packet> held = new ArrayList<>();
+    network.drop(packet -> condition.test(packet) && held.add(packet));
+    group.await("a matching packet", () -> !held.isEmpty());
+    network.heal();
+    return held.get(0);
   }
 }
