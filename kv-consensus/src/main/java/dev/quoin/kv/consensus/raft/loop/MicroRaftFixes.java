@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * voter. So a change that the snapshot proves overwritten is reverted first, and a node whose log
  * matches the snapshot commits its own entries instead.
  *
+ * <p><b>An offer of an older snapshot</b> replaces the current offer, whose leader may be dead.
+ * MicroRaft would ignore it, and the follower would never catch up.
+ *
  * <p><b>Entries after a conflicting snapshot</b> are truncated. MicroRaft keeps them, so the node
  * would vote as if its log ended in a term older than its snapshot.
  */
@@ -75,6 +78,9 @@ final class MicroRaftFixes {
       return keepCommitIndex(skipSnapshotPrefix(request));
     }
     if (message instanceof InstallSnapshotRequest request) {
+      if (request.getTerm() >= state.term()) {
+        state.forgetOfferAfter(request.getSnapshotIndex());
+      }
       return resolveConflicts(request);
     }
     if (message instanceof PreVoteResponse response

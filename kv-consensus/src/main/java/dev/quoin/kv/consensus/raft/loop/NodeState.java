@@ -320,6 +320,13 @@ final class NodeState {
     flushed = task;
   }
 
+  void forgetOfferAfter(long index) {
+    var offer = state().snapshotChunkCollector();
+    if (offer != null && offer.getSnapshotIndex() > index) {
+      forgetOffer();
+    }
+  }
+
   /** Forgets an offered snapshot with no chunks yet; the next leader may offer an older one. */
   void forgetOffer() {
     state().snapshotChunkCollector(null);

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.simulation.Network.Packet;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,27 @@ class ScriptedFaultsTest {
     group.run(MOMENT);
 
     assertThat(follower.commitIndex()).isEqualTo(committed);
+  }
+
+  @Test
+  void followerAcceptsAnOlderSnapshotAfterTheLeaderThatOfferedANewerOneDied() {
+    SimulatedReplica first = group.elect(A);
+    group.kill(C);
+    group.commit(10);
+    group.awaitCaughtUp();
+    compact(group.replica(B));
+    group.commit(10);
+    group.awaitCaughtUp();
+    compact(first, C);
+    SimulatedReplica follower = group.start(C);
+    var unused = intercept(packet -> packet.message() instanceof InstallSnapshotResponse);
+    group.kill(A);
+
+    group.commit(1);
+
+    assertThat(follower.snapshotIndex())
+        .isEqualTo(group.replica(B).snapshotIndex())
+        .isLessThan(first.snapshotIndex());
   }
 
   private void addVoter(NodeId id) {
