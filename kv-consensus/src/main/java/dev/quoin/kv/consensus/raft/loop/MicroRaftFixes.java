@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>An offer of an older snapshot</b> replaces the current offer, whose leader may be dead.
  * MicroRaft would ignore it, and the follower would never catch up.
  *
+ * <p><b>An offer of a snapshot below the commit index</b> becomes an empty AppendEntries request.
+ * MicroRaft would not respond, and the leader would repeat the offer until the next election.
+ *
  * <p><b>Entries after a conflicting snapshot</b> are truncated. MicroRaft keeps them, so the node
  * would vote as if its log ended in a term older than its snapshot.
  */
@@ -78,6 +81,9 @@ final class MicroRaftFixes {
       return keepCommitIndex(skipSnapshotPrefix(request));
     }
     if (message instanceof InstallSnapshotRequest request) {
+      if (request.getSnapshotIndex() < state.commitIndex()) {
+        return inbound(asAppend(request));
+      }
       if (request.getTerm() >= state.term()) {
         state.forgetOfferAfter(request.getSnapshotIndex());
       }
@@ -176,6 +182,12 @@ final class MicroRaftFixes {
       return request;
     }
     state.forgetOffer();
+    return asAppend(request);
+  }
+
+  /** Returns an empty request that commits the entries which a snapshot covers. */
+  private static RaftMessage asAppend(InstallSnapshotRequest request) {
+    long index = request.getSnapshotIndex();
     return MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(request.getGroupId())

@@ -108,6 +108,28 @@ class ScriptedFaultsTest {
         .isLessThan(first.snapshotIndex());
   }
 
+  @Test
+  void followerCatchesUpWhenOfferedASnapshotBelowItsCommitIndex() {
+    SimulatedReplica leader = group.elect(A);
+    SimulatedReplica follower = group.replica(C);
+    group.awaitCaughtUp();
+    // C receives and commits entries, but the leader does not learn of it.
+    network.drop(packet -> packet.from().equals(C));
+    group.commit(10);
+    leader.compactUpTo(1, C);
+    group.commit(10);
+    group.awaitCaughtUp();
+    leader.compactUpTo(leader.snapshotIndex(), C);
+    group.commit(1);
+    assertThat(follower.commitIndex()).isGreaterThan(leader.snapshotIndex());
+    int term = leader.member.term();
+
+    network.heal();
+    group.awaitCaughtUp();
+
+    assertThat(follower.member.term()).as("no election was needed").isEqualTo(term);
+  }
+
   private void addVoter(NodeId id) {
     group.start(id);
     group.onLeader("the addition of " + id, leader -> leader.member.addLearner(id));
