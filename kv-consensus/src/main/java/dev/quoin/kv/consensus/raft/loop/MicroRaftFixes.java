@@ -60,6 +60,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>An offer of a snapshot below the commit index</b> becomes an empty AppendEntries request.
  * MicroRaft would not respond, and the leader would repeat the offer until the next election.
  *
+ * <p><b>A snapshot chunk from a deposed leader</b> is dropped. MicroRaft would send the
+ * acknowledgement to the current leader, even if there is none.
+ *
  * <p><b>Entries after a conflicting snapshot</b> are truncated. MicroRaft keeps them, so the node
  * would vote as if its log ended in a term older than its snapshot.
  */
@@ -81,6 +84,9 @@ final class MicroRaftFixes {
       return keepCommitIndex(skipSnapshotPrefix(request));
     }
     if (message instanceof InstallSnapshotRequest request) {
+      if (!request.isSenderLeader()) {
+        return null;
+      }
       if (request.getSnapshotIndex() < state.commitIndex()) {
         return inbound(asAppend(request));
       }

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.simulation.Network.Packet;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +129,33 @@ class ScriptedFaultsTest {
     group.awaitCaughtUp();
 
     assertThat(follower.member.term()).as("no election was needed").isEqualTo(term);
+  }
+
+  @Test
+  void followerIgnoresASnapshotChunkFromADeposedLeader() {
+    SimulatedReplica first = group.elect(A);
+    group.kill(C);
+    group.commit(10);
+    compact(first, C);
+    SimulatedReplica follower = group.start(C);
+    Packet lastChunkRequest =
+        intercept(
+            packet ->
+                packet.message() instanceof InstallSnapshotResponse
+                    && !follower.state().snapshotChunkCollector().getChunks().isEmpty());
+    network.drop(packet -> true);
+    group.await(
+        "A to step down, and C to notice",
+        () -> !first.member.leads() && follower.member.leader() == null);
+
+    network.drop(packet -> !(packet.message() instanceof InstallSnapshotRequest));
+    network.deliver(lastChunkRequest);
+    group.run(MOMENT);
+
+    assertThat(follower.snapshotIndex()).isZero();
+    network.heal();
+    group.commit(1);
+    group.awaitCaughtUp();
   }
 
   private void addVoter(NodeId id) {
