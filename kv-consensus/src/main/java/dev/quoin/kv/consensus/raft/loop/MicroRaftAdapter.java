@@ -197,6 +197,8 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       loop.schedule(() -> state.endCandidacy(term), nanos + random.nextLong(nanos), false);
     } else if (NodeState.isHeartbeat(task)) {
       heartbeat.schedule(task);
+    } else if (NodeState.isTransferRetry(task)) {
+      loop.schedule(state.duringTransfer(task), nanos, true);
     } else {
       loop.schedule(task, nanos, unit == TimeUnit.SECONDS);
     }

@@ -10,10 +10,12 @@ import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.state.LeadershipTransferState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.impl.task.FlushTask;
 import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.task.TransferLeadershipTask;
 import io.microraft.impl.util.ArrayRingbuffer;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
@@ -52,6 +54,11 @@ final class NodeState {
   /** Returns whether a task is the heartbeat task, in which a leader checks its quorum. */
   static boolean isHeartbeat(Runnable task) {
     return task instanceof HeartbeatTask;
+  }
+
+  /** Returns whether a task retries a leadership transfer. MicroRaft schedules it as a lambda. */
+  static boolean isTransferRetry(Runnable task) {
+    return task.getClass().getNestHost() == TransferLeadershipTask.class;
   }
 
   int term() {
@@ -293,6 +300,28 @@ final class NodeState {
       node.toFollower(term);
       node.runPreVote();
     }
+  }
+
+  /**
+   * Binds a retry to the current leadership transfer, and fails the transfer if its target has been
+   * removed by then. MicroRaft would throw a NullPointerException.
+   */
+  Runnable duringTransfer(Runnable retry) {
+    LeadershipTransferState transfer = state().leadershipTransferState();
+    return () -> {
+      if (state().leadershipTransferState() != transfer) {
+        return;
+      }
+      if (state().isVotingMember(transfer.endpoint())) {
+        retry.run();
+      } else {
+        state()
+            .completeLeadershipTransfer(
+                new IllegalStateException(
+                    "cannot transfer leadership to %s, which was removed from the group"
+                        .formatted(transfer.endpoint())));
+      }
+    };
   }
 
   /** Returns whether this node is the leader of an even number of voters greater than two. */

@@ -11,6 +11,7 @@ import io.microraft.model.message.InstallSnapshotResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +157,22 @@ class ScriptedFaultsTest {
     network.heal();
     group.commit(1);
     group.awaitCaughtUp();
+  }
+
+  @Test
+  void leadershipTransferFailsWhenItsTargetIsRemoved() {
+    SimulatedReplica leader = group.elect(A);
+    addVoter(D);
+    // The transfer waits for this entry, and looks at its target again after a heartbeat period.
+    var unused = group.propose(leader);
+    CompletableFuture<Void> transfer = leader.member.transferLeadership(B);
+    group.onLeader("the removal of B", current -> current.member.remove(B));
+
+    group.await("the transfer to end", transfer::isDone);
+
+    assertThat(transfer).isCompletedExceptionally();
+    group.commit(1);
+    assertThat(group.leader()).isSameAs(leader);
   }
 
   private void addVoter(NodeId id) {
