@@ -356,9 +356,17 @@ final class NodeState {
     }
   }
 
-  /** Forgets an offered snapshot with no chunks yet; the next leader may offer an older one. */
+  /** Forgets an offered snapshot and its chunks; the next leader may offer an older one. */
   void forgetOffer() {
+    var offer = state().snapshotChunkCollector();
     state().snapshotChunkCollector(null);
+    if (offer != null && !offer.getChunks().isEmpty()) {
+      try {
+        state().store().deleteSnapshotChunks(offer.getSnapshotIndex(), offer.getChunkCount());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   /**
