@@ -1,0 +1,48 @@
+package dev.quoin.kv.consensus.raft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.consensus.raft.simulation.RandomRun.Coverage;
+import dev.quoin.kv.tck.Seeds;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs {@link RandomRun} for consecutive seeds. {@code -Dquoin.tck.seed} sets the first seed, and
+ * {@code -Dquoin.tck.rounds} their number.
+ */
+class RandomFaultsTest {
+  @Test
+  void groupStaysSafeUnderFaultsAndRecoversAfterThem() {
+    long first = Seeds.next("one Raft group");
+    int seeds = Seeds.rounds(1_250);
+    for (int i = 0; i < seeds; i++) {
+      long seed = first + i;
+      try {
+        var unused = RandomRun.run(seed);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(
+            "repeat with -Dquoin.tck.seed=%s -Dquoin.tck.rounds=1: %s".formatted(seed, e), e);
+      }
+    }
+  }
+
+  @Test
+  void runsIncludeWritesReadsElectionsMovesAndSnapshots() {
+    int seeds = 10;
+    Coverage total = Coverage.NONE;
+    for (int seed = 0; seed < seeds; seed++) {
+      total = total.plus(RandomRun.run(seed));
+    }
+
+    assertThat(total.commits()).isGreaterThan(100L * seeds);
+    assertThat(total.reads()).isGreaterThan(30 * seeds);
+    assertThat(total.leaders()).isGreaterThan(5 * seeds);
+    assertThat(total.moves()).isGreaterThan(3 * seeds);
+    assertThat(total.snapshots()).isGreaterThan(3 * seeds);
+  }
+
+  @Test
+  void sameSeedGivesTheSameRun() {
+    assertThat(RandomRun.run(7)).isEqualTo(RandomRun.run(7));
+  }
+}
