@@ -39,6 +39,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   private Majority majority;
   private Heartbeat heartbeat;
   private OverwrittenPromotion promotion;
+  private VoterCheck voterCheck;
 
   /** Whether to run the next submitted task inline instead of queuing it. */
   private boolean runInline;
@@ -70,6 +71,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
     majority = new Majority(nodeState);
     heartbeat = new Heartbeat(loop, nodeState, random);
     promotion = new OverwrittenPromotion(nodeState);
+    voterCheck = new VoterCheck((Long) node.getGroupId(), nodeState);
     nodeState.onFlushed(
         () -> majority.released().forEach(response -> handleInline(node, response)));
   }
@@ -87,6 +89,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       handlingRelayed = OverwrittenPromotion.isRelayed(fixed);
       majority.receive(fixed).forEach(each -> handleInline(node, each));
       fixes.delivered();
+      voterCheck.after(fixed);
       heartbeat.handled(fixed);
       if (handlingRelayed) {
         handlingRelayed = false;

@@ -17,6 +17,7 @@ import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.task.TransferLeadershipTask;
 import io.microraft.impl.util.ArrayRingbuffer;
+import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -328,6 +329,24 @@ final class NodeState {
   boolean leadsEvenVoters() {
     int voters = state().votingMemberCount();
     return state().leaderState() != null && voters > 2 && voters % 2 == 0;
+  }
+
+  Collection<RaftEndpoint> voters() {
+    return state().votingMembers();
+  }
+
+  /** Returns the voters of the snapshot, or the initial ones if there is no snapshot. */
+  Collection<RaftEndpoint> snapshotVoters() {
+    return snapshotIndex() == 0
+        ? state().initialMembers().getVotingMembers()
+        : log().snapshotEntry().getGroupMembersView().getVotingMembers();
+  }
+
+  /** Returns the voters that an entry sets, or null if it is not a membership change. */
+  @Nullable Collection<RaftEndpoint> votersSetAt(long index) {
+    return log().getLogEntry(index).getOperation() instanceof UpdateRaftGroupMembersOp change
+        ? change.getVotingMembers()
+        : null;
   }
 
   Collection<RaftEndpoint> otherVoters() {

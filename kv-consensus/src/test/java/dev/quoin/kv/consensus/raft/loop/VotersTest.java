@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import io.microraft.MembershipChangeMode;
+import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class VotersTest {
   void aVoterWhoseLastFellowHasLeftLeadsOnceInATerm() {
     MemoryLog disk = new MemoryLog();
     Lab first = new Lab(disk, A, List.of(A, B), 10_000);
-    first.tell(append(B, 1, 0, 0, 0, entry(1, 1), withoutB()));
+    first.tell(append(B, 1, 0, 0, 0, entry(1, 1), removal(2, B, A)));
     disk.losePower();
     int durable = new Lab(disk, A, List.of(A, B), 10_000).term();
     assertThat(durable).isEqualTo(1);
@@ -62,15 +63,34 @@ class VotersTest {
     assertThat(second.lastIndex()).isEqualTo(3);
   }
 
-  private static LogEntry withoutB() {
+  /** No leader sends two uncommitted changes, and MicroRaft adopts only the first. */
+  @Test
+  void followerHaltsWithoutAcknowledgingIfItsVotersDifferFromItsLog() {
+    Lab lab = new Lab(new MemoryLog(), A, List.of(A, B, C, LEARNER), 10_000);
+    lab.sent.clear();
+
+    lab.tell(append(B, 1, 0, 0, 0, removal(1, LEARNER, A, B, C), removal(2, C, A, B)));
+
+    assertThat(lab.halts)
+        .singleElement()
+        .extracting(Throwable::getMessage)
+        .asString()
+        .contains("uses the voters [a, b, c], but its log has [a, b]");
+    assertThat(lab.sent).isEmpty();
+    assertThat(new Lab(lab.log).group.node().getEffectiveMembers().getVotingMembers())
+        .as("the voters after a restart")
+        .containsOnly(A, B);
+  }
+
+  private static LogEntry removal(long index, NodeId removed, RaftEndpoint... remaining) {
     return RaftCodec.logEntry(
-        2,
+        index,
         1,
         Lab.MODELS
             .createUpdateRaftGroupMembersOpBuilder()
-            .setMembers(List.of(A))
-            .setVotingMembers(List.of(A))
-            .setEndpoint(B)
+            .setMembers(List.of(remaining))
+            .setVotingMembers(List.of(remaining))
+            .setEndpoint(removed)
             .setMode(MembershipChangeMode.REMOVE_MEMBER)
             .build());
   }
