@@ -109,7 +109,7 @@ final class SimulationMutants {
     return all;
   }
 
-  private static SimulationOptions log(SimulationOptions sound, Map<String, Instead> methods) {
+  static SimulationOptions log(SimulationOptions sound, Map<String, Instead> methods) {
     PhysicalLogFactory real = sound.log();
     return sound.log(
         (directory, platform) ->

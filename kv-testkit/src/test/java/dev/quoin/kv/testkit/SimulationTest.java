@@ -1,11 +1,18 @@
 package dev.quoin.kv.testkit;
 
+import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
+import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +36,30 @@ class SimulationTest {
     long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
+  }
+
+  @Test
+  void nodeThatStopsWithoutAnInjectedFaultFailsTheRun() {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    SimulationOptions options =
+        SimulationMutants.log(
+            SimulationOptions.usual(),
+            Map.of(
+                "sync",
+                (original, arguments) -> {
+                  if (isBroken.getAndSet(false)) {
+                    throw new IllegalStateException("a defect in the log");
+                  }
+                  return original.call(arguments);
+                }));
+    try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
+      Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      isBroken.set(true);
+
+      assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("value")))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContainingAll("stopped without an injected cause", "a defect in the log");
+    }
   }
 
   @Test

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the Raft invariants throughout a run: a term has at most one leader, only committed
- * entries are applied, a leader has every committed entry, and a deposed leader soon steps down.
+ * entries are applied, a leader has every committed entry, and a deposed leader soon steps down. It
+ * also records other violations, such as a node that stops without an injected cause. A replica
+ * whose voters differ from its log stops its node, and so is one of those.
  */
 final class Invariants {
   /** For how many checks a deposed leader may keep leading: two and a half seconds. */

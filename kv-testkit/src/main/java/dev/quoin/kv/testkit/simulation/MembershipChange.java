@@ -3,6 +3,7 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,10 @@ enum MembershipChange {
 
   /** A new node joins and receives the replicas of a node that is drained. */
   EXCHANGE,
+
+  /** Like {@link #EXCHANGE}, while the other nodes enter and leave maintenance in turn. */
+  EXCHANGE_WITH_MAINTENANCE,
+
   /** Two more nodes, in three zones. One stays down, so that the others rebuild its replicas. */
   REPAIR;
 
@@ -25,29 +30,28 @@ enum MembershipChange {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration REPAIR_DELAY = Duration.ofMillis(700);
   private static final int MAX_START_MILLIS = 2_000;
+  private static final int MAX_MAINTENANCE_MILLIS = 600;
+  private static final int MAINTENANCE_ROUNDS = 20;
 
   /** Returns the change for a seed. */
   static MembershipChange of(long seed) {
     return switch (Math.floorMod(seed, 4)) {
       case 1 -> FROM_ONE;
-      case 3 -> EXCHANGE;
+      case 3 -> Math.floorMod(seed, 8) == 3 ? EXCHANGE : EXCHANGE_WITH_MAINTENANCE;
       default -> Math.floorMod(seed, 8) == 2 ? REPAIR : NONE;
     };
   }
 
-  VirtualCluster start(SimulationOptions options, long seed) {
+  VirtualCluster start(SimulationOptions options, LogLimits limits, long seed) {
+    int nodes = options.nodes();
     return switch (this) {
-      case NONE -> VirtualCluster.start(options, seed);
-      case FROM_ONE -> VirtualCluster.start(options, 1, seed);
+      case NONE -> VirtualCluster.start(options, limits, nodes, seed);
+      case FROM_ONE -> VirtualCluster.start(options, limits, 1, seed);
       case REPAIR ->
           VirtualCluster.start(
-              options.nodes(options.nodes() + 2),
-              LogLimits.TIGHT,
-              MembershipChange::zoned,
-              options.nodes() + 2,
-              seed);
-      case EXCHANGE ->
-          VirtualCluster.start(options.nodes(options.nodes() + 1), options.nodes(), seed);
+              options.nodes(nodes + 2), limits, MembershipChange::zoned, nodes + 2, seed);
+      case EXCHANGE, EXCHANGE_WITH_MAINTENANCE ->
+          VirtualCluster.start(options.nodes(nodes + 1), limits, nodes, seed);
     };
   }
 
@@ -75,12 +79,31 @@ enum MembershipChange {
             });
       }
       case FROM_ONE -> nodes.stream().skip(1).forEach(name -> join(cluster, name, random));
-      case EXCHANGE -> {
+      case EXCHANGE, EXCHANGE_WITH_MAINTENANCE -> {
         join(cluster, nodes.get(nodes.size() - 1), random);
         DrainNode drain = new DrainNode(nodes.get(random.nextInt(nodes.size() - 1)), false);
         cluster.after(random.nextInt(MAX_START_MILLIS), () -> change(cluster, drain));
+        if (this == EXCHANGE_WITH_MAINTENANCE) {
+          List<String> others = nodes.stream().filter(name -> !name.equals(drain.name())).toList();
+          rotateMaintenance(cluster, others, random, MAINTENANCE_ROUNDS);
+        }
       }
     }
+  }
+
+  /** Puts one node after another into maintenance, so that transfers overlap with the moves. */
+  private static void rotateMaintenance(
+      VirtualCluster cluster, List<String> nodes, SplittableRandom random, int rounds) {
+    if (rounds == 0) {
+      return;
+    }
+    String node = nodes.get(random.nextInt(nodes.size()));
+    Runnable next = () -> rotateMaintenance(cluster, nodes, random, rounds - 1);
+    Runnable leave = () -> change(cluster, new SetMaintenance(node, false), next);
+    change(
+        cluster,
+        new SetMaintenance(node, true),
+        () -> cluster.after(random.nextInt(MAX_MAINTENANCE_MILLIS), leave));
   }
 
   private static void join(VirtualCluster cluster, String name, SplittableRandom random) {
@@ -94,12 +117,16 @@ enum MembershipChange {
         });
   }
 
-  /** Retries a command on random nodes until it succeeds, since a new node may not be known yet. */
   private static void change(VirtualCluster cluster, CatalogCommand command) {
+    change(cluster, command, () -> {});
+  }
+
+  /** Retries a command on random nodes until it succeeds, since a new node may not be known yet. */
+  private static void change(VirtualCluster cluster, CatalogCommand command, Runnable then) {
     List<SimulatedNode> running =
         cluster.nodes().stream().map(cluster::node).filter(SimulatedNode::isRunning).toList();
     if (running.isEmpty()) {
-      cluster.after(PAUSE.toMillis(), () -> change(cluster, command));
+      cluster.after(PAUSE.toMillis(), () -> change(cluster, command, then));
       return;
     }
     SimulatedNode asked = running.get(cluster.world().random().nextInt(running.size()));
@@ -108,7 +135,7 @@ enum MembershipChange {
         () -> {
           if (!over[0]) {
             over[0] = true;
-            cluster.after(PAUSE.toMillis(), () -> change(cluster, command));
+            cluster.after(PAUSE.toMillis(), () -> change(cluster, command, then));
           }
         };
     var unused =
@@ -116,11 +143,12 @@ enum MembershipChange {
             .change(command, TIMEOUT)
             .whenComplete(
                 (done, failure) -> {
-                  if (failure == null) {
+                  if (failure != null) {
+                    again.run();
+                  } else if (!over[0]) {
                     over[0] = true;
                     cluster.world().trace().say(command + " is done");
-                  } else {
-                    again.run();
+                    cluster.after(0, then);
                   }
                 });
     // Also retry after a timeout, because a node that crashes never responds.

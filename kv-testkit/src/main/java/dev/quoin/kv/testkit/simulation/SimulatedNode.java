@@ -33,7 +33,10 @@ import dev.quoin.kv.tck.fault.FileOperation;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -50,13 +53,18 @@ final class SimulatedNode {
   /** The maximum duration of a sync on a healthy disk. */
   private static final int SYNC_NANOS = 1_500_000;
 
-  /** The state that exists only while the node runs. */
+  /**
+   * The state that exists only while the node runs.
+   *
+   * @param injected the errors that the faults injected into this process can cause
+   */
   private record Running(
       SimulatedProcess process,
       FaultyFiles files,
       PeerTransport peers,
       Cluster cluster,
-      RequestHandler handler) {}
+      RequestHandler handler,
+      Set<ErrorCode> injected) {}
 
   final String name;
   final Endpoint peer;
@@ -150,10 +158,9 @@ final class SimulatedNode {
             process.run(() -> behind.handle(on(process, context), request, responder));
           }
         };
-    running = new Running(process, files, peers, cluster, handler);
+    running = new Running(process, files, peers, cluster, handler, EnumSet.noneOf(ErrorCode.class));
     listen();
-    var unused =
-        cluster.failure().thenAccept(why -> failed(process, String.valueOf(why.getMessage())));
+    var unused = cluster.failure().thenAccept(why -> failed(process, why));
   }
 
   private static void export(Cluster cluster, Request.Export request, Responder responder) {
@@ -214,10 +221,16 @@ final class SimulatedNode {
     return slowSyncNanos + random.nextInt(SYNC_NANOS);
   }
 
-  /** Kills the process after a fatal failure of the node. */
-  private void failed(SimulatedProcess process, String why) {
+  /** Kills the process after a fatal failure, which is a violation unless a fault explains it. */
+  private void failed(SimulatedProcess process, KvException why) {
     if (!process.isOver()) {
-      world.trace().say(name + " stops: " + why);
+      world.trace().say(name + " stops: " + why.getMessage());
+      boolean isDamage = corrupted && why.code() == ErrorCode.DAMAGED;
+      if (!isDamage && !running().injected.contains(why.code())) {
+        world
+            .invariants()
+            .broken(name + " stopped without an injected cause: " + why.getMessage(), why);
+      }
       kill();
     }
   }
@@ -401,11 +414,14 @@ final class SimulatedNode {
 
   void failSyncs() {
     running().files.fail(FileOperation.SYNC);
+    running().injected.add(ErrorCode.IO_ERROR);
   }
 
   /** Makes the disk full after this many more bytes. */
   void fillDisk(long leftBytes) {
     running().files.limitSpace(leftBytes);
+    // A node stops if it cannot even store a vote. Its log reports later writes as IO_ERROR.
+    running().injected.addAll(List.of(ErrorCode.NO_SPACE, ErrorCode.IO_ERROR));
   }
 
   /** Returns the node's view of the cluster, or null if the node is not running. */

@@ -28,9 +28,9 @@ import java.util.function.Consumer;
 
 /**
  * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
- * and links fail at random. Depending on the seed, nodes join, leave or are replaced, and a pool is
- * split while backups are taken. The simulation then reverts all faults, and checks that the
- * clients' results are consistent and that all replicas are equal.
+ * and links fail at random. Depending on the seed, nodes join, leave, enter maintenance or are
+ * replaced, and a pool is split while backups are taken. The simulation then reverts all faults,
+ * and checks that the clients' results are consistent and that all replicas are equal.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -90,7 +90,7 @@ public final class Simulation {
    */
   public Outcome run(long seed) {
     MembershipChange membership = MembershipChange.of(seed);
-    VirtualCluster cluster = membership.start(options, seed);
+    VirtualCluster cluster = membership.start(options, LogLimits.of(seed), seed);
     try {
       return run(cluster, membership, seed);
     } catch (RuntimeException | Error e) {

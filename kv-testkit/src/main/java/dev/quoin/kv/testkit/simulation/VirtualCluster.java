@@ -102,14 +102,10 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Starts a cluster and runs it until it serves the keyspace {@code default}. */
   public static VirtualCluster start(SimulationOptions options, long seed) {
-    return start(options, options.nodes(), seed);
+    return start(options, LogLimits.TIGHT, options.nodes(), seed);
   }
 
   /** Starts only the first {@code founding} nodes. The caller starts the others later. */
-  static VirtualCluster start(SimulationOptions options, int founding, long seed) {
-    return start(options, LogLimits.TIGHT, founding, seed);
-  }
-
   static VirtualCluster start(
       SimulationOptions options, LogLimits logLimits, int founding, long seed) {
     return start(options, logLimits, node -> QUICK_UPKEEP, founding, seed);

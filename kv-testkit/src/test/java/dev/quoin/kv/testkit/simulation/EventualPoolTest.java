@@ -199,7 +199,8 @@ class EventualPoolTest {
 
   @Test
   void replicasMoveWithoutWaitingForAPauseInTheWrites() {
-    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster =
+        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     World world = cluster.world();
     new EventualPool(
             cluster,
@@ -229,7 +230,8 @@ class EventualPoolTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 20, 40, 60})
   void aReplicaThatIsRemovedLosesNoWriteThatItAcknowledged(int millisUntilCut) {
-    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster =
+        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     World world = cluster.world();
     new EventualPool(
         cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
@@ -265,7 +267,8 @@ class EventualPoolTest {
 
   @Test
   void aNewReplicaLearnsOfRemovals() {
-    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster =
+        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     World world = cluster.world();
     new EventualPool(
         cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
