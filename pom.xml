@@ -129,7 +129,7 @@
     <!-- The last release line that runs on Maven 3.8. -->
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jcache.version>1.1.1</jcache.version>
@@ -463,13 +463,6 @@
         <groupId>io.microraft</groupId>
         <artifactId>microraft</artifactId>
         <version>${microraft.version}</version>
-        <exclusions>
-          <!-- Its parent POM declares a Maven plugin as a dependency. -->
-          <exclusion>
-            <groupId>net.ju-n.maven.plugins</groupId>
-            <artifactId>checksum-maven-plugin</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.github.resilience4j</groupId>

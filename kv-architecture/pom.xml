@@ -223,4 +223,33 @@
       </exclusions>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The nodes of earlier releases run on the MicroRaft that they were written for. -->
+            <id>released-microraft</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.microraft</groupId>
+                  <artifactId>microraft</artifactId>
+                  <version>0.7</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -32,6 +32,10 @@ public enum Release {
   SECOND("6e9beaff", 5),
   THIRD("a6c9b045", 10);
 
+  /** The MicroRaft of these releases, which the build copies there. */
+  private static final Path MICRORAFT =
+      Path.of("target/released/microraft-0.7.jar").toAbsolutePath();
+
   final int featureLevel;
   private final Path home;
 
@@ -121,6 +125,7 @@ public enum Release {
     try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
       jars.forEach(jar -> path.add(jar.toString()));
     }
+    path.add(MICRORAFT.toString());
     Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> part.contains("test-classes") || isLibrary(part))
         .forEach(path::add);
@@ -135,8 +140,9 @@ public enum Release {
         .start();
   }
 
-  /** Returns whether a class path entry is a third-party jar. */
+  /** Returns whether a class path entry is a third-party jar that the releases share. */
   private static boolean isLibrary(String part) {
-    return part.endsWith(".jar") && !Path.of(part).getFileName().toString().startsWith("kv-");
+    String name = Path.of(part).getFileName().toString();
+    return name.endsWith(".jar") && !name.startsWith("kv-") && !name.startsWith("microraft-");
   }
 }

@@ -4,8 +4,10 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
@@ -59,6 +61,22 @@ class SimulationTest {
       assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("value")))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll("stopped without an injected cause", "a defect in the log");
+    }
+  }
+
+  @Test
+  void writeLargerThanTheLogsRecordsFailsAndStopsNoNode() {
+    int limit = 64 << 10;
+    SimulationOptions options =
+        SimulationMutants.log(
+            SimulationOptions.usual(), Map.of("maxRecordBytes", (original, none) -> limit));
+    try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
+      Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+
+      assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("v".repeat(limit))))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE));
+      assertThat(keyspace.get(utf8("key"))).isEmpty();
     }
   }
 

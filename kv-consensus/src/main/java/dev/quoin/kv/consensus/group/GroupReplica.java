@@ -62,6 +62,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final GroupParts parts;
   private final Tracer tracer;
   private final GroupLog log;
+  private final int maxEntryBytes;
   private final ReplicaDirectory replicaDir;
   private final ReplicaEngine engine;
   private final SnapshotSource snapshots;
@@ -84,6 +85,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.readExecutor = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.engine = engine;
     this.log = parts.log().group(spec.number());
+    this.maxEntryBytes = log.maxEntryBytes();
     this.snapshots =
         new SnapshotSource(
             replicaDir, engine, parts.platform(), SNAPSHOT_RETENTION, parts.snapshots());
@@ -183,6 +185,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   private void propose(Bytes payload, PendingEntry pending) {
     int bytes = payload.length();
+    // If the log rejected the entry, MicroRaft would treat that as fatal.
+    if (bytes > maxEntryBytes) {
+      pending.rejected(RaftFailures.tooLarge(spec.number(), bytes, maxEntryBytes));
+      return;
+    }
     if (!parts.diskSpace().reserve(bytes)) {
       pending.rejected(RaftFailures.noRoom(spec.number()));
       return;

@@ -44,11 +44,8 @@ final class RaftFailures {
       return KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "group " + group + ": " + failure.getMessage(), failure);
     }
-    if (failure instanceof RaftException && cause instanceof RaftException store) {
-      return of(group, store);
-    }
     if (failure instanceof RaftException && !(failure instanceof IndeterminateStateException)) {
-      // The Raft store failed, or the node was terminated during the operation.
+      // MicroRaft failed internally during the operation.
       return KvException.inDoubt(
           ErrorCode.UNAVAILABLE,
           "group " + group + ": the local Raft node failed: " + (cause == null ? failure : cause),
@@ -66,6 +63,13 @@ final class RaftFailures {
 
   private static KvException unavailable(long group, String why, Throwable cause) {
     return KvException.notApplied(ErrorCode.UNAVAILABLE, "group " + group + ": " + why, cause);
+  }
+
+  static KvException tooLarge(long group, int bytes, int maxBytes) {
+    return KvException.notApplied(
+        ErrorCode.TOO_LARGE,
+        "group %s: size of a log entry: %s bytes (expected: <= %s, the limit of this node's log)"
+            .formatted(group, bytes, maxBytes));
   }
 
   static KvException noRoom(long group) {

@@ -77,6 +77,11 @@ public final class GroupLog {
     return entryIndex.next() - 1;
   }
 
+  /** Returns the size of the largest entry data that the physical log can hold. */
+  public int maxEntryBytes() {
+    return log.maxRecordBytes() - LogRecord.MAX_ENTRY_HEADER_BYTES;
+  }
+
   /** Appends an entry, whose index must be {@code lastIndex() + 1}. */
   public synchronized void append(long index, int term, int kind, Bytes data) {
     checkWritable();

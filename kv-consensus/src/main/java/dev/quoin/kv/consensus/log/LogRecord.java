@@ -40,6 +40,9 @@ sealed interface LogRecord {
   /** The maximum size of a state field, which holds an endpoint or a list of endpoints. */
   int MAX_FIELD_BYTES = 64 << 10;
 
+  /** The maximum size of an entry's record without its data: two octets and three varints. */
+  int MAX_ENTRY_HEADER_BYTES = 2 + 3 * 10;
+
   static ByteBuffer entry(long group, LoggedEntry entry) {
     Bytes header =
         new BinaryWriter()

@@ -36,6 +36,7 @@ import dev.quoin.kv.consensus.cluster.routing.RoutedShard;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
 import dev.quoin.kv.consensus.cluster.routing.ShardReads;
 import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.consensus.raft.loop.MicroRaftVersion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
@@ -112,6 +113,7 @@ public final class ClusterNode implements Cluster {
     opened.add(parts.peers()::close);
     boolean complete = false;
     try {
+      MicroRaftVersion.check();
       directory =
           NodeDirectory.open(
               platform.files(), options.directory(), options.node(), platform.random());
@@ -185,7 +187,7 @@ public final class ClusterNode implements Cluster {
    *
    * @throws KvException NOT_APPLIED, with IN_USE if the directory or the peer port is in use,
    *     INVALID_ARGUMENT if the directory belongs to another node, WRONG_ENGINE, FORMAT_TOO_NEW,
-   *     DAMAGED or IO_ERROR
+   *     DAMAGED, IO_ERROR, or UNSUPPORTED if MicroRaft has another version than Quoin needs
    */
   public static Cluster start(ClusterOptions options, ClusterParts parts) {
     return new ClusterNode(options, parts);

@@ -51,7 +51,8 @@ final class Majority {
   /** Returns the messages to deliver to the Raft node now that {@code message} has arrived. */
   List<RaftMessage> receive(RaftMessage message) {
     boolean even = state.leadsEvenVoters();
-    if (!even && held.isEmpty()) {
+    // What a follower acknowledged in an earlier term may have been overwritten since.
+    if ((!even && held.isEmpty()) || message.getTerm() < state.term()) {
       return List.of(message);
     }
     if (term != state.term()) {

@@ -88,7 +88,6 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       diskFull = isFull;
       handlingRelayed = OverwrittenPromotion.isRelayed(fixed);
       majority.receive(fixed).forEach(each -> handleInline(node, each));
-      fixes.delivered();
       voterCheck.after(fixed);
       heartbeat.handled(fixed);
       if (handlingRelayed) {
@@ -141,13 +140,16 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   }
 
   /**
-   * Wraps a listener to fix the log's start after each snapshot, and to skip reports that name a
-   * relaying learner as the leader.
+   * Wraps a listener to fix the log's start after each snapshot, to halt the loop if MicroRaft
+   * terminates the node after a failure, and to skip reports that name a relaying learner as the
+   * leader.
    */
   RaftNodeReportListener filtered(RaftNodeReportListener reports) {
     return report -> {
       if (report.getReason() == RaftNodeReport.RaftNodeReportReason.TAKE_SNAPSHOT) {
         state.skipDroppedEntries();
+      } else if (report.getReason() == RaftNodeReport.RaftNodeReportReason.FATAL_FAILURE) {
+        loop.haltAfterFailureOf(report.getGroupId());
       }
       if (!handlingRelayed) {
         reports.accept(report);
@@ -222,7 +224,6 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
     RaftMessage fixed = fixes.outbound(message);
     if (message instanceof InstallSnapshotResponse request
         && !machine.hasState(request.getSnapshotIndex())) {
-      state.forgetOffer();
       fixed = EarlyAck.of(request);
     }
     if (diskFull && fixed instanceof AppendEntriesSuccessResponse response) {

@@ -19,7 +19,6 @@ import io.microraft.impl.task.TransferLeadershipTask;
 import io.microraft.impl.util.ArrayRingbuffer;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,12 +27,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes the internal state of a MicroRaft node to the adapters. It depends on the implementation
- * of MicroRaft 0.7. Confined to the loop thread.
+ * of the version that {@link MicroRaftVersion} requires. Confined to the loop thread.
  */
 final class NodeState {
   private final RaftNodeImpl node;
@@ -133,10 +131,6 @@ final class NodeState {
     return log().snapshotIndex();
   }
 
-  int snapshotTerm() {
-    return log().snapshotEntry().getTerm();
-  }
-
   long lastIndex() {
     return log().lastLogOrSnapshotIndex();
   }
@@ -151,7 +145,9 @@ final class NodeState {
 
   /** Returns the term at {@code index}, which must not be before the snapshot index. */
   int termAt(long index) {
-    return index == snapshotIndex() ? snapshotTerm() : log().getLogEntry(index).getTerm();
+    return index == snapshotIndex()
+        ? log().snapshotEntry().getTerm()
+        : log().getLogEntry(index).getTerm();
   }
 
   /** Returns the first entry after the snapshot with a term greater than {@code term}, or null. */
@@ -171,39 +167,6 @@ final class NodeState {
 
   boolean isLeaderlessLearner() {
     return state().role() == RaftRole.LEARNER && state().leader() == null && !isTerminal();
-  }
-
-  /** Returns the index of the last membership change, committed or not. */
-  long membersIndex() {
-    return state().effectiveGroupMembers().getLogIndex();
-  }
-
-  /**
-   * Returns whether the last membership change is after a snapshot's, or is at the same index with
-   * other voters.
-   */
-  boolean hasChangeMissingFrom(RaftGroupMembersView snapshot) {
-    if (membersIndex() != snapshot.getLogIndex()) {
-      return membersIndex() > snapshot.getLogIndex();
-    }
-    return membersIndex() > commitIndex()
-        && !Set.copyOf(state().votingMembers()).equals(Set.copyOf(snapshot.getVotingMembers()));
-  }
-
-  /**
-   * Truncates any entries from {@code index} on, which can never commit, and reverts a membership
-   * change among them, as MicroRaft does for conflicting entries.
-   */
-  void truncateFrom(long index) {
-    if (!contains(index)) {
-      return;
-    }
-    log().truncateEntriesFrom(index);
-    state().invalidateFuturesFrom(index, node.newNotLeaderException());
-    if (membersIndex() >= index) {
-      node.setStatus(RaftNodeStatus.ACTIVE);
-      node.revertGroupMembers();
-    }
   }
 
   /**
@@ -254,8 +217,7 @@ final class NodeState {
       field.setAccessible(true);
       return (ArrayRingbuffer<?>) field.get(log());
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError(
-          "field RaftLog.log is not accessible; Quoin requires MicroRaft 0.7", e);
+      throw new LinkageError("cannot access the field RaftLog.log of MicroRaft", e);
     }
   }
 
@@ -277,16 +239,6 @@ final class NodeState {
 
   boolean isTerminal() {
     return RaftNodeStatus.isTerminal(node.getStatus());
-  }
-
-  /** Ends a pre-vote if a leader has been found, or the node would never start another pre-vote. */
-  void endPreVote() {
-    RaftState state = state();
-    RaftEndpoint leader = state.leader();
-    if (state.preCandidateState() != null && leader != null) {
-      state.toFollower(state.term());
-      state.leader(leader);
-    }
   }
 
   /**
@@ -366,26 +318,6 @@ final class NodeState {
   /** Sets a callback that runs on the loop whenever this leader's flushed index advances. */
   void onFlushed(Runnable task) {
     flushed = task;
-  }
-
-  void forgetOfferAfter(long index) {
-    var offer = state().snapshotChunkCollector();
-    if (offer != null && offer.getSnapshotIndex() > index) {
-      forgetOffer();
-    }
-  }
-
-  /** Forgets an offered snapshot and its chunks; the next leader may offer an older one. */
-  void forgetOffer() {
-    var offer = state().snapshotChunkCollector();
-    state().snapshotChunkCollector(null);
-    if (offer != null && !offer.getChunks().isEmpty()) {
-      try {
-        state().store().deleteSnapshotChunks(offer.getSnapshotIndex(), offer.getChunkCount());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 
   /**

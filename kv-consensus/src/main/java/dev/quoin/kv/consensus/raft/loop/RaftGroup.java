@@ -19,7 +19,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's Raft instance for one group, running on a shared loop. Thread-safe.
@@ -55,11 +54,6 @@ public final class RaftGroup {
 
   /** Whether a snapshot task is queued. Confined to the loop thread. */
   private boolean snapshotQueued;
-
-  /** The read round in flight and the next one. Concurrent rounds could return a stale index. */
-  private @Nullable CompletableFuture<Long> currentRound;
-
-  private @Nullable CompletableFuture<Long> nextRound;
 
   private RaftGroup(
       long id, RaftLoop loop, GroupOptions options, Parts parts, RaftNodeBuilder builder) {
@@ -214,57 +208,12 @@ public final class RaftGroup {
    * <p>Fails with MicroRaft's exceptions if this node is not the leader or loses leadership.
    */
   public CompletableFuture<Long> readIndex() {
-    CompletableFuture<Long> joined;
-    boolean first;
-    synchronized (this) {
-      first = currentRound == null;
-      if (first) {
-        currentRound = new CompletableFuture<>();
-        joined = currentRound;
-      } else {
-        if (nextRound == null) {
-          nextRound = new CompletableFuture<>();
-        }
-        joined = nextRound;
-      }
-    }
-    if (first) {
-      startRound(joined);
-    }
-    return joined.copy();
-  }
-
-  private void startRound(CompletableFuture<Long> result) {
-    CompletableFuture<Ordered<Long>> round =
-        node.query(
+    return node.<Long>query(
             ReadIndexStateMachine.READ_INDEX_QUERY,
             QueryPolicy.LINEARIZABLE,
             Optional.empty(),
-            Optional.empty());
-    var unused = round.whenComplete((ordered, failure) -> roundEnded(result, ordered, failure));
-  }
-
-  private void roundEnded(
-      CompletableFuture<Long> result,
-      @Nullable Ordered<Long> ordered,
-      @Nullable Throwable failure) {
-    CompletableFuture<Long> next;
-    synchronized (this) {
-      next = nextRound;
-      currentRound = next;
-      nextRound = null;
-    }
-    if (failure != null || ordered == null) {
-      result.completeExceptionally(
-          failure != null
-              ? failure
-              : new IllegalStateException("the read index query returned no result"));
-    } else {
-      result.complete(ordered.getResult());
-    }
-    if (next != null) {
-      startRound(next);
-    }
+            Optional.empty())
+        .thenApply(Ordered::getResult);
   }
 
   /**

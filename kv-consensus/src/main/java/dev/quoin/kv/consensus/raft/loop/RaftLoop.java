@@ -1,5 +1,7 @@
 package dev.quoin.kv.consensus.raft.loop;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Clock;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.RaftMessage;
@@ -206,6 +208,24 @@ public final class RaftLoop implements Executor {
       externalTasks.clear();
       halted.complete(cause);
       listener.halted(cause);
+    }
+  }
+
+  /**
+   * Halts the loop because MicroRaft has terminated a group's node. MicroRaft only logs the cause,
+   * so this method looks for the usual one, a failed write.
+   */
+  void haltAfterFailureOf(Object group) {
+    try {
+      gate.checkWrites();
+      halt(
+          KvException.notApplied(
+              ErrorCode.INTERNAL,
+              "group "
+                  + group
+                  + ": the Raft node failed; the preceding log message has the cause"));
+    } catch (RuntimeException e) {
+      halt(e);
     }
   }
 

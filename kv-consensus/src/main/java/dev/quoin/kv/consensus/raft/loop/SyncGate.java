@@ -103,8 +103,7 @@ final class SyncGate {
   /**
    * Starts a sync if one is needed and none is running. Returns whether it did any work.
    *
-   * @throws RuntimeException if a write in this turn failed, which MicroRaft would report only to
-   *     the proposer
+   * @throws RuntimeException if a write to the log has failed
    */
   boolean endTurn() {
     while (inFlight == null && !writers.isEmpty()) {
@@ -153,6 +152,11 @@ final class SyncGate {
         outbox.send(each.target, EarlyAck.of(response));
       }
     }
+  }
+
+  /** Throws if a write to the log has failed. */
+  void checkWrites() {
+    var unused = barrier.written();
   }
 
   boolean hasRoom(long bytes) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * a vote, a term or an acknowledgement, and before a leader counts its own entries. Entries may be
  * sent to followers before the sync.
  *
- * <p>MicroRaft would continue after a failed write, so the shared log notifies its listener and
- * rejects all later writes of the node.
+ * <p>After a failed write, MicroRaft terminates the group's node, and the shared log rejects all
+ * later writes of every group.
  */
 public final class GroupStore implements RaftStore {
   private final GroupLog log;
@@ -92,14 +92,32 @@ public final class GroupStore implements RaftStore {
         () -> {
           SnapshotMetadata snapshot = chunks.add(chunk);
           if (snapshot != null) {
+            discardConflictingEntries(snapshot);
             log.saveSnapshotMetadata(snapshot);
           }
         });
   }
 
+  /**
+   * Deletes the entry that contradicts a snapshot, and those after it. MicroRaft does so only after
+   * the snapshot is stored, and a crash in between would leave them behind the snapshot. Earlier
+   * entries may be committed, so they must stay until the snapshot replaces them.
+   */
+  private void discardConflictingEntries(SnapshotMetadata snapshot) {
+    long index = snapshot.index();
+    if (index >= log.firstIndex()
+        && index <= log.lastIndex()
+        && log.term(index) != snapshot.term()) {
+      log.truncateFrom(index);
+    }
+  }
+
+  /** Does nothing if a received snapshot has just replaced all entries. */
   @Override
   public void truncateLogEntriesFrom(long index) throws IOException {
-    write(() -> log.truncateFrom(index));
+    if (log.lastIndex() > log.state().discarded()) {
+      write(() -> log.truncateFrom(index));
+    }
   }
 
   /** Keeps later entries readable for Raft. Earlier ones stay until the engine has synced them. */

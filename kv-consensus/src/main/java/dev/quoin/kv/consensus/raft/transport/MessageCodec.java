@@ -78,7 +78,7 @@ final class MessageCodec {
       out.number(lead.getLastLogTerm()).number(lead.getLastLogIndex());
     } else {
       throw new IllegalArgumentException(
-          "message type: " + message.getClass().getName() + " (expected: a MicroRaft 0.7 message)");
+          "message type: " + message.getClass().getName() + " (expected: a MicroRaft message)");
     }
   }
 

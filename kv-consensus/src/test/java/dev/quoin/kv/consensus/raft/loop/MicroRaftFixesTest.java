@@ -24,15 +24,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What MicroRaft 0.7 does by itself, and what it does behind {@link MicroRaftFixes}. */
+/**
+ * Tests the workarounds of {@link MicroRaftFixes}, and the fixes in MicroRaft that Quoin relies on.
+ * With {@code bare} set, a test bypasses the workarounds to show that they are still needed.
+ */
 class MicroRaftFixesTest {
   /**
    * A leader of term 1 hears, as leader of term 3, what a follower said in term 1 of entries that
    * were replaced in term 2.
    */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void anAcknowledgementOfAnOlderTermCommitsNothing(boolean bare) {
+  @Test
+  void anAcknowledgementOfAnOlderTermCommitsNothing() {
     Lab lab = new Lab(new MemoryLog());
     lab.elect(B);
     for (int i = 2; i <= 5; i++) {
@@ -48,13 +50,11 @@ class MicroRaftFixesTest {
     lab.tell(appended(B, 3, 2, flow(lab, B)));
     assertThat(lab.commitIndex()).as("only this node has what it proposed").isLessThan(3);
 
-    lab.bare = bare;
     lab.tell(appended(C, 1, 5, 1));
 
-    assertThat(lab.commitIndex() >= 5)
-        .as("entries that no other node has are committed")
-        .isEqualTo(bare);
-    assertThat(fourth.isDone() && fifth.isDone()).isEqualTo(bare);
+    assertThat(lab.commitIndex()).isLessThan(3);
+    assertThat(fourth).isNotDone();
+    assertThat(fifth).isNotDone();
   }
 
   private static long flow(Lab lab, Object target) {
@@ -72,15 +72,6 @@ class MicroRaftFixesTest {
     return new Lab(Lab.snapshot(Lab.written(A, 12), 10));
   }
 
-  @Test
-  void byItselfARestartedNodeRefusesWhatFollowsItsSnapshot() {
-    Lab lab = restartedWithSuffix();
-    lab.bare = true;
-    lab.tell(append(B, 2, 10, 1, 10, entry(11, 2)));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class)).isEmpty();
-    assertThat(lab.take(AppendEntriesFailureResponse.class)).hasSize(1);
-  }
-
   @ParameterizedTest
   @CsvSource({"10, 2", "8, 2", "0, 2", "10, 1", "3, 1"})
   void aRestartedNodeTakesWhatFollowsItsSnapshot(int previous, int suffixTerm) {
@@ -92,12 +83,14 @@ class MicroRaftFixesTest {
     int previousTerm = previous == 0 ? 0 : 1;
     var array = entries.toArray(LogEntry[]::new);
     lab.tell(append(B, 2, previous, previousTerm, 13, array));
+    // The node skips a request that starts below its commit index, and reports that index.
+    int acknowledged = previous < 10 ? 10 : 14;
     assertThat(lab.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
-        .containsExactly(11L);
+        .containsExactly((long) acknowledged);
 
-    var rest = entries.subList(11 - previous, entries.size()).toArray(LogEntry[]::new);
-    lab.tell(append(B, 2, 11, suffixTerm, 14, rest));
+    var rest = entries.subList(acknowledged - previous, entries.size()).toArray(LogEntry[]::new);
+    lab.tell(append(B, 2, acknowledged, previous < 10 ? 1 : suffixTerm, 14, rest));
 
     assertThat(lab.commitIndex()).isEqualTo(14);
     String term = "t" + suffixTerm;
@@ -159,19 +152,17 @@ class MicroRaftFixesTest {
   }
 
   /** A node is restarted, hears of the leader it had, and then of nobody. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aRestartedNodeAsksForVotesWhenItsLeaderDies(boolean bare) {
+  @Test
+  void aRestartedNodeAsksForVotesWhenItsLeaderDies() {
     Lab lab = new Lab(Lab.written(A, 3));
     assertThat(lab.take(PreVoteRequest.class)).as("asked when it starts").isNotEmpty();
-    lab.bare = bare;
     lab.tell(append(B, 1, 3, 1, 3));
     lab.advance(Duration.ofMillis(200));
     lab.take(PreVoteRequest.class);
     for (int i = 0; i < 20; i++) {
       lab.advance(Duration.ofMillis(100));
     }
-    assertThat(lab.take(PreVoteRequest.class).isEmpty()).isEqualTo(bare);
+    assertThat(lab.take(PreVoteRequest.class)).isNotEmpty();
     assertThat(lab.term()).isEqualTo(1);
   }
 

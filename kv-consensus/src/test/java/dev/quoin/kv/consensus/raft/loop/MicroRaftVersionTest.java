@@ -2,29 +2,98 @@ package dev.quoin.kv.consensus.raft.loop;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.microraft.RaftNode;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import io.microraft.RaftEndpoint;
+import io.microraft.exception.RaftException;
+import io.microraft.exception.RaftNodeFatalException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Properties;
+import java.lang.module.ModuleFinder;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MicroRaftVersionTest {
-  private static final String KNOWN = "0.7";
+  private static final List<Class<?>> EARLIER = List.of(RaftEndpoint.class, RaftException.class);
+  private static final List<Class<?>> CURRENT =
+      List.of(RaftEndpoint.class, RaftException.class, RaftNodeFatalException.class);
+
+  @TempDir Path directory;
 
   @Test
-  void theVersionIsTheOneWhoseDefectsAreKnown() throws IOException {
-    Properties built = new Properties();
-    String where = "/META-INF/maven/io.microraft/microraft/pom.properties";
-    try (InputStream in = RaftNode.class.getResourceAsStream(where)) {
-      built.load(requireNonNull(in, where));
+  void buildUsesTheRequiredVersion() {
+    assertThat(RaftEndpoint.class.getPackage().getImplementationVersion())
+        .isEqualTo(MicroRaftVersion.REQUIRED);
+    assertThatCode(MicroRaftVersion::check).doesNotThrowAnyException();
+  }
+
+  @Test
+  void earlierVersionIsRejectedEvenInsideAnotherJar() throws IOException {
+    Path jar = jar("shop", "3.1", EARLIER);
+    assertThatThrownBy(() -> checkOnClassPath(jar))
+        .hasMessageContaining("needs MicroRaft 0.9, but found an earlier version");
+  }
+
+  @Test
+  void laterVersionIsRejectedOnTheClassPathAndTheModulePath() throws IOException {
+    Path jar = jar("microraft", "0.10", CURRENT);
+    assertThatThrownBy(() -> checkOnClassPath(jar))
+        .hasMessageContainingAll("found 0.10", "io.microraft:microraft")
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    assertThatThrownBy(() -> checkOnModulePath(jar, "microraft"))
+        .hasMessageContaining("found 0.10");
+  }
+
+  @Test
+  void versionOfAnApplicationThatBundlesMicroRaftIsIgnored() throws IOException {
+    Path jar = jar("shop", "3.1", CURRENT);
+    assertThatCode(() -> checkOnClassPath(jar)).doesNotThrowAnyException();
+    assertThatCode(() -> checkOnModulePath(jar, "shop")).doesNotThrowAnyException();
+  }
+
+  private static void checkOnClassPath(Path jar) throws IOException, ClassNotFoundException {
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
+      MicroRaftVersion.check(loader.loadClass(RaftEndpoint.class.getName()));
     }
-    assertThat(built.getProperty("version"))
-        .as(
-            "MicroRaft's version. What this package does about its defects goes by how %s works"
-                + " inside: go through docs/internals/replication-microraft.md with the sources of"
-                + " the other one before you change this test",
-            KNOWN)
-        .isEqualTo(KNOWN);
+  }
+
+  private static void checkOnModulePath(Path jar, String module) throws ClassNotFoundException {
+    ModuleLayer boot = ModuleLayer.boot();
+    var modules =
+        boot.configuration().resolve(ModuleFinder.of(jar), ModuleFinder.of(), Set.of(module));
+    ClassLoader loader = boot.defineModulesWithOneLoader(modules, null).findLoader(module);
+    MicroRaftVersion.check(loader.loadClass(RaftEndpoint.class.getName()));
+  }
+
+  private Path jar(String title, String version, List<Class<?>> classes) throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_TITLE, title);
+    manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_VERSION, version);
+    Path jar = directory.resolve(title + "-" + version + ".jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+      for (Class<?> type : classes) {
+        String name = type.getName().replace('.', '/') + ".class";
+        out.putNextEntry(new JarEntry(name));
+        try (InputStream in = requireNonNull(type.getResourceAsStream("/" + name))) {
+          in.transferTo(out);
+        }
+      }
+    }
+    return jar;
   }
 }

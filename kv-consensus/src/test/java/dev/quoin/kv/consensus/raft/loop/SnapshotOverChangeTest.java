@@ -104,7 +104,7 @@ class SnapshotOverChangeTest {
     follower.tell(append(C, 2, 20, 2, 1));
     follower.tell(snapshot(5, snapshotTerm));
 
-    assertThat(follower.snapshotIndex()).isEqualTo(5);
+    assertThat(follower.commitIndex()).isEqualTo(5);
     assertThat(follower.lastIndex()).isEqualTo(lastIndex);
     assertThat(new Lab(follower.log).lastIndex()).isEqualTo(lastIndex);
   }

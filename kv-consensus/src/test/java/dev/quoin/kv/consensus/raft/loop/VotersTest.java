@@ -154,6 +154,18 @@ class VotersTest {
   }
 
   @Test
+  void leaderOfFourDoesNotCountAnAcknowledgementOfAnOlderTerm() {
+    Lab lab = leaderOfFour();
+    var write = lab.propose("w");
+    lab.run();
+
+    lab.tell(Lab.appended(C, lab.term() - 1, lab.lastIndex(), 1));
+    answer(lab, Set.of(B));
+
+    assertThat(write).isNotDone();
+  }
+
+  @Test
   void aLeaderOfFourCountsWhatIsOnItsOwnDisk() {
     Lab lab = leaderOfFour();
     lab.syncsHeld = true;

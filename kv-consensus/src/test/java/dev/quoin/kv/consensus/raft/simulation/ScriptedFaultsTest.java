@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
@@ -157,6 +158,43 @@ class ScriptedFaultsTest {
     network.heal();
     group.commit(1);
     group.awaitCaughtUp();
+  }
+
+  @Test
+  void powerLossDuringAnInstallationLeavesNoConflictingEntriesAfterTheSnapshot() {
+    SimulatedReplica deposed = group.elect(A);
+    network.isolate(A);
+    for (int i = 0; i < 30; i++) {
+      var unused = group.propose(deposed);
+    }
+    SimulatedReplica leader = group.elect(B);
+    group.commit(10);
+    compact(leader, A);
+    assertThat(deposed.lastIndex()).isGreaterThan(leader.snapshotIndex());
+    int recordsBefore = deposed.disk.size();
+    network.heal();
+    group.await("A to install the snapshot", () -> deposed.snapshotIndex() > 0);
+    network.isolate(A);
+
+    for (int records = recordsBefore; records <= deposed.disk.size(); records++) {
+      group.kill(A);
+      SimulatedReplica restarted = group.start(A, deposed.disk.prefix(records));
+      if (restarted.snapshotIndex() > 0) {
+        assertThat(restarted.lastIndex()).isEqualTo(leader.snapshotIndex());
+      }
+    }
+    assertThat(group.replica(A).snapshotIndex()).isEqualTo(leader.snapshotIndex());
+  }
+
+  @Test
+  void replicaHaltsWhenItsStoreRejectsAnEntry() {
+    SimulatedReplica leader = group.elect(A);
+
+    var unused = leader.member.group().node().replicate("not an Operation");
+
+    assertThatThrownBy(() -> group.run(MOMENT)).hasMessageContaining("MicroRaft logged");
+    assertThat(leader.member.group().loop().haltedBy())
+        .hasMessageContaining("the Raft node failed");
   }
 
   @Test
