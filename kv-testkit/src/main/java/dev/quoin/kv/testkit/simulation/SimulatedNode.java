@@ -56,7 +56,8 @@ final class SimulatedNode {
   /**
    * The state that exists only while the node runs.
    *
-   * @param injected the errors that the faults injected into this process can cause
+   * @param injected the errors that the faults injected into this process can cause. They stay
+   *     possible after a fault has ended, because an engine reports a failed write at its next use
    */
   private record Running(
       SimulatedProcess process,

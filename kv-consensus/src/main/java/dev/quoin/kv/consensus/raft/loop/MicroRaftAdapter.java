@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.raft.loop;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
+import io.microraft.RaftNodeStatus;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.impl.DefaultRaftModelFactory;
@@ -76,8 +77,14 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
         () -> majority.released().forEach(response -> handleInline(node, response)));
   }
 
-  /** Delivers a message, which the node handles before this method returns. Call it on the loop. */
+  /**
+   * Delivers a message, which the node handles before this method returns. Drops it if the node has
+   * not started, because its state is incomplete until then. Call it on the loop.
+   */
   void deliver(RaftNode node, RaftMessage message) {
+    if (node.getStatus() == RaftNodeStatus.INITIAL) {
+      return;
+    }
     if (EarlyAck.isAwaitingSnapshot(message)) {
       fetchReportedAtNanos = loop.clock().nanos();
     }

@@ -127,7 +127,7 @@ final class RandomFaults {
 
   private void restart(NodeId id) {
     if (crashed.remove(id) && mayRestart.test(id)) {
-      group.start(id);
+      after(random.nextLong(MAX_LATENCY_NANOS), group.open(id)::start);
     }
   }
 

@@ -148,8 +148,9 @@ final class RandomRun {
 
   /** Stops one replica, if every membership that a replica uses can spare one. */
   private void commitWithOneReplicaDown() {
-    // Restarted replicas load their members in their first turn.
-    group.run(Duration.ofNanos(1));
+    group.await(
+        "every replica to load its members",
+        () -> group.replicas().stream().allMatch(SimulatedReplica::hasStarted));
     List<SimulatedReplica> replicas = List.copyOf(group.replicas());
     if (replicas.stream().allMatch(replica -> replica.member.voters().size() >= 3)) {
       NodeId down = replicas.get(random.nextInt(replicas.size())).id;

@@ -89,7 +89,9 @@ final class SafetyChecks {
     RaftState state = replica.state();
     if (replica.lastIndex() != state.log().lastLogOrSnapshotIndex()
         || replica.snapshotIndex() != state.log().snapshotIndex()
-        || replica.log.state().term() != state.term()) {
+        || termAt(replica.log, replica.lastIndex()) != state.log().lastLogOrSnapshotTerm()
+        || replica.log.state().term() != state.term()
+        || (replica.log.state().vote() == null) != (state.votedEndpoint() == null)) {
       fail("the store of " + replica.id + " differs from its memory");
       return;
     }

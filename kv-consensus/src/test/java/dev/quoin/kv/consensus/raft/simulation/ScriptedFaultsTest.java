@@ -65,6 +65,22 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  void replicaIgnoresEntriesThatArriveBeforeItHasLoadedItsVoters() {
+    group.elect(A);
+    addVoter(D);
+    group.awaitCaughtUp();
+    group.kill(B);
+    SimulatedReplica restarting = group.open(B);
+
+    group.commit(1);
+    group.run(MOMENT);
+    restarting.start();
+
+    group.awaitCaughtUp();
+    assertThat(restarting.member.voters()).containsExactlyInAnyOrder(A, B, C, D);
+  }
+
+  @Test
   void lateRequestDoesNotLowerTheCommitIndex() {
     group.elect(A);
     group.awaitCaughtUp();
@@ -178,7 +194,8 @@ class ScriptedFaultsTest {
 
     for (int records = recordsBefore; records <= deposed.disk.size(); records++) {
       group.kill(A);
-      SimulatedReplica restarted = group.start(A, deposed.disk.prefix(records));
+      group.replaceDisk(A, deposed.disk.prefix(records));
+      SimulatedReplica restarted = group.start(A);
       if (restarted.snapshotIndex() > 0) {
         assertThat(restarted.lastIndex()).isEqualTo(leader.snapshotIndex());
       }

@@ -57,14 +57,22 @@ final class SimulatedGroup implements AutoCloseable {
 
   /** Starts a replica on its disk, which is empty the first time. */
   SimulatedReplica start(NodeId id) {
-    return start(id, disks.computeIfAbsent(id, unused -> new MemoryDisk()));
+    SimulatedReplica replica = open(id);
+    replica.start();
+    return replica;
   }
 
-  SimulatedReplica start(NodeId id, MemoryDisk disk) {
-    disks.put(id, disk);
+  /** Connects a replica to the network, and leaves it to the caller to start it. */
+  SimulatedReplica open(NodeId id) {
+    MemoryDisk disk = disks.computeIfAbsent(id, unused -> new MemoryDisk());
     SimulatedReplica replica = new SimulatedReplica(this, id, disk);
     running.put(id, replica);
     return replica;
+  }
+
+  /** Sets the disk that a replica uses from its next start. */
+  void replaceDisk(NodeId id, MemoryDisk disk) {
+    disks.put(id, disk);
   }
 
   /** Stops a replica as {@code kill -9} does, which loses no writes. */

@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
+import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
 import io.microraft.persistence.RestoredRaftState;
@@ -77,6 +78,10 @@ final class SimulatedReplica {
         new HashMachine(index -> group.checks.applied(this, index), this::installed, this::fetch);
     this.member = GroupMember.of(this::open, (leader, term) -> {});
     port.router.join(member.group());
+  }
+
+  /** Starts the Raft node. As on a real node, messages can arrive before that. */
+  void start() {
     var unused =
         member
             .group()
@@ -141,7 +146,9 @@ final class SimulatedReplica {
   private void turn() {
     nextTurnNanos = Long.MAX_VALUE;
     loop.runTurn();
-    group.checks.afterTurn(this);
+    if (hasStarted()) {
+      group.checks.afterTurn(this);
+    }
     turnIn(loop.nanosUntilWork());
   }
 
@@ -162,6 +169,10 @@ final class SimulatedReplica {
       group.checks.fail(id + " installed snapshot " + index + " before it had the state");
     }
     group.checks.installed(this, index);
+  }
+
+  boolean hasStarted() {
+    return member.group().node().getStatus() != RaftNodeStatus.INITIAL;
   }
 
   void stop() {
