@@ -33,8 +33,7 @@ public enum Release {
   THIRD("a6c9b045", 10);
 
   /** The MicroRaft of these releases, which the build copies there. */
-  private static final Path MICRORAFT =
-      Path.of("target/released/microraft-0.7.jar").toAbsolutePath();
+  static final Path MICRORAFT = Path.of("target/released/microraft-0.7.jar").toAbsolutePath();
 
   final int featureLevel;
   private final Path home;
@@ -129,6 +128,12 @@ public enum Release {
     Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> part.contains("test-classes") || isLibrary(part))
         .forEach(path::add);
+    return run(path, program, output, arguments);
+  }
+
+  /** Starts a main class on a class path. */
+  static Process run(List<String> path, Class<?> program, Path output, String... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx300m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));

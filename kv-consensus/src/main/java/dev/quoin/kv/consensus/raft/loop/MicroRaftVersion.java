@@ -2,8 +2,10 @@ package dev.quoin.kv.consensus.raft.loop;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import io.microraft.RaftNode;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import java.lang.module.ModuleDescriptor;
+import java.security.CodeSource;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +16,8 @@ public final class MicroRaftVersion {
   /** Before you change this, review docs/internals/replication-microraft.md. */
   static final String REQUIRED = "0.9";
 
-  /** A class that earlier versions lack. Their manifests name no version. */
-  private static final String NEW_CLASS = "io.microraft.exception.RaftNodeFatalException";
+  /** A constant that earlier versions lack. Their manifests name no version. */
+  private static final String NEW_REASON = "FATAL_FAILURE";
 
   private MicroRaftVersion() {}
 
@@ -26,22 +28,27 @@ public final class MicroRaftVersion {
    * @throws KvException UNSUPPORTED if it has another version
    */
   public static void check() {
-    check(RaftNode.class);
+    check(RaftNodeReportReason.class);
   }
 
-  /** Checks the copy of MicroRaft to which a class belongs. */
-  static void check(Class<?> library) {
-    String found = hasNewClass(library) ? declaredVersion(library) : "an earlier version";
+  /**
+   * Checks the copy of MicroRaft to which an enum belongs. Every version has that enum, so it comes
+   * from the jar in use even if the class path has several.
+   */
+  static void check(Class<?> reasons) {
+    boolean isEarlier =
+        Arrays.stream(reasons.getEnumConstants())
+            .map(String::valueOf)
+            .noneMatch(NEW_REASON::equals);
+    String found = isEarlier ? "an earlier version" : declaredVersion(reasons);
     if (found != null && !found.equals(REQUIRED)) {
+      CodeSource source = reasons.getProtectionDomain().getCodeSource();
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "a cluster node needs MicroRaft %s, but found %s; set the version of the dependency io.microraft:microraft to %s"
-              .formatted(REQUIRED, found, REQUIRED));
+          "a cluster node needs MicroRaft %s, but found %s%s; use io.microraft:microraft:%s only"
+              .formatted(
+                  REQUIRED, found, source == null ? "" : " in " + source.getLocation(), REQUIRED));
     }
-  }
-
-  private static boolean hasNewClass(Class<?> library) {
-    return Class.forName(library.getModule(), NEW_CLASS) != null;
   }
 
   private static @Nullable String declaredVersion(Class<?> library) {

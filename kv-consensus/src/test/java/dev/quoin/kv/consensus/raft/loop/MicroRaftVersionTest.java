@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import io.microraft.RaftEndpoint;
-import io.microraft.exception.RaftException;
-import io.microraft.exception.RaftNodeFatalException;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.module.ModuleFinder;
@@ -17,7 +15,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
@@ -26,32 +23,24 @@ import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** {@code ReleasedMicroRaftTest}, in kv-architecture, starts a node on an earlier version. */
 class MicroRaftVersionTest {
-  private static final List<Class<?>> EARLIER = List.of(RaftEndpoint.class, RaftException.class);
-  private static final List<Class<?>> CURRENT =
-      List.of(RaftEndpoint.class, RaftException.class, RaftNodeFatalException.class);
+  private static final Class<?> REASONS = RaftNodeReportReason.class;
 
   @TempDir Path directory;
 
   @Test
   void buildUsesTheRequiredVersion() {
-    assertThat(RaftEndpoint.class.getPackage().getImplementationVersion())
+    assertThat(REASONS.getPackage().getImplementationVersion())
         .isEqualTo(MicroRaftVersion.REQUIRED);
     assertThatCode(MicroRaftVersion::check).doesNotThrowAnyException();
   }
 
   @Test
-  void earlierVersionIsRejectedEvenInsideAnotherJar() throws IOException {
-    Path jar = jar("shop", "3.1", EARLIER);
-    assertThatThrownBy(() -> checkOnClassPath(jar))
-        .hasMessageContaining("needs MicroRaft 0.9, but found an earlier version");
-  }
-
-  @Test
   void laterVersionIsRejectedOnTheClassPathAndTheModulePath() throws IOException {
-    Path jar = jar("microraft", "0.10", CURRENT);
+    Path jar = jar("microraft", "0.10");
     assertThatThrownBy(() -> checkOnClassPath(jar))
-        .hasMessageContainingAll("found 0.10", "io.microraft:microraft")
+        .hasMessageContainingAll("found 0.10", "microraft-0.10.jar", "io.microraft:microraft")
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
     assertThatThrownBy(() -> checkOnModulePath(jar, "microraft"))
@@ -60,14 +49,14 @@ class MicroRaftVersionTest {
 
   @Test
   void versionOfAnApplicationThatBundlesMicroRaftIsIgnored() throws IOException {
-    Path jar = jar("shop", "3.1", CURRENT);
+    Path jar = jar("shop", "3.1");
     assertThatCode(() -> checkOnClassPath(jar)).doesNotThrowAnyException();
     assertThatCode(() -> checkOnModulePath(jar, "shop")).doesNotThrowAnyException();
   }
 
   private static void checkOnClassPath(Path jar) throws IOException, ClassNotFoundException {
     try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
-      MicroRaftVersion.check(loader.loadClass(RaftEndpoint.class.getName()));
+      MicroRaftVersion.check(loader.loadClass(REASONS.getName()));
     }
   }
 
@@ -76,22 +65,20 @@ class MicroRaftVersionTest {
     var modules =
         boot.configuration().resolve(ModuleFinder.of(jar), ModuleFinder.of(), Set.of(module));
     ClassLoader loader = boot.defineModulesWithOneLoader(modules, null).findLoader(module);
-    MicroRaftVersion.check(loader.loadClass(RaftEndpoint.class.getName()));
+    MicroRaftVersion.check(loader.loadClass(REASONS.getName()));
   }
 
-  private Path jar(String title, String version, List<Class<?>> classes) throws IOException {
+  private Path jar(String title, String version) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_TITLE, title);
     manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_VERSION, version);
     Path jar = directory.resolve(title + "-" + version + ".jar");
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
-      for (Class<?> type : classes) {
-        String name = type.getName().replace('.', '/') + ".class";
-        out.putNextEntry(new JarEntry(name));
-        try (InputStream in = requireNonNull(type.getResourceAsStream("/" + name))) {
-          in.transferTo(out);
-        }
+      String name = REASONS.getName().replace('.', '/') + ".class";
+      out.putNextEntry(new JarEntry(name));
+      try (InputStream in = requireNonNull(REASONS.getResourceAsStream("/" + name))) {
+        in.transferTo(out);
       }
     }
     return jar;

@@ -11,7 +11,6 @@ import io.microraft.impl.state.RaftState;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +37,7 @@ final class SafetyChecks {
 
   private final Map<Position, Set<RaftEndpoint>> votersAt = new HashMap<>();
   private final Map<Integer, NodeId> leaders = new HashMap<>();
-  private final Map<SimulatedReplica, Long> commitIndices = new IdentityHashMap<>();
+  private final Map<SimulatedReplica, Long> commitIndices = new HashMap<>();
   private @Nullable AssertionError violation;
   private int installedSnapshots;
 
