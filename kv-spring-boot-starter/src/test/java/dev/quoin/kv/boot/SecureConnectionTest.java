@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.server.Node;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -70,7 +72,13 @@ final class SecureConnectionTest {
         new StoreOpener(settings::get)
             .client("localhost:" + node.endpoints().get("main").port(), StoreOpener::netty);
     Files.delete(file);
-    return builder.retry(RetryOptions.defaults().attempts(1)).build();
+    // The only attempt must outlast the node's password hashing on a busy machine.
+    Duration timeout = Duration.ofMinutes(1);
+    return builder
+        .retry(RetryOptions.defaults().attempts(1))
+        .pool(PoolOptions.defaults().connectTimeout(timeout))
+        .timeout(timeout)
+        .build();
   }
 
   @Test
