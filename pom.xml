@@ -93,6 +93,9 @@
     <quoin.test.flags/>
     <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
     <surefire.timeout>1200</surefire.timeout>
+    <!-- What tests print goes to a file per class; the profile "named-tests" overrides it. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <quoin.test.output>${project.artifactId}/target/surefire-reports</quoin.test.output>
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
@@ -679,14 +682,17 @@
             </includes>
             <forkCount>${quoin.test.forks}</forkCount>
             <systemPropertyVariables>
+              <quoin.test.output>${quoin.test.output}</quoin.test.output>
               <quoin.tck.scale>${quoin.tck.scale}</quoin.tck.scale>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that hangs prints its stack and fails the build. -->
+            <!-- A test that hangs prints its stack and fails the build. A failure names its seeds. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 8 m
                 junit.jupiter.execution.timeout.threaddump.enabled = true
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.extensions.autodetection.include = dev.quoin.kv.tck.internal.FailureHints
               </configurationParameters>
             </properties>
           </configuration>
@@ -1020,6 +1026,7 @@
                   <argLine>-ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
                   <systemPropertyVariables>
                     <quoin.tck.scale>0.2</quoin.tck.scale>
+                    <quoin.test.output>${project.artifactId}/target/second-jdk-reports</quoin.test.output>
                   </systemPropertyVariables>
                   <reportsDirectory>${project.build.directory}/second-jdk-reports</reportsDirectory>
                 </configuration>
@@ -1030,7 +1037,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests that are named by -Dtest run in full. -->
+      <!-- Tests that are named by -Dtest run in full, and print to the console. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -1038,6 +1045,8 @@
         </property>
       </activation>
       <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <quoin.test.output/>
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>
       </properties>

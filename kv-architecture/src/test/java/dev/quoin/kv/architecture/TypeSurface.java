@@ -54,7 +54,8 @@ final class TypeSurface {
           "dev.quoin.kv.spi.internal.connect",
           "dev.quoin.kv.spi.internal.range",
           "dev.quoin.kv.spi.internal.retry",
-          "dev.quoin.kv.tck.aging");
+          "dev.quoin.kv.tck.aging",
+          "dev.quoin.kv.tck.internal");
 
   /** Public only because another package of ours needs them. */
   private static final Set<String> INTERNALS =

@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck;
 
+import dev.quoin.kv.tck.internal.FailureHints;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Provides seeds and round counts for randomized tests. */
@@ -9,7 +10,9 @@ public final class Seeds {
   /** Returns {@code -Dquoin.tck.seed} or else a random seed, and prints it with this label. */
   public static long next(String what) {
     long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
-    System.out.println("[tck] " + what + ": repeat with -Dquoin.tck.seed=" + seed);
+    String hint = what + ": repeat with -Dquoin.tck.seed=" + seed;
+    System.out.println("[tck] " + hint);
+    FailureHints.recordSeed(hint);
     return seed;
   }
 

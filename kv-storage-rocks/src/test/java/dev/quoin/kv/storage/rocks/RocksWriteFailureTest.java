@@ -41,7 +41,8 @@ class RocksWriteFailureTest {
         .forEach(command::add);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Child.class.getName()));
     command.add(dir.resolve("data").toString());
-    Process child = new ProcessBuilder(command).inheritIO().start();
+    Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
+    child.getInputStream().transferTo(System.out);
     assertThat(child.waitFor()).isZero();
 
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir.resolve("data")))) {

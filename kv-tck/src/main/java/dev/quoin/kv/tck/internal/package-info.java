@@ -1,0 +1,5 @@
+/** Support for Quoin's own build, which is not part of the API. May use the JDK and JUnit. */
+@NullMarked
+package dev.quoin.kv.tck.internal;
+
+import org.jspecify.annotations.NullMarked;
