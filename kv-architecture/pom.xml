@@ -231,7 +231,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The nodes of earlier releases run on the MicroRaft that they were written for. -->
+            <!-- For the test that a node rejects the MicroRaft of earlier releases. -->
             <id>released-microraft</id>
             <phase>process-test-resources</phase>
             <goals>

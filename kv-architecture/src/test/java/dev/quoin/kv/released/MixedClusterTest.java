@@ -105,7 +105,7 @@ final class MixedClusterTest {
       startOld(node);
     }
     try (KvClient kv = connect()) {
-      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isLessThan(Feature.LATEST_LEVEL);
+      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isEqualTo(release.featureLevel);
       Path said = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
@@ -113,14 +113,15 @@ final class MixedClusterTest {
         awaitFirstWrites(kv.keyspace("default"));
 
         replaceNodes(kv, load);
+        boolean canFinish = hasLatestLevel() || REPLACED == NODES;
         assertThat(
-                await(kv, now -> now.featureLevel() > 0 && now.canFinish() == (REPLACED == NODES))
+                await(kv, now -> now.featureLevel() > 0 && now.canFinish() == canFinish)
                     .featureLevel())
             .isEqualTo(release.featureLevel);
         useNewerFeatures(kv);
         replaceNodes(kv, load);
         assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
-            .isLessThan(Feature.LATEST_LEVEL);
+            .isEqualTo(release.featureLevel);
 
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
@@ -160,6 +161,13 @@ final class MixedClusterTest {
         oldLoad.destroyForcibly();
       }
     }
+  }
+
+  /**
+   * Returns whether the release has today's feature level, so that any mix of nodes agrees on it.
+   */
+  private boolean hasLatestLevel() {
+    return release.featureLevel == Feature.LATEST_LEVEL;
   }
 
   /** Nothing here may put a command into the log that the earlier build cannot read. */
@@ -210,7 +218,7 @@ final class MixedClusterTest {
       long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
       UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
       if (!today.isEmpty() && today.size() < NODES) {
-        assertThat(status.canFinish()).as("%s", status).isFalse();
+        assertThat(status.canFinish()).as("%s", status).isEqualTo(hasLatestLevel());
       }
     }
   }

@@ -21,10 +21,12 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node of an earlier build rejects newer features without applying part of them. */
+@Tag("campaign")
 final class OldNodeTest {
   private static final Release RELEASE = Release.FIRST;
 

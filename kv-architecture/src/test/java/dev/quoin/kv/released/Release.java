@@ -8,6 +8,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.internal.ReleaseJars;
 import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -30,23 +31,21 @@ import org.tukaani.xz.XZInputStream;
 public enum Release {
   FIRST("3dce908", 1),
   SECOND("6e9beaff", 5),
-  THIRD("a6c9b045", 10);
-
-  /** The MicroRaft of these releases, which the build copies there. */
-  static final Path MICRORAFT = Path.of("target/released/microraft-0.7.jar").toAbsolutePath();
+  THIRD("a6c9b045", 10),
+  FOURTH("f9ee20d7", 11);
 
   final int featureLevel;
-  private final Path home;
+  private final String commit;
 
   Release(String commit, int featureLevel) {
     this.featureLevel = featureLevel;
-    this.home = Path.of("src/test/resources/released", commit).toAbsolutePath();
+    this.commit = commit;
   }
 
   /** Unpacks the files whose names begin with {@code name}. */
   void unpack(String name, Path into) throws IOException {
-    try (InputStream file =
-            new BufferedInputStream(Files.newInputStream(home.resolve("stores.tar.xz")));
+    Path stores = Path.of("src/test/resources/released", commit, "stores.tar.xz");
+    try (InputStream file = new BufferedInputStream(Files.newInputStream(stores));
         TarArchiveInputStream tar = new TarArchiveInputStream(new XZInputStream(file))) {
       for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
         Path relative = Path.of(entry.getName()).normalize();
@@ -73,7 +72,7 @@ public enum Release {
       configs.add(
           Files.writeString(
               config,
-              Pattern.compile(":22[67](\\d\\d)")
+              Pattern.compile(":22[678](\\d\\d)")
                   .matcher(text)
                   .replaceAll(found -> ":" + (port + Integer.parseInt(found.group(1))))));
     }
@@ -115,16 +114,16 @@ public enum Release {
   }
 
   /**
-   * Starts a main class of these tests on the jars of this release.
+   * Starts a main class of these tests on the jars of this release, which are built from the Git
+   * history. Only campaigns may call it.
    *
    * @param output the file that receives its stdout and stderr
    */
   Process run(Class<?> program, Path output, String... arguments) throws IOException {
     List<String> path = new ArrayList<>();
-    try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+    try (Stream<Path> jars = Files.list(ReleaseJars.of(commit))) {
       jars.forEach(jar -> path.add(jar.toString()));
     }
-    path.add(MICRORAFT.toString());
     Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> part.contains("test-classes") || isLibrary(part))
         .forEach(path::add);

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an application that upgrades Quoin but keeps the MicroRaft of an earlier release. */
 final class ReleasedMicroRaftTest {
+  /** The build copies this jar. */
+  private static final String MICRORAFT = "target/released/microraft-0.7.jar";
+
   @TempDir Path directory;
 
   @Test
@@ -29,8 +32,7 @@ final class ReleasedMicroRaftTest {
             .formatted(port, directory.resolve("data"), port + 1);
     Path config = Files.writeString(directory.resolve("node.conf"), text);
     Path output = directory.resolve("node.log");
-    List<String> path =
-        List.of(Release.MICRORAFT.toString(), System.getProperty("java.class.path"));
+    List<String> path = List.of(MICRORAFT, System.getProperty("java.class.path"));
 
     Process node = Release.run(path, OldNode.class, output, config.toString());
     try {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that stores written by earlier builds open with all their data and accept writes. */
 final class ReleasedStoresTest {
   private static final Release RELEASE = Release.FIRST;
+  private static final Release LATEST = Release.FOURTH;
 
   @TempDir Path directory;
 
@@ -93,6 +94,16 @@ final class ReleasedStoresTest {
     }
   }
 
+  @Test
+  void embeddedStoresOfTheLatestRelease() throws Exception {
+    embeddedStoresWithExpiries(LATEST);
+  }
+
+  @Test
+  void clusterAndBackupOfTheLatestRelease() throws Exception {
+    aClusterWithAnEventualPoolAndItsBackup(LATEST);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("campaign")
@@ -126,7 +137,7 @@ final class ReleasedStoresTest {
       assertThat(backups.verify().problems()).isEmpty();
       configs.forEach(config -> nodes.add(Node.start(NodeConfig.read(config, Map.of()))));
       try (KvClient kv = client(nodes.get(0).endpoints().get("main").toString())) {
-        if (release == Release.THIRD) {
+        if (release != Release.SECOND) {
           Awaits.until(
               "the quota of orders",
               () -> Stream.of("n1", "n2", "n3").anyMatch(node -> reportsQuota(kv, node)));

@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.regression;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.quoin.kv.tck.internal.ReleaseJars;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class RegressionCommandTest {
-  private static final Path RELEASE =
-      Path.of("../kv-architecture/src/test/resources/released/3dce908/lib");
+  private static final String RELEASE = "3dce908";
 
   @TempDir Path directory;
   private final StringWriter out = new StringWriter();
@@ -53,26 +53,31 @@ class RegressionCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void theReleasedBuildNeverFallsBackOnCurrentClasses() throws IOException {
     List<URL> path = new ArrayList<>();
-    for (String part : Build.released(RELEASE).classPath().split(File.pathSeparator, -1)) {
+    for (String part :
+        Build.released(ReleaseJars.of(RELEASE)).classPath().split(File.pathSeparator, -1)) {
       path.add(Path.of(part).toUri().toURL());
     }
     try (URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), null)) {
       assertThat(Collections.list(loader.getResources("dev/quoin/kv/Kv.class")))
           .singleElement()
           .asString()
-          .contains("3dce908");
+          .contains(RELEASE);
     }
   }
 
   /** Timing decides the verdicts, so this checks only that the exit code agrees with them. */
   @Test
   @Tag("campaign")
-  void aQuickRunToleratesNoLoss() {
+  void aQuickRunToleratesNoLoss() throws IOException {
     int code =
         execute(
-            "--released=" + RELEASE, "--quick", "--deployments=embedded", "--data=" + directory);
+            "--released=" + ReleaseJars.of(RELEASE),
+            "--quick",
+            "--deployments=embedded",
+            "--data=" + directory);
     assertThat(out.toString()).as("%s", err).contains("tolerance 0 %").doesNotContain("tolerated");
     assertThat(out.toString().lines().map(String::strip))
         .filteredOn(line -> line.startsWith("embedded"))
@@ -84,7 +89,12 @@ class RegressionCommandTest {
   @Tag("campaign")
   void aNodeOfEachBuildServesEveryLoad() throws IOException {
     Schedule schedule = new Schedule(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
-    assertThat(schedule.run(Build.released(RELEASE), Deployment.Kind.NODE, directory, fork -> {}))
+    assertThat(
+            schedule.run(
+                Build.released(ReleaseJars.of(RELEASE)),
+                Deployment.Kind.NODE,
+                directory,
+                fork -> {}))
         .containsOnlyKeys(Probe.Load.values())
         .allSatisfy((load, rates) -> assertThat(rates.ratio()).isPositive().isFinite());
   }

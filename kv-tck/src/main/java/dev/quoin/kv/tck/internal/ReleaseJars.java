@@ -1,0 +1,26 @@
+package dev.quoin.kv.tck.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Finds the jars of Quoin's earlier releases, for tests that run in a module of its checkout. */
+public final class ReleaseJars {
+  private ReleaseJars() {}
+
+  /**
+   * Returns the directory with a release's jars. Blocks to build them if they are not cached.
+   *
+   * @throws IOException if they cannot be built, as in a shallow clone
+   */
+  public static Path of(String commit) throws IOException {
+    Process script =
+        new ProcessBuilder("../.ci/release-jars", commit).redirectErrorStream(true).start();
+    String output = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
+    if (script.onExit().join().exitValue() != 0) {
+      throw new IOException(output);
+    }
+    return Path.of(output.substring(output.lastIndexOf('\n') + 1));
+  }
+}
