@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * those of this module; the lines that none of them ran are shown in {@code target/coverage}.
  */
 @Tag("campaign")
+@Tag("coverage")
 final class CoverageTest {
   private static final double LEAST_OF_EACH = 0.90;
   private static final double LEAST_OF_ALL = 0.95;

@@ -1,0 +1,69 @@
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+
+/**
+ * Prints the failed tests in Surefire's reports, each with its message, line, seeds and output file.
+ * Usage: {@code java ShowFailures.java PROJECT_DIRECTORY}.
+ */
+final class ShowFailures {
+  private static final int MAX_FAILURES = 3;
+  private static final int MAX_MESSAGE_LINES = 8;
+  private static final String HINT = "FailureHints$Hint: ";
+
+  public static void main(String[] arguments) throws Exception {
+    List<String> failures = new ArrayList<>();
+    var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+    for (Path report : reports(Path.of(arguments[0]))) {
+      NodeList tests = parser.parse(report.toFile()).getElementsByTagName("testcase");
+      for (int i = 0; i < tests.getLength(); i++) {
+        Element test = (Element) tests.item(i);
+        for (String kind : List.of("failure", "error")) {
+          if (test.getElementsByTagName(kind).item(0) instanceof Element failure) {
+            failures.add(describe(test, failure.getTextContent().lines().toList(), report));
+          }
+        }
+      }
+    }
+    failures.stream().limit(MAX_FAILURES).forEach(System.out::println);
+    System.out.println(
+        failures.isEmpty()
+            ? "No test reported a failure. The first [ERROR] above has the cause."
+            : "\nFailed tests: " + failures.size());
+  }
+
+  private static String describe(Element test, List<String> trace, Path report) {
+    String type = test.getAttribute("classname");
+    List<String> lines = new ArrayList<>();
+    lines.add("\nFAILED " + type + "." + test.getAttribute("name"));
+    trace.stream()
+        .takeWhile(line -> !line.startsWith("\tat "))
+        .filter(line -> !line.isBlank())
+        .limit(MAX_MESSAGE_LINES)
+        .forEach(lines::add);
+    trace.stream()
+        .filter(line -> line.startsWith("\tat dev.quoin."))
+        .limit(2)
+        .forEach(line -> lines.add(line.strip()));
+    trace.stream()
+        .filter(line -> line.startsWith("Caused by: "))
+        .reduce((outer, inner) -> inner)
+        .ifPresent(lines::add);
+    trace.stream()
+        .filter(line -> line.contains(HINT))
+        .forEach(line -> lines.add(line.substring(line.indexOf(HINT) + HINT.length())));
+    lines.add("the full report is " + report);
+    return String.join("\n  ", lines);
+  }
+
+  private static List<Path> reports(Path project) throws Exception {
+    try (Stream<Path> files = Files.walk(project, 6)) {
+      return files.filter(file -> file.toString().matches(".*-reports/TEST-.*\\.xml")).toList();
+    }
+  }
+}

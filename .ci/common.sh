@@ -1,0 +1,23 @@
+# Shared by .ci/run and .ci/campaigns.
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+root=$PWD
+
+# Huge pages save the many JVMs page faults. A JVM on a kernel without them prints a warning.
+flags=
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  flags=-XX:+UseTransparentHugePages
+fi
+export MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
+
+# Shortens absolute paths so that logs of two machines can be compared. "sed -u" would read byte by byte.
+shorten() { stdbuf -oL sed -e "s|${root}|.|g" -e "s|${HOME:-/nonexistent}|~|g"; }
+
+# verify ARGUMENT...: runs "mvn verify". After a failure, it repeats the failed tests at the end of
+# the output, because the modules that were built in parallel print theirs in between.
+verify() {
+  find . -type d -path '*/target/*-reports' -prune -exec rm -r {} +
+  if ! mvn -B verify "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten; then
+    java .ci/ShowFailures.java . | shorten
+    return 1
+  fi
+}
