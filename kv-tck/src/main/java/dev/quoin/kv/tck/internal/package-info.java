@@ -1,4 +1,4 @@
-/** Support for Quoin's own build, which is not part of the API. May use the JDK and JUnit. */
+/** Support for Quoin's own build, which is not part of the API. May use kv-spi and JUnit. */
 @NullMarked
 package dev.quoin.kv.tck.internal;
 
