@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-final class ArchiveTest extends Fixture {
+final class ArchiveTest extends BackupFixture {
   private static final BackupSchedule DAILY =
       new BackupSchedule(
           last -> last.plus(Duration.ofDays(1)),
@@ -34,7 +34,7 @@ final class ArchiveTest extends Fixture {
     return new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO);
   }
 
-  /** Returns a moment after all that has happened, and before all that will. */
+  /** Returns an instant that is after all earlier writes and before all later ones. */
   private Instant moment() {
     Instant now = Instant.ofEpochMilli(platform.clock().wallMillis() + 50);
     aheadMillis.addAndGet(100);
@@ -42,7 +42,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void everyMomentIsRestoredWhileTwoArchiversOverlap() {
+  void everyPointInTimeIsRestorableWithTwoOverlappingArchivers() {
     List<Archiver> archivers = List.of(archiver(), archiver());
     archivers.forEach(each -> each.step(false));
     backUp();
@@ -73,7 +73,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void anIdleStoreAddsNoFiles() {
+  void archivingAnIdleStoreAddsNoFiles() {
     Archiver archiver = archiver();
     archiver.step(false);
     backUp();
@@ -87,7 +87,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void aLostSegmentIsFoundAndNeverRestoredAcross() throws IOException {
+  void lostArchiveSegmentIsReportedAndBlocksRestoresPastTheGap() throws IOException {
     Archiver archiver = archiver();
     archiver.step(false);
     backUp();
@@ -111,7 +111,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void pruningKeepsEveryMomentOfTheLastDays() {
+  void pruneKeepsPointInTimeRestoresWithinTheRetentionWindow() {
     Archiver archiver = archiver();
     archiver.step(false);
     List<Instant> days = new ArrayList<>();
@@ -131,7 +131,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void aScheduleOutlivesAnOutageAndArchivesTheLastChangesWhenClosed() throws Exception {
+  void scheduledBackupsSurviveAnOutageAndArchiveTheLastChangesOnClose() throws Exception {
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
       // An archive without a segment cannot be resumed, and begins again after a gap.
@@ -152,20 +152,20 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void changesThatWereForgottenLeaveAGapThatABackupEnds() throws Exception {
+  void changeHistoryOverflowLeavesAnArchiveGapAndTriggersABackup() throws Exception {
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
-      CompletableFuture<Boolean> stuck = new CompletableFuture<>();
-      CompletableFuture<Boolean> free = new CompletableFuture<>();
+      CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+      CompletableFuture<Boolean> released = new CompletableFuture<>();
       beforeWrite =
           name -> {
-            stuck.complete(true);
-            free.join();
+            blocked.complete(true);
+            released.join();
           };
-      stuck.join();
+      blocked.join();
       overflowHistory();
       Instant lost = moment();
-      free.complete(true);
+      released.complete(true);
       Awaits.until(() -> scheduled.status().backup().isAfter(lost));
       assertFails(ErrorCode.NOT_FOUND, "do not cover", () -> backups.at(lost));
     }
@@ -174,7 +174,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void aTrialThatMeetsDamageIsReportedAndCausesAFullBackup() throws Exception {
+  void failedTrialRestoreIsReportedAndTriggersAFullBackup() throws Exception {
     fill(users, 10);
     ScheduledBackups.Trial hourly =
         new ScheduledBackups.Trial(last -> last.plus(Duration.ofHours(1)), this::content);
@@ -195,7 +195,7 @@ final class ArchiveTest extends Fixture {
           .contains("trial restore", "checksum");
       assertThat(content(backups.latest())).isEqualTo(content(kv));
       aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
-      Awaits.until("the next one that is due", () -> backups.list().size() == 3);
+      Awaits.until("the next scheduled backup", () -> backups.list().size() == 3);
     }
   }
 
@@ -207,7 +207,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void theSecondsBeforeABurstAreSaved() {
+  void changesBeforeAHistoryOverflowStayRestorable() {
     Archiver archiver =
         new Archiver(StoreExport.live(kv), backups.repository(), Duration.ofMinutes(10));
     archiver.step(false);
@@ -223,7 +223,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void aScheduleGoesOnAfterItsClockWasAhead() throws Exception {
+  void scheduledBackupsContinueAfterTheClockIsSetBack() throws Exception {
     aheadMillis.set(Duration.ofDays(365).toMillis());
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
@@ -235,7 +235,7 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void theLastMomentOfAKeyspaceIsFoundBehindLaterBackups() {
+  void lastRestorePointOfADroppedKeyspaceIsFoundDespiteLaterBackups() {
     Archiver archiver = archiver();
     archiver.step(false);
     for (int i = 0; i < 9; i++) {
@@ -261,16 +261,16 @@ final class ArchiveTest extends Fixture {
   }
 
   @Test
-  void aVolumeThatIsAwayForAWhileLeavesNoGap() throws IOException {
+  void temporarilyUnmountedBackupVolumeLeavesNoArchiveGap() throws IOException {
     Archiver archiver = archiver();
     archiver.step(false);
     backUp();
-    Path place = directory.resolve("backups");
-    Path away = Files.move(place, directory.resolve("away"));
+    Path volume = directory.resolve("backups");
+    Path away = Files.move(volume, directory.resolve("away"));
     users.put(key(1), utf8("meanwhile"));
     moment();
     assertFails(ErrorCode.IO_ERROR, "mount their volume", () -> archiver.step(false));
-    Files.move(away, place);
+    Files.move(away, volume);
     archiver.step(false);
     assertThat(content(backups.latest())).isEqualTo(content(kv));
   }

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class BackupTest extends Fixture {
+final class BackupTest extends BackupFixture {
   @Test
-  void everyBackupOfALongChainIsTheStoreAsItWas() {
+  void everyBackupInALongIncrementalChainRestoresItsOwnState() {
     Random random = new Random(1);
     Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
     fill(users, 1_000);
@@ -56,7 +56,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void onePercentOfChangesMovesLessThanThreePercent() {
+  void backupOfOnePercentChangedKeysTransfersUnderThreePercent() {
     fill(users, 40_000);
     BackupInfo first = backUp();
     new Random(2).ints(400, 0, 40_000).forEach(i -> users.put(key(i), Bytes.copyOf(new byte[256])));
@@ -70,7 +70,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void aStoreThatWentBackInTimeIsBackedUpAsItIs() {
+  void backupOfAStoreRestoredToAnEarlierStateMatchesThatStore() {
     fill(users, 100);
     Instant early = backUp().moment();
     users.delete(key(3));
@@ -85,7 +85,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void aScanOfAChangingStoreBecomesOneMoment() {
+  void remoteBackupDuringWritesIsAConsistentSnapshot() {
     fill(users, 10_000);
     fill(kv.keyspace("zebras"), 3);
     beforeWrite =
@@ -102,7 +102,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void aSnapshotThatLostAKeyspaceIsNoBackup() {
+  void backupFailsWhenAKeyspaceIsDroppedDuringTheBackup() {
     fill(users, 10_000);
     beforeWrite = name -> kv.dropKeyspace("users");
     assertFails(ErrorCode.NOT_FOUND, "dropped during the backup", this::backUp);
@@ -110,7 +110,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void entriesKeepTheirExpiry() {
+  void restoredEntriesKeepTheirExpiry() {
     users.put(key(1), utf8("brief"), PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(1)));
     users.put(key(2), utf8("long"), PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
     backUp();
@@ -126,7 +126,7 @@ final class BackupTest extends Fixture {
 
   @ParameterizedTest
   @EnumSource(names = {"NO_SPACE", "IO_ERROR", "UNAVAILABLE", "DEADLINE_EXCEEDED"})
-  void aFailingTargetIsRetriedAndNothingHalfMadeCounts(ErrorCode code) {
+  void failedTargetWritesAreRetriedAndLeaveNoPartialBackup(ErrorCode code) {
     fill(users, 10_000);
     AtomicInteger writes = new AtomicInteger();
     beforeWrite =
@@ -145,7 +145,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void filesThatVanishFailTheBackup() {
+  void backupFailsWhenItsUploadedFilesDisappear() {
     fill(users, 10);
     beforeWrite = name -> files(Repository.DATA).forEach(file -> file.toFile().delete());
     assertFails(ErrorCode.UNAVAILABLE, "disappeared", this::backUp);
@@ -153,7 +153,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void anyDamagedFileIsNamedAndTheRestIsRestored() throws IOException {
+  void verifyNamesADamagedBackupFileAndTheRestStaysRestorable() throws IOException {
     fill(users, 10);
     fill(kv.keyspace("orders"), 10);
     backUp();
@@ -163,8 +163,8 @@ final class BackupTest extends Fixture {
     for (Path file : all) {
       String name = file.getFileName().toString();
       byte[] whole = Files.readAllBytes(file);
-      for (int harm = 0; harm < 3; harm++) {
-        switch (harm) {
+      for (int damage = 0; damage < 3; damage++) {
+        switch (damage) {
           case 0 -> flip(file);
           case 1 -> Files.write(file, new byte[0]);
           default -> Files.delete(file);
@@ -184,7 +184,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void theNextBackupDoesNotBuildOnAMissingFileOrADamagedIndex() throws IOException {
+  void incrementalBackupDoesNotReuseAMissingFileOrADamagedIndex() throws IOException {
     fill(kv.keyspace("orders"), 10);
     fill(users, 10);
     backUp();
@@ -198,7 +198,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void aRestoreThatWasCutOffIsNoStore() throws IOException {
+  void partiallyRestoredStoreCannotBeOpenedOrRestoredInto() throws IOException {
     fill(users, 10);
     backUp();
     flip(files(Repository.DATA).get(0));
@@ -209,7 +209,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void pruningKeepsSharedFilesAndThoseOfOthers() throws IOException {
+  void pruneKeepsSharedUnrelatedAndInFlightFiles() throws IOException {
     fill(users, 10);
     backUp();
     users.delete(key(1));
@@ -233,7 +233,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void retentionKeepsTheNewestOfEachPeriod() {
+  void retentionKeepsTheNewestBackupOfEachPeriod() {
     long last = Instant.parse("2027-01-06T18:00:00Z").toEpochMilli();
     List<ManifestName> twiceADay =
         LongStream.range(0, 200)
@@ -252,7 +252,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void mistakesAreRejected() throws IOException {
+  void invalidBackupAndRestoreCallsFailWithAnExplanation() throws IOException {
     fill(users, 1);
     Instant moment = backUp().moment();
     try (EmbeddedKv other = store(engine())) {
@@ -276,7 +276,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void pruningSparesWhatABackupUnderWayBuildsOn() {
+  void pruneKeepsFilesThatARunningBackupReuses() {
     fill(users, 10);
     backUp();
     aheadMillis.addAndGet(10);
@@ -292,7 +292,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void backupsDatedAheadDoNotPushOutThoseOfThePresent() {
+  void pruneKeepsTheCurrentBackupDespiteAFutureDatedOne() {
     fill(users, 1);
     Instant good = backUp().moment();
     aheadMillis.set(Duration.ofDays(365).toMillis());
@@ -310,7 +310,7 @@ final class BackupTest extends Fixture {
   }
 
   @Test
-  void theNextBackupDoesWithoutWhatVerifyFoundDamaged() throws IOException {
+  void incrementalBackupDoesNotReuseFilesThatVerifyFoundDamaged() throws IOException {
     fill(users, 10);
     backUp();
     flip(files(Repository.DATA).get(0));
@@ -322,9 +322,9 @@ final class BackupTest extends Fixture {
     assertThat(Files.getPosixFilePermissions(directory.resolve("backups"))).hasSize(3);
   }
 
-  /** Two backups, the second incremental, and archived changes after them. */
+  /** The resource holds a full backup, an incremental one, and later archived changes. */
   @Test
-  void formatOneIsRestoredAndBuiltOn() throws IOException {
+  void formatOneBackupsCanBeRestoredAndExtendedIncrementally() throws IOException {
     Path released = Path.of("src/test/resources/format-1");
     try (Stream<Path> all = Files.walk(released)) {
       for (Path file : all.toList()) {

@@ -70,7 +70,7 @@ final class FaultyLink implements AutoCloseable {
         to.close();
       }
     } catch (IOException expected) {
-      // One side has hung up.
+      // One side closed the connection.
     }
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses that a healthy S3 server does not give, from a scripted one. */
+/** Tests error and malformed responses, which a scripted HTTP server sends. */
 class ResponsesTest {
   private HttpServer server;
   private BackupTarget target;
@@ -40,7 +40,7 @@ class ResponsesTest {
     server.stop(0);
   }
 
-  private void answer(int status, String body) {
+  private void respondWith(int status, String body) {
     server.createContext(
         "/",
         exchange -> {
@@ -66,8 +66,8 @@ class ResponsesTest {
     "403, InvalidObjectState, FORBIDDEN",
     "501, NotImplemented, INVALID_ARGUMENT"
   })
-  void classifiesErrors(int status, String name, ErrorCode code) {
-    answer(
+  void s3ErrorResponsesMapToErrorCodes(int status, String name, ErrorCode code) {
+    respondWith(
         status,
         "<Error><Code>%s</Code><Message>why</Message><Token-0>%s</Token-0></Error>"
             .formatted(name, Targets.SECRET));
@@ -78,22 +78,22 @@ class ResponsesTest {
   }
 
   @Test
-  void namesTheRightRegion() {
-    answer(
+  void wrongRegionErrorNamesTheCorrectRegion() {
+    respondWith(
         400, "<Error><Code>AuthorizationHeaderMalformed</Code><Region>eu-west-1</Region></Error>");
     assertFails(ErrorCode.INVALID_ARGUMENT, "set AWS_REGION to eu-west-1", () -> target.list("f"));
   }
 
   @Test
-  void aForeign404IsNotAMissingFile() {
-    answer(404, "no such route");
+  void http404FromANonS3ServerFailsAsAWrongEndpoint() {
+    respondWith(404, "no such route");
     assertFails(ErrorCode.INVALID_ARGUMENT, "AWS_ENDPOINT_URL", () -> target.read("f", "n"));
     assertFails(ErrorCode.INVALID_ARGUMENT, "AWS_ENDPOINT_URL", () -> target.delete("f", "n"));
   }
 
   @Test
-  void aForeign200IsNotAStoredFile() {
-    answer(200, "<html/>");
+  void writeFailsWhenTheResponseHasNoETag() {
+    respondWith(200, "<html/>");
     assertFails(ErrorCode.IO_ERROR, "no ETag", () -> target.write("f", "n", Bytes.EMPTY));
   }
 
@@ -105,20 +105,20 @@ class ResponsesTest {
         "<IsTruncated>true</IsTruncated>",
         "<IsTruncated>true</IsTruncated><NextContinuationToken>same</NextContinuationToken>"
       })
-  void aBrokenListingIsNotAShortOne(String content) {
-    answer(200, "<ListBucketResult>" + content + "</ListBucketResult>");
+  void listFailsOnAMalformedListing(String content) {
+    respondWith(200, "<ListBucketResult>" + content + "</ListBucketResult>");
     assertFails(ErrorCode.IO_ERROR, "(expected: ", () -> target.list("f"));
   }
 
   @Test
-  void refusesAnOversizedResponse() {
-    answer(200, "x".repeat(Transfer.MAX_BYTES + 1));
+  void readFailsWhenTheResponseExceeds64MiB() {
+    respondWith(200, "x".repeat(Transfer.MAX_BYTES + 1));
     assertFails(ErrorCode.TOO_LARGE, "64 MiB", () -> target.read("f", "n"));
   }
 
   @Test
-  void givesUpOnAnEndlessTrickleAndHangsUp() throws Exception {
-    CompletableFuture<IOException> hungUp = new CompletableFuture<>();
+  void endlessResponseTimesOutAndClosesTheConnection() throws Exception {
+    CompletableFuture<IOException> disconnected = new CompletableFuture<>();
     server.createContext(
         "/",
         exchange -> {
@@ -129,7 +129,7 @@ class ResponsesTest {
               exchange.getResponseBody().flush();
             }
           } catch (IOException e) {
-            hungUp.complete(e);
+            disconnected.complete(e);
           }
         });
     // Time passes only as bytes arrive, which is on the client's own threads.
@@ -137,7 +137,7 @@ class ResponsesTest {
     SteppedClock clock = new SteppedClock(() -> Thread.currentThread().equals(caller) ? 0 : 10);
     try (BackupTarget slow = clock.open("s3://abc", server.getAddress().getPort())) {
       assertFails(ErrorCode.DEADLINE_EXCEEDED, "within 10 minutes", () -> slow.read("f", "n"));
-      assertThat(hungUp).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(disconnected).succeedsWithin(Duration.ofMinutes(1));
     }
   }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is decided before the first request. Nothing here connects to anything. */
+/** Tests the parsing of locations and environment variables. No test opens a connection. */
 class S3TargetFactoryTest {
   private final Map<String, String> environment = Targets.environment(FreePorts.next(1));
 
   @Test
-  void isFoundAsAService() {
+  void serviceLoaderFindsTheS3TargetFactory() {
     assertThat(ServiceLoader.load(BackupTargetFactory.class))
         .extracting(BackupTargetFactory::scheme)
         .containsExactly("s3");
@@ -33,7 +33,8 @@ class S3TargetFactoryTest {
     "s3://abc/a b, AWS_ENDPOINT_URL, https://localhost:443/, https://localhost/abc/a%20b/f/n",
     "s3://abc, AWS_ENDPOINT_URL_S3, http://[::1]:9000/s3, http://[::1]:9000/s3/abc/f/n"
   })
-  void buildsTheUrl(String location, String variable, String value, String url) {
+  void objectUrlIsBuiltFromLocationRegionAndEndpoint(
+      String location, String variable, String value, String url) {
     Environment variables = new Environment(Map.of(variable, value), Platform.system().files());
     assertThat(Location.parse(location, variables).object("f/n")).hasToString(url);
   }
@@ -49,7 +50,7 @@ class S3TargetFactoryTest {
         "s3://id:" + Targets.SECRET + "@abc",
         "s3://abc/p?key=" + Targets.SECRET
       })
-  void refusesABadLocation(String location) {
+  void openRejectsAnInvalidS3Location(String location) {
     assertFails(
         ErrorCode.INVALID_ARGUMENT, "(expected: ", () -> Targets.open(location, environment));
   }
@@ -67,7 +68,7 @@ class S3TargetFactoryTest {
     "AWS_ENDPOINT_URL_S3, http://local host",
     "AWS_ENDPOINT_URL, http://id:" + Targets.SECRET + "@localhost"
   })
-  void namesABadVariable(String variable, String value) {
+  void openRejectsAndNamesAnInvalidEnvironmentVariable(String variable, String value) {
     environment.put(variable, value);
     assertFails(ErrorCode.INVALID_ARGUMENT, variable, () -> Targets.open("s3://abc", environment));
   }

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
-/** The target against a real S3 server, which checks every signature. */
+/** Tests the target against a real S3 server, which checks every signature. */
 class S3TargetTest {
   private static final String LOCATION = "s3://backups/prod";
   private static final Bytes SMALL = Bytes.utf8("small");
@@ -84,7 +84,7 @@ class S3TargetTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3://backups", "s3://backups/a/b", "s3://backups/a b+c&d=e~%41"})
-  void writesReadsListsAndDeletes(String location) {
+  void objectsCanBeWrittenReadListedAndDeleted(String location) {
     try (BackupTarget files = Targets.open(location, environment)) {
       assertThat(files).hasToString(location);
       assertThat(files.list("f")).isEmpty();
@@ -102,7 +102,7 @@ class S3TargetTest {
   }
 
   @Test
-  void listsMoreThanOnePage() {
+  void listReturnsTheObjectsOfAllPages() {
     List<String> names = IntStream.range(0, 1010).mapToObj(i -> "n" + i).toList();
     for (String name : names) {
       STORE.putBlob(
@@ -113,7 +113,7 @@ class S3TargetTest {
   }
 
   @Test
-  void aMissingBucketIsNotAMissingFile() {
+  void readListAndWriteFailWhenTheBucketIsMissing() {
     try (BackupTarget missing = Targets.open("s3://missing", environment)) {
       assertFails(ErrorCode.NOT_FOUND, "create the bucket missing", () -> missing.read("f", "n"));
       assertFails(ErrorCode.NOT_FOUND, "cannot list", () -> missing.list("f"));
@@ -122,7 +122,7 @@ class S3TargetTest {
   }
 
   @Test
-  void followsARotatedSecret(@TempDir Path directory) throws Exception {
+  void requestsUseTheNewSecretAfterTheSecretFileChanges(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("secret"), "revoked\n");
     environment.remove("AWS_SECRET_ACCESS_KEY");
     environment.put("AWS_SECRET_ACCESS_KEY_FILE", file.toString());
@@ -136,16 +136,16 @@ class S3TargetTest {
   }
 
   @Test
-  void worksAgainWhenTheServerIsBack() throws Exception {
+  void requestsSucceedAgainAfterTheServerRestarts() throws Exception {
     int port = FreePorts.next(1);
     try (BackupTarget files = Targets.open(LOCATION, Targets.environment(port))) {
       for (int round = 0; round < 2; round++) {
         assertFails(ErrorCode.UNAVAILABLE, "127.0.0.1:" + port, () -> files.write("f", "n", SMALL));
-        S3Proxy back = start(port);
+        S3Proxy restarted = start(port);
         try {
           assertThat(files.list("f")).isEmpty();
         } finally {
-          back.stop();
+          restarted.stop();
         }
       }
     }
@@ -153,7 +153,8 @@ class S3TargetTest {
 
   @ParameterizedTest
   @CsvSource({"CUT, UNAVAILABLE", "STALL, DEADLINE_EXCEEDED"})
-  void halfAnUploadLeavesTheOldFile(FaultyLink.Fault fault, ErrorCode code) throws Exception {
+  void interruptedUploadFailsInDoubtAndKeepsTheOldObject(FaultyLink.Fault fault, ErrorCode code)
+      throws Exception {
     target.write("up", "n", SMALL);
     try (FaultyLink link = new FaultyLink(server.getPort(), fault);
         BackupTarget faulty = through(link)) {
@@ -165,7 +166,8 @@ class S3TargetTest {
 
   @ParameterizedTest
   @CsvSource({"CUT, UNAVAILABLE, the connection failed", "STALL, DEADLINE_EXCEEDED, no progress"})
-  void halfADownloadFails(FaultyLink.Fault fault, ErrorCode code, String text) throws Exception {
+  void downloadFailsWhenTheConnectionDropsOrStalls(
+      FaultyLink.Fault fault, ErrorCode code, String text) throws Exception {
     target.write("down", "n", LARGE.slice(0, 500_000));
     try (FaultyLink link = new FaultyLink(server.getPort(), fault);
         BackupTarget faulty = through(link)) {
@@ -180,7 +182,7 @@ class S3TargetTest {
 
   @ParameterizedTest
   @CsvSource({"CLOSED", "CANCELLED"})
-  void aStalledCallCanBeEnded(ErrorCode code) throws Exception {
+  void closeOrInterruptAbortsAStalledUpload(ErrorCode code) throws Exception {
     try (FaultyLink link = new FaultyLink(server.getPort(), FaultyLink.Fault.STALL);
         BackupTarget faulty = Targets.open(LOCATION, Targets.environment(link.port()))) {
       CompletableFuture<KvException> failure = new CompletableFuture<>();
@@ -202,7 +204,7 @@ class S3TargetTest {
   }
 
   @Test
-  void refusesMisuse() {
+  void targetRejectsInvalidNamesOversizedFilesAndUseAfterClose() {
     assertFails(ErrorCode.INVALID_ARGUMENT, "folder: ..", () -> target.list(".."));
     assertFails(ErrorCode.INVALID_ARGUMENT, "file name: a/b", () -> target.read("f", "a/b"));
     Bytes huge = UnsafeBytes.wrap(new byte[Transfer.MAX_BYTES + 1]);

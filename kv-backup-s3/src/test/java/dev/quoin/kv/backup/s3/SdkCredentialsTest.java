@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The AWS SDK's providers, against one loopback server that plays STS, the pod agent and S3. */
+/** Tests the AWS SDK's providers against a loopback server that acts as STS, pod agent and S3. */
 @Isolated("the SDK is configured through system properties")
 class SdkCredentialsTest {
   private static final String STS_RESPONSE =
@@ -57,7 +57,7 @@ class SdkCredentialsTest {
 
   private final List<String> properties = new ArrayList<>();
 
-  /** The requests for credentials: their Authorization header and their body. */
+  /** The Authorization header and body of each request for credentials. */
   private final List<String> exchanges = new CopyOnWriteArrayList<>();
 
   private volatile String lastS3Request = "";
@@ -99,7 +99,7 @@ class SdkCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void signsWithTemporaryCredentialsAndCachesThem(Identity identity) throws IOException {
+  void temporaryCredentialsAreFetchedOnceAndSignRequests(Identity identity) throws IOException {
     use(identity);
     try (BackupTarget target = open()) {
       assertThat(exchanges).as("opening sends nothing").isEmpty();
@@ -112,7 +112,7 @@ class SdkCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void renewsExpiringCredentialsWithTheRotatedToken(Identity identity) throws Exception {
+  void expiringCredentialsAreRenewedWithTheRotatedToken(Identity identity) throws Exception {
     lifetime = Duration.ofSeconds(2);
     Path token = use(identity);
     try (BackupTarget target = open()) {
@@ -128,7 +128,8 @@ class SdkCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void reportsADenialAndRecovers(Identity identity) throws IOException {
+  void requestsFailWhileCredentialsAreDeniedAndSucceedAfterwards(Identity identity)
+      throws IOException {
     use(identity);
     denies = true;
     try (BackupTarget target = open()) {
@@ -142,7 +143,7 @@ class SdkCredentialsTest {
   }
 
   @Test
-  void theSdkIsUsedOnlyOnRequest() throws IOException {
+  void sdkCredentialsAreNotUsedUnlessEnabled() throws IOException {
     use(Identity.WEB);
     assertFails(
         ErrorCode.INVALID_ARGUMENT,

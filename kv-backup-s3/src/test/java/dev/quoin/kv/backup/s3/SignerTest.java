@@ -24,7 +24,7 @@ class SignerTest {
   }
 
   @Test
-  void matchesThePublishedExamples() {
+  void signaturesMatchTheExamplesInTheS3Reference() {
     assertThat(sign("GET", "/test.txt", Map.of("range", "bytes=0-9"), ""))
         .endsWith("f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
     assertThat(sign("GET", "/?max-keys=2&prefix=J", Map.of(), ""))
@@ -37,7 +37,7 @@ class SignerTest {
   }
 
   @Test
-  void signsTheTokenAndPrintsNoSecret() {
+  void signerSignsTheSessionTokenAndHidesSecretsInToString() {
     Signer signer =
         new Signer(new Credentials("id", "hidden-1", "hidden-2"), "auto", Instant.EPOCH);
     Map<String, String> headers =

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Opens targets on servers of the tests. */
+/** Opens S3 targets that connect to the tests' loopback servers. */
 final class Targets {
   static final String ID = "test-id";
   static final String SECRET = "test/secret+key";

@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** What the tests of this engine share. */
+/** Keys, values and threads for the LMDB tests. */
 final class EngineFixture {
   private EngineFixture() {}
 
@@ -47,8 +47,8 @@ final class EngineFixture {
     return e.code() == ErrorCode.CLOSED;
   }
 
-  /** Runs tasks, each on a thread of its own, and throws what any of them threw. */
-  static void together(List<Callable<Void>> tasks) throws Exception {
+  /** Runs each task on its own thread, and fails if any of them fails. */
+  static void runConcurrently(List<Callable<Void>> tasks) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
     try {
       List<Future<Void>> running = new ArrayList<>();

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Closing under fire: every call ends well or is refused with CLOSED, and the process lives. */
+/** Closes an engine that is in use. Every call must succeed or fail with CLOSED. */
 class LmdbCloseTest {
   private static final int ROUNDS = 50;
 
@@ -29,7 +29,7 @@ class LmdbCloseTest {
   }
 
   @Test
-  void closingUnderEverybodyRefusesAndNeverCrashes() throws Exception {
+  void closeDuringConcurrentCallsFailsThemWithClosedAndNeverCrashes() throws Exception {
     LmdbOptions options =
         LmdbOptions.builder(directory)
             .crashSafety(CrashSafety.PROCESS_END)
@@ -38,19 +38,19 @@ class LmdbCloseTest {
     for (int round = 0; round < ROUNDS; round++) {
       LmdbEngine engine = LmdbEngine.open(options);
       Table table = engine.table("t");
-      CountDownLatch warm = new CountDownLatch(4);
+      CountDownLatch started = new CountDownLatch(4);
       List<Callable<Void>> tasks = new ArrayList<>();
-      tasks.add(() -> untilClosed(engine, table, warm, LmdbCloseTest::write));
-      tasks.add(() -> untilClosed(engine, table, warm, (e, t) -> e.get(t, key(1))));
-      tasks.add(() -> untilClosed(engine, table, warm, LmdbCloseTest::scan));
-      tasks.add(() -> untilClosed(engine, table, warm, LmdbCloseTest::snapshot));
+      tasks.add(() -> untilClosed(engine, table, started, LmdbCloseTest::write));
+      tasks.add(() -> untilClosed(engine, table, started, (e, t) -> e.get(t, key(1))));
+      tasks.add(() -> untilClosed(engine, table, started, LmdbCloseTest::scan));
+      tasks.add(() -> untilClosed(engine, table, started, LmdbCloseTest::snapshot));
       tasks.add(
           () -> {
-            warm.await();
+            started.await();
             engine.close();
             return null;
           });
-      EngineFixture.together(tasks);
+      EngineFixture.runConcurrently(tasks);
     }
     try (LmdbEngine engine = LmdbEngine.open(options)) {
       engine.verify();
@@ -58,7 +58,7 @@ class LmdbCloseTest {
   }
 
   @Test
-  void whatWasLeftOpenIsRefusedAndClosesQuietly() {
+  void cursorsAndSnapshotsFailAfterEngineCloseButCanStillBeClosed() {
     LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory));
     Table table = engine.table("t");
     for (int i = 0; i < 100; i++) {
@@ -95,10 +95,11 @@ class LmdbCloseTest {
     return e instanceof KvException known && EngineFixture.isClosed(known);
   }
 
-  private static Void untilClosed(LmdbEngine engine, Table table, CountDownLatch warm, Work work) {
+  private static Void untilClosed(
+      LmdbEngine engine, Table table, CountDownLatch started, Work work) {
     try {
       work.run(engine, table);
-      warm.countDown();
+      started.countDown();
       while (true) {
         work.run(engine, table);
       }
@@ -106,7 +107,7 @@ class LmdbCloseTest {
       if (!isClosed(e)) {
         throw e;
       }
-      warm.countDown();
+      started.countDown();
       return null;
     }
   }

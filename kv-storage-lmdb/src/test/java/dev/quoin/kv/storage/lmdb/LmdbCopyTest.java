@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of the files, made by others. */
+/** Opens copies of a store that were made file by file, without a checkpoint. */
 class LmdbCopyTest {
   @TempDir Path dir;
 
   @Test
-  void aCopyOfAnOpenStoreIsRefusedAndOneOfAClosedStoreIsNot() throws IOException {
+  void openRejectsACopyOfAnOpenStoreButAcceptsACopyOfAClosedOne() throws IOException {
     Path original = dir.resolve("original");
     try (LmdbEngine engine = open(original)) {
       engine.put(engine.table("t"), utf8("k"), utf8("v"), Durability.SYNC);
@@ -28,26 +28,26 @@ class LmdbCopyTest {
       assertThatThrownBy(() -> open(copy).close())
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED))
-          .hasMessageContaining("delete " + mark(copy));
+          .hasMessageContaining("delete " + openMarker(copy));
 
-      // Nothing was written meanwhile, and whoever knows that may say so.
-      Files.delete(mark(copy));
-      assertWhole(copy);
+      // No write ran during the copy, so the operator may delete the marker.
+      Files.delete(openMarker(copy));
+      assertIntact(copy);
     }
-    assertWhole(copy(original, "made-closed"));
+    assertIntact(copy(original, "made-closed"));
   }
 
   private static LmdbEngine open(Path directory) {
     return LmdbEngine.open(LmdbOptions.at(directory));
   }
 
-  private static void assertWhole(Path directory) {
+  private static void assertIntact(Path directory) {
     try (LmdbEngine engine = open(directory)) {
       assertThat(engine.get(engine.table("t"), utf8("k"))).isEqualTo(utf8("v"));
     }
   }
 
-  private static Path mark(Path directory) throws IOException {
+  private static Path openMarker(Path directory) throws IOException {
     return files(directory).stream()
         .filter(file -> file.getFileName().toString().startsWith("quoin.open-"))
         .findFirst()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A child process without any JVM flag is killed while it writes; what it had told is there. */
+/** Kills a child JVM while it writes. The child runs without any JVM flags. */
 @Tag("campaign")
 class LmdbCrashTest {
   private static final int VALUE = 500;
@@ -30,7 +30,7 @@ class LmdbCrashTest {
     "PROCESS_END, BUFFERED, false, 5000",
     "PROCESS_END, BUFFERED, true, 5000"
   })
-  void killedChildLosesNothingItTold(
+  void acknowledgedWritesSurviveAProcessKill(
       CrashSafety safety, Durability durability, boolean writeMap, int atLeast) throws Exception {
     Process child =
         new ProcessBuilder(
@@ -44,15 +44,15 @@ class LmdbCrashTest {
                 Boolean.toString(writeMap))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    int told = -1;
+    int acknowledged = -1;
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(child.getInputStream(), StandardCharsets.US_ASCII))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.endsWith(".")) {
-          told = Integer.parseInt(line.substring(0, line.length() - 1));
+          acknowledged = Integer.parseInt(line.substring(0, line.length() - 1));
         }
-        if (told == atLeast) {
+        if (acknowledged == atLeast) {
           child.toHandle().destroyForcibly(); // Leaves the pipe open, unlike Process.
         }
       }
@@ -64,9 +64,9 @@ class LmdbCrashTest {
     try (LmdbEngine engine = LmdbEngine.open(options(directory, safety, writeMap))) {
       engine.verify();
       Table table = engine.table("t");
-      int there = EngineFixture.count(engine, table);
-      assertThat(there).isGreaterThan(told);
-      for (int i = 0; i < there; i++) {
+      int stored = EngineFixture.count(engine, table);
+      assertThat(stored).isGreaterThan(acknowledged);
+      for (int i = 0; i < stored; i++) {
         assertThat(engine.get(table, key(i))).isEqualTo(value(i, VALUE));
       }
     }
@@ -76,7 +76,7 @@ class LmdbCrashTest {
     return LmdbOptions.builder(directory).crashSafety(safety).writeMap(writeMap).build();
   }
 
-  /** Writes on and on, and tells each number once it was written. */
+  /** Writes until it is killed, and prints the number of each acknowledged write. */
   static final class Child {
     public static void main(String[] arguments) {
       LmdbEngine engine =

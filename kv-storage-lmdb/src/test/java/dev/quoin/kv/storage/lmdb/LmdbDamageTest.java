@@ -20,7 +20,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that are not what LMDB wrote: refused by name, and never the end of the process. */
+/** Damaged files must cause an exception, and never crash the process. */
 class LmdbDamageTest {
   private static final int PAGE = 4096;
   private static final int ENTRIES = 300;
@@ -28,7 +28,7 @@ class LmdbDamageTest {
   @TempDir Path directory;
 
   @Test
-  void everyTruncationIsRefusedOrHarmless() throws IOException {
+  void truncatedDataFileFailsAsDamagedOrLosesNothing() throws IOException {
     fill();
     byte[] whole = Files.readAllBytes(data());
     int refused = 0;
@@ -51,14 +51,14 @@ class LmdbDamageTest {
   }
 
   @Test
-  void aMissingFileIsDamageNotAnEmptyStore() throws IOException {
+  void openFailsAsDamagedWhenTheDataFileIsMissing() throws IOException {
     fill();
     Files.delete(data());
     assertDamaged(() -> LmdbEngine.open(LmdbOptions.at(directory)).close());
   }
 
   @Test
-  void verifyFindsPagesThatAreNotTheirs() throws IOException {
+  void verifyDetectsWrongPageNumbers() throws IOException {
     fill();
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       engine.verify();
@@ -72,7 +72,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void aStoreOfAnEarlierBootIsRefused() throws IOException {
+  void openRejectsAStoreLeftUnsyncedBeforeAReboot() throws IOException {
     LmdbOptions options =
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     LmdbEngine.open(options).close();
@@ -84,7 +84,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void withoutABootToTellNothingUnsyncedIsPromised() {
+  void unsyncedModeIsUnsupportedWithoutABootId() {
     BootMarker mark =
         new BootMarker(Platform.system().files(), directory, directory.resolve("no-boot-id"));
     assertThatThrownBy(mark::set)

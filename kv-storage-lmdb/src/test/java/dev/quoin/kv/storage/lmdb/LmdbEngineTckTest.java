@@ -5,7 +5,6 @@ import dev.quoin.kv.tck.StorageEngineTck;
 import java.util.List;
 import java.util.Map;
 
-/** The engine keeps the storage contract, in its default arrangement. */
 class LmdbEngineTckTest extends StorageEngineTck {
   @Override
   protected StorageEngineFactory factory() {

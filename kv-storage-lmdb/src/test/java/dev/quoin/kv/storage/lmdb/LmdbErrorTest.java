@@ -19,7 +19,7 @@ class LmdbErrorTest {
   @TempDir Path dir;
 
   @Test
-  void anErrorInABatchStoresNoneOfItAndBlocksNoOtherWriter() throws Exception {
+  void outOfMemoryErrorRollsBackTheBatchAndBlocksNoOtherWriter() throws Exception {
     NativeLibrary.load();
     Store store = Store.open(LmdbOptions.at(dir));
     try {
@@ -41,7 +41,7 @@ class LmdbErrorTest {
             }
             return null;
           };
-      EngineFixture.together(List.of(writer, writer, writer, writer));
+      EngineFixture.runConcurrently(List.of(writer, writer, writer, writer));
       assertThat(acknowledged).hasValueBetween(1, 180);
       assertThat(store.statistics().entries()).isEqualTo(2L * acknowledged.get());
     } finally {

@@ -19,17 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A map that is far too small at first grows under readers, snapshots, cursors and writers. */
 class LmdbMapGrowthTest {
-  private static final int BEFORE = 200;
+  private static final int INITIAL_KEYS = 200;
   private static final int WRITERS = 3;
-  private static final int EACH = 2000;
+  private static final int KEYS_PER_WRITER = 2000;
 
   @TempDir Path directory;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void growsUnderEverybody(boolean writeMap) throws Exception {
+  void memoryMapGrowsDuringConcurrentReadsWritesAndOpenCursors(boolean writeMap) throws Exception {
     LmdbOptions options =
         LmdbOptions.builder(directory)
             .mapBytes(1 << 20)
@@ -38,24 +37,24 @@ class LmdbMapGrowthTest {
             .build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
       Table table = engine.table("t");
-      for (int i = 0; i < BEFORE; i++) {
+      for (int i = 0; i < INITIAL_KEYS; i++) {
         engine.put(table, key(i), value(i, 1000), Durability.BUFFERED);
       }
       AtomicBoolean written = new AtomicBoolean();
       try (Snapshot before = engine.snapshot();
-          Cursor half = before.scan(table, ScanRange.all());
-          Cursor back = before.scan(table, ScanRange.reverse(ScanRange.all().keys()))) {
-        for (int i = 0; i < BEFORE / 2; i++) {
-          assertThat(half.next()).isTrue();
-          assertThat(back.next()).isTrue();
+          Cursor forward = before.scan(table, ScanRange.all());
+          Cursor reverse = before.scan(table, ScanRange.reverse(ScanRange.all().keys()))) {
+        for (int i = 0; i < INITIAL_KEYS / 2; i++) {
+          assertThat(forward.next()).isTrue();
+          assertThat(reverse.next()).isTrue();
         }
         List<Callable<Void>> tasks = new ArrayList<>();
         List<Callable<Void>> writers = new ArrayList<>();
         for (int w = 0; w < WRITERS; w++) {
-          int first = BEFORE + w * EACH;
+          int first = INITIAL_KEYS + w * KEYS_PER_WRITER;
           writers.add(
               () -> {
-                for (int i = first; i < first + EACH; i++) {
+                for (int i = first; i < first + KEYS_PER_WRITER; i++) {
                   engine.put(table, key(i), value(i, 1000), Durability.BUFFERED);
                 }
                 return null;
@@ -64,7 +63,7 @@ class LmdbMapGrowthTest {
         tasks.add(
             () -> {
               try {
-                EngineFixture.together(writers);
+                EngineFixture.runConcurrently(writers);
               } finally {
                 written.set(true);
               }
@@ -74,7 +73,7 @@ class LmdbMapGrowthTest {
             () -> {
               int i = 0;
               while (!written.get()) {
-                int number = i++ % BEFORE;
+                int number = i++ % INITIAL_KEYS;
                 assertThat(engine.get(table, key(number))).isEqualTo(value(number, 1000));
                 assertThat(before.get(table, key(number))).isEqualTo(value(number, 1000));
               }
@@ -83,23 +82,24 @@ class LmdbMapGrowthTest {
         tasks.add(
             () -> {
               while (!written.get()) {
-                assertThat(EngineFixture.count(before, table)).isEqualTo(BEFORE);
+                assertThat(EngineFixture.count(before, table)).isEqualTo(INITIAL_KEYS);
               }
               return null;
             });
-        EngineFixture.together(tasks);
+        EngineFixture.runConcurrently(tasks);
         assertThat(engine.statistics().details().get("map_growths")).isGreaterThanOrEqualTo(3L);
-        for (int i = BEFORE / 2; i < BEFORE; i++) {
-          assertThat(half.next()).isTrue();
-          assertThat(half.key()).isEqualTo(key(i));
-          assertThat(half.value()).isEqualTo(value(i, 1000));
-          assertThat(back.next()).isTrue();
-          assertThat(back.key()).isEqualTo(key(BEFORE - 1 - i));
+        for (int i = INITIAL_KEYS / 2; i < INITIAL_KEYS; i++) {
+          assertThat(forward.next()).isTrue();
+          assertThat(forward.key()).isEqualTo(key(i));
+          assertThat(forward.value()).isEqualTo(value(i, 1000));
+          assertThat(reverse.next()).isTrue();
+          assertThat(reverse.key()).isEqualTo(key(INITIAL_KEYS - 1 - i));
         }
-        assertThat(half.next()).isFalse();
-        assertThat(back.next()).isFalse();
+        assertThat(forward.next()).isFalse();
+        assertThat(reverse.next()).isFalse();
       }
-      assertThat(EngineFixture.count(engine, table)).isEqualTo(BEFORE + WRITERS * EACH);
+      assertThat(EngineFixture.count(engine, table))
+          .isEqualTo(INITIAL_KEYS + WRITERS * KEYS_PER_WRITER);
       Bytes large = value(7, 16 << 20);
       engine.put(table, key(0), large, Durability.BUFFERED);
       assertThat(engine.get(table, key(0))).isEqualTo(large);

@@ -22,7 +22,7 @@ class LmdbOptionsTest {
   @TempDir Path directory;
 
   @Test
-  void moreTablesThanAllowedAreRefused() {
+  void creatingMoreThanMaxTablesFails() {
     LmdbOptions options = LmdbOptions.builder(directory).maxTables(2).readAhead(false).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
       Table first = engine.table("a");
@@ -40,7 +40,7 @@ class LmdbOptionsTest {
   }
 
   @Test
-  void aCheckpointWhereThereIsNoDirectoryFails() throws IOException {
+  void checkpointFailsWhenTheParentPathIsAFile() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory.resolve("store")))) {
       assertThatThrownBy(() -> engine.checkpoint(file.resolve("copy")))
@@ -50,7 +50,7 @@ class LmdbOptionsTest {
   }
 
   @Test
-  void guiceOpensOneWhenItIsAskedFor() {
+  void guiceModuleOpensASingletonEngineLazily() {
     Injector injector =
         Guice.createInjector(
             Stage.PRODUCTION, new LmdbStorageModule(LmdbOptions.at(directory.resolve("store"))));

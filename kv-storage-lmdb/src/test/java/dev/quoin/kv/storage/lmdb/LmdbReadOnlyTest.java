@@ -23,7 +23,7 @@ class LmdbReadOnlyTest {
   @TempDir Path dir;
 
   @Test
-  void readsAndVerifiesWithoutChangingAnyFile() throws IOException {
+  void readOnlyEngineServesReadsRejectsWritesAndChangesNoFile() throws IOException {
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(dir))) {
       engine.put(engine.table("t"), utf8("k"), utf8("v"), Durability.BUFFERED);
     }

@@ -22,14 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens when readers run out, and when they stay too long. */
+/** Tests exhausted reader slots and long-running readers. */
 class LmdbReadersTest {
   private static final Path MEMORY = Path.of("/proc/self/status");
 
   @TempDir Path directory;
 
   @Test
-  void snapshotsBeyondTheReadersAreOverloadedAndGetsGoOn() {
+  void snapshotFailsAsOverloadedAtTheReaderLimitButGetSucceeds() {
     LmdbOptions options =
         LmdbOptions.builder(directory).maxReaders(8).readerWait(Duration.ofMillis(20)).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
@@ -55,7 +55,7 @@ class LmdbReadersTest {
   }
 
   @Test
-  void moreThreadsThanReadersTakeTurns() {
+  void getsSucceedWithMoreThreadsThanReaderSlots() {
     LmdbOptions options =
         LmdbOptions.builder(directory).maxReaders(4).readerWait(Duration.ofSeconds(20)).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
@@ -77,7 +77,7 @@ class LmdbReadersTest {
   }
 
   @Test
-  void aLongReadIsToldOnce() {
+  void longRunningSnapshotIsReportedOnce() {
     List<String> hints = new ArrayList<>();
     LmdbOptions options =
         LmdbOptions.builder(directory)
@@ -99,9 +99,9 @@ class LmdbReadersTest {
     }
   }
 
-  /** Each reader that is not freed takes 10 KB outside of the heap. */
+  /** Each leaked reader would hold 10 KB of native memory. */
   @Test
-  void closingFreesWhatReadersTook() throws IOException {
+  void closeFreesTheNativeMemoryOfReaders() throws IOException {
     assumeTrue(Files.isReadable(MEMORY), "no " + MEMORY);
     openAndClose(10);
     long before = anonymousBytes();
@@ -122,7 +122,7 @@ class LmdbReadersTest {
     System.gc();
   }
 
-  /** Returns the memory of this process that is no file. */
+  /** Returns the resident memory of this process that is not backed by a file. */
   private static long anonymousBytes() throws IOException {
     return Files.readAllLines(MEMORY).stream()
         .filter(line -> line.startsWith("RssAnon"))

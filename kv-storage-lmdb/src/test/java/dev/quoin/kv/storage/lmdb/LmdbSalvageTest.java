@@ -60,7 +60,7 @@ class LmdbSalvageTest {
   }
 
   @Test
-  void aDamagedPageHeaderIsReportedAndLosesOnlyThatPage() throws IOException {
+  void salvageReportsADamagedPageHeaderAndLosesOnlyThatPage() throws IOException {
     Set<Long> branches = new HashSet<>();
     for (long page = 0; page < Files.size(data); page += 4096) {
       for (int at : new int[] {0, 10, 12, 13, 16, 17, 19}) {
@@ -91,7 +91,7 @@ class LmdbSalvageTest {
   }
 
   @Test
-  void aDamagedTableNameIsReported() throws IOException {
+  void salvageReportsADamagedTableName() throws IOException {
     int root;
     try (StorageFile file = Platform.system().files().open(data, OpenMode.READ)) {
       MetaPage meta = MetaPage.newest(file);
@@ -137,7 +137,7 @@ class LmdbSalvageTest {
   }
 
   @Test
-  void aMissingDataFileIsDamageAndLeavesTheDirectoryUnlocked() throws IOException {
+  void salvageFailsWithoutTheDataFileAndUnlocksTheDirectory() throws IOException {
     Path moved = Files.move(data, dir.resolve("moved"));
     assertFails(this::salvage, ErrorCode.DAMAGED);
     Files.move(moved, data);

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How writes that come together are committed together, and what each gets. */
+/** Tests group commit. */
 @Tag("second-jdk")
 class LmdbWritersTest {
   @TempDir Path directory;
 
   @Test
-  void manySyncedWritersShareCommits() throws Exception {
+  void concurrentSyncWritesShareCommits() throws Exception {
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       Table table = engine.table("t");
       int writers = 32;
@@ -43,7 +43,7 @@ class LmdbWritersTest {
               return null;
             });
       }
-      EngineFixture.together(tasks);
+      EngineFixture.runConcurrently(tasks);
       assertThat(EngineFixture.count(engine, table)).isEqualTo(writers * each);
       long commits = engine.statistics().details().get("commits");
       assertThat(engine.statistics().details()).containsEntry("committed_writes", 320L);
@@ -52,10 +52,10 @@ class LmdbWritersTest {
   }
 
   @Test
-  void aWriteThatFailsItsOwnCheckFailsAlone() throws Exception {
+  void invalidWriteDoesNotFailOtherWritesInItsCommitGroup() throws Exception {
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       Table table = engine.table("t");
-      CountDownLatch inTurn = new CountDownLatch(1);
+      CountDownLatch committing = new CountDownLatch(1);
       CountDownLatch queued = new CountDownLatch(1);
       List<WriteRequest> seen = new ArrayList<>();
       WriteQueue queue =
@@ -63,7 +63,7 @@ class LmdbWritersTest {
               LmdbOptions.at(directory).platform.scheduler(),
               group -> {
                 seen.addAll(group);
-                inTurn.countDown();
+                committing.countDown();
                 awaitQuietly(queued);
                 for (WriteRequest request : group) {
                   try {
@@ -75,13 +75,13 @@ class LmdbWritersTest {
               });
       engine.dropTable(table);
       LmdbTable dropped = (LmdbTable) table;
-      LmdbTable there = (LmdbTable) engine.table("u");
+      LmdbTable existing = (LmdbTable) engine.table("u");
       AtomicReference<KvException> failure = new AtomicReference<>();
-      Thread first = new Thread(() -> queue.submit(put(there)));
+      Thread first = new Thread(() -> queue.submit(put(existing)));
       first.start();
-      inTurn.await();
+      committing.await();
       Thread bad = new Thread(() -> submit(queue, put(dropped), failure));
-      Thread good = new Thread(() -> queue.submit(put(there)));
+      Thread good = new Thread(() -> queue.submit(put(existing)));
       bad.start();
       good.start();
       awaitParked(bad);
@@ -97,7 +97,7 @@ class LmdbWritersTest {
   }
 
   @Test
-  void virtualThreadsHandTheirWritesOver() throws Exception {
+  void writesFromVirtualThreadsAreCommitted() throws Exception {
     assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       Table table = engine.table("t");
@@ -123,7 +123,7 @@ class LmdbWritersTest {
   }
 
   @Test
-  void syncIsRefusedWhereALaterWriteCouldUndoIt() {
+  void syncIsUnsupportedWithProcessEndCrashSafety() {
     LmdbOptions options =
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {

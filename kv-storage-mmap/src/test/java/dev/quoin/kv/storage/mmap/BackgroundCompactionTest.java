@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.event.StorageListener;
@@ -26,11 +29,11 @@ class BackgroundCompactionTest implements StorageListener {
   private final List<FaultyFiles> disks = new ArrayList<>();
   private final CompletableFuture<Void> inStep = new CompletableFuture<>();
   private int running;
-  private int mostRunning;
+  private int maxRunning;
 
   @Override
   public void compactionStarted(long bytes) {
-    mostRunning = Math.max(mostRunning, ++running);
+    maxRunning = Math.max(maxRunning, ++running);
     inStep.complete(null);
   }
 
@@ -45,15 +48,15 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void theEnginesOfAFactoryTakeTurns() {
+  void enginesOfOneFactoryShareALimitOnConcurrentCompactions() {
     queueRounds();
     time.runAll();
-    assertThat(mostRunning).isEqualTo(CompactionQueue.MAX_ROUNDS);
+    assertThat(maxRunning).isEqualTo(CompactionQueue.MAX_ROUNDS);
     assertThat(engines).allMatch(BackgroundCompactionTest::isSorted);
   }
 
   @Test
-  void closedEnginesGiveUpTheirTurns() {
+  void closingAnEngineReleasesItsCompactionSlot() {
     queueRounds();
     time.runNext();
     assertThat(running).isOne();
@@ -63,7 +66,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void aTurnEndsIfAnotherThreadFinishesItsRound() {
+  void compactionSlotIsReleasedWhenAManualCompactFinishesTheRound() {
     queueRounds();
     time.run();
     assertThat(running).isEqualTo(CompactionQueue.MAX_ROUNDS);
@@ -73,7 +76,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void failedRoundsGiveUpTheirTurns() {
+  void failedCompactionReleasesItsSlotAndIsRetried() {
     queueRounds();
     disks.subList(0, disks.size() - 1).forEach(disk -> disk.fail(FileOperation.WRITE));
     time.advance(Duration.ofSeconds(10));
@@ -86,7 +89,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void aStoppedSchedulerDoesNotDelayTheEnginesOfAnother() {
+  void stalledSchedulerDoesNotDelayCompactionOnAnotherScheduler() {
     queueRounds();
     VirtualTime other = new VirtualTime(2);
     StorageEngine engine = open(other, 2_000);
@@ -96,7 +99,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void aSlowStepNeitherAttractsMoreThreadsNorBlocksStatistics() {
+  void runningCompactionSchedulesNoExtraTasksAndDoesNotBlockStatistics() {
     StorageEngine engine = open(time, 2_000);
     // The engine ignores what a listener throws, so a future collects the failures.
     CompletableFuture<Void> checked =
@@ -113,7 +116,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void aRoundLeavesLittleForTheNextScanToMerge() {
+  void compactionKeepsTheNumberOfUnmergedIndexEntriesLow() {
     StorageEngine engine = open(time, 100_000);
     scan(engine);
     while (time.runNext()) {
@@ -129,27 +132,27 @@ class BackgroundCompactionTest implements StorageListener {
     engines.forEach(BackgroundCompactionTest::scan);
   }
 
-  /** Opens an engine with about ten unsorted segments, which one scan makes it compact. */
+  /** Opens an engine with about ten unsorted segments. One scan triggers their compaction. */
   private StorageEngine open(VirtualTime scheduler, int entries) {
     FaultyFiles disk = new FaultyFiles(new CrashableFiles());
     disks.add(disk);
     StorageEngine engine =
         factory.open(
-            TestWorld.HOME,
+            EngineFixture.HOME,
             scheduler.platform().withFiles(disk),
             this,
             Map.of("segment-bytes", Integer.toString(5 * entries)));
     engines.add(engine);
     Table table = engine.table("t");
     for (int i = 0; i < entries; i++) {
-      engine.put(table, TestWorld.key(i * 7 % entries), TestWorld.value(i, 8), Durability.BUFFERED);
+      engine.put(table, key(i * 7 % entries), value(i, 8), Durability.BUFFERED);
     }
     scheduler.runAll();
     return engine;
   }
 
   private static void scan(StorageEngine engine) {
-    TestWorld.contents(engine, engine.table("t"));
+    contents(engine, engine.table("t"));
   }
 
   private static boolean isSorted(StorageEngine engine) {

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,19 +23,19 @@ class BackgroundSyncTest {
   private final VirtualTime time = new VirtualTime(1);
 
   @Test
-  void bufferedWritesSurviveAPowerLossAfterTheInterval() {
+  void bufferedWritesSurviveAPowerLossAfterTheSyncInterval() {
     write(open(Duration.ofSeconds(3)));
     assertThat(syncsWithin(Duration.ofMillis(2_999))).isZero();
     assertThat(syncsWithin(Duration.ofMillis(1))).isOne();
     assertThat(syncsWithin(Duration.ofHours(1))).isZero();
     assertThat(time.waiting()).as("timers of an idle engine").isZero();
-    try (MmapEngine again = TestWorld.open(disk.afterPowerLoss(1))) {
-      assertThat(TestWorld.contents(again, again.table("t"))).hasSize(20);
+    try (MmapEngine again = EngineFixture.open(disk.afterPowerLoss(1))) {
+      assertThat(contents(again, again.table("t"))).hasSize(20);
     }
   }
 
   @Test
-  void anIntervalOfZeroTurnsItOff() {
+  void zeroSyncIntervalDisablesBackgroundSync() {
     write(open(Duration.ZERO));
     assertThat(syncsWithin(Duration.ofHours(1))).isZero();
   }
@@ -60,7 +63,7 @@ class BackgroundSyncTest {
   private MmapEngine open(Duration interval) {
     MmapEngine engine =
         MmapEngine.open(
-            TestWorld.options(files, time)
+            EngineFixture.options(files, time)
                 .syncInterval(interval)
                 .listener(StorageListener.NONE)
                 .build());
@@ -70,7 +73,7 @@ class BackgroundSyncTest {
 
   private static void write(MmapEngine engine) {
     for (int i = 0; i < 20; i++) {
-      engine.put(engine.table("t"), TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+      engine.put(engine.table("t"), key(i), value(i, 100), Durability.BUFFERED);
     }
   }
 

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -11,6 +14,7 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -30,38 +34,37 @@ class CompactionTest {
   @TempDir Path dir;
 
   @Test
-  void afterOverwritingEverythingThreeTimesTheDiskHoldsLittleMoreThanTheData() {
+  void compactionKeepsDiskUsageNearTheLiveSizeAfterOverwrites() {
     CrashableFiles files = new CrashableFiles();
     VirtualTime time = new VirtualTime(1);
-    try (MmapEngine engine = MmapEngine.open(TestWorld.options(files, time).build())) {
+    try (MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build())) {
       Table table = engine.table("t");
       for (int i = 0; i < 4_000; i++) {
-        engine.put(
-            table, TestWorld.key(i * 7 % 1_000), TestWorld.value(i, 200), Durability.BUFFERED);
+        engine.put(table, key(i * 7 % 1_000), value(i, 200), Durability.BUFFERED);
         time.runNext();
       }
       time.runAll();
       EngineStatistics after = engine.statistics();
       assertThat(after.diskBytes()).isLessThan((long) (1.3 * after.liveBytes()));
       assertThat(after.entries()).isEqualTo(1_000);
-      assertThat(TestWorld.contents(engine, table)).hasSize(1_000);
+      assertThat(contents(engine, table)).hasSize(1_000);
     }
   }
 
   @Test
-  void compactBringsEverythingIntoOrderAndLeavesNoGarbage() {
+  void compactSortsSegmentsAndRemovesGarbage() {
     CrashableFiles files = new CrashableFiles();
     Map<Bytes, Bytes> model = new TreeMap<>();
     Random random = new Random(3);
-    try (MmapEngine engine = TestWorld.open(files)) {
+    try (MmapEngine engine = EngineFixture.open(files)) {
       Table table = engine.table("t");
       for (int i = 0; i < 3_000; i++) {
-        Bytes key = TestWorld.key(random.nextInt(700));
+        Bytes key = key(random.nextInt(700));
         if (random.nextInt(4) == 0) {
           engine.delete(table, key, Durability.BUFFERED);
           model.remove(key);
         } else {
-          model.put(key, TestWorld.value(i, random.nextInt(200)));
+          model.put(key, value(i, random.nextInt(200)));
           engine.put(table, key, model.get(key), Durability.BUFFERED);
         }
       }
@@ -70,33 +73,33 @@ class CompactionTest {
       assertThat(after.pendingBytes()).isLessThan(after.diskBytes() / 10);
       assertThat(after.details().get("orderedSegments"))
           .isGreaterThanOrEqualTo(after.details().get("segments") - 2);
-      assertThat(TestWorld.contents(engine, table)).isEqualTo(model);
+      assertThat(contents(engine, table)).isEqualTo(model);
       engine.verify();
     }
     CrashableFiles again = files.afterKill();
-    try (MmapEngine engine = TestWorld.open(again)) {
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+    try (MmapEngine engine = EngineFixture.open(again)) {
+      assertThat(contents(engine, engine.table("t"))).isEqualTo(model);
     }
   }
 
   @Test
-  void whatWasDeletedStaysDeletedWhateverIsCompactedAndReopened() {
-    long seed = TestWorld.seed("tombstones");
+  void deletedKeysStayDeletedAcrossCompactionsAndReopens() {
+    long seed = Seeds.next("tombstones");
     Random random = new Random(seed);
     CrashableFiles files = new CrashableFiles();
     Map<Bytes, Bytes> model = new TreeMap<>();
-    for (int life = 0; life < 12; life++) {
+    for (int run = 0; run < 12; run++) {
       VirtualTime time = new VirtualTime(1);
-      MmapEngine engine = MmapEngine.open(TestWorld.options(files, time).build());
+      MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build());
       Table table = engine.table("t");
-      assertThat(TestWorld.contents(engine, table)).as("seed %d", seed).isEqualTo(model);
+      assertThat(contents(engine, table)).as("seed %d", seed).isEqualTo(model);
       for (int i = 0; i < 400; i++) {
-        Bytes key = TestWorld.key(random.nextInt(120));
+        Bytes key = key(random.nextInt(120));
         if (random.nextInt(2) == 0) {
           engine.delete(table, key, Durability.BUFFERED);
           model.remove(key);
         } else {
-          model.put(key, TestWorld.value(i, random.nextInt(300)));
+          model.put(key, value(i, random.nextInt(300)));
           engine.put(table, key, model.get(key), Durability.BUFFERED);
         }
         if (random.nextInt(3) == 0) {
@@ -111,37 +114,37 @@ class CompactionTest {
   }
 
   @Test
-  void allDeletedAndCompactedTakesNoSpace() {
-    try (MmapEngine engine = TestWorld.open(new CrashableFiles())) {
+  void compactFreesTheDiskSpaceAfterAllKeysAreDeleted() {
+    try (MmapEngine engine = EngineFixture.open(new CrashableFiles())) {
       Table table = engine.table("t");
       for (int i = 0; i < 500; i++) {
-        engine.put(table, TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+        engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
       }
       for (int i = 0; i < 500; i++) {
-        engine.delete(table, TestWorld.key(i), Durability.BUFFERED);
+        engine.delete(table, key(i), Durability.BUFFERED);
       }
       engine.compact();
-      assertThat(engine.statistics().diskBytes()).isLessThan(TestWorld.SEGMENT);
+      assertThat(engine.statistics().diskBytes()).isLessThan(EngineFixture.SEGMENT);
       assertThat(engine.statistics().entries()).isZero();
     }
   }
 
   @Test
-  void aDroppedTableIsGarbage() {
-    try (MmapEngine engine = TestWorld.open(new CrashableFiles())) {
+  void compactFreesTheDiskSpaceOfADroppedTable() {
+    try (MmapEngine engine = EngineFixture.open(new CrashableFiles())) {
       Table table = engine.table("t");
       for (int i = 0; i < 500; i++) {
-        engine.put(table, TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+        engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
       }
       engine.dropTable(table);
       engine.compact();
-      assertThat(engine.statistics().diskBytes()).isLessThan(TestWorld.SEGMENT);
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEmpty();
+      assertThat(engine.statistics().diskBytes()).isLessThan(EngineFixture.SEGMENT);
+      assertThat(contents(engine, engine.table("t"))).isEmpty();
     }
   }
 
   @Test
-  void tablesDroppedWhileItRunsAreNoTrouble() throws Exception {
+  void tablesCanBeDroppedDuringCompaction() throws Exception {
     MmapOptions options = MmapOptions.builder(dir).segmentBytes(16 << 10).build();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     AtomicBoolean done = new AtomicBoolean();
@@ -150,7 +153,7 @@ class CompactionTest {
       for (int round = 0; round < 30; round++) {
         Table table = engine.table("t" + round);
         for (int i = 0; i < 300; i++) {
-          engine.put(table, TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+          engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
         }
         engine.dropTable(table);
       }
@@ -163,30 +166,26 @@ class CompactionTest {
   }
 
   @Test
-  void scansThatMeetDisorderHaveItMended() {
+  void scansOfUnsortedSegmentsTriggerCompaction() {
     CrashableFiles files = new CrashableFiles();
     VirtualTime time = new VirtualTime(1);
-    try (MmapEngine engine = MmapEngine.open(TestWorld.options(files, time).build())) {
+    try (MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build())) {
       Table table = engine.table("t");
       for (int i = 0; i < 2_000; i++) {
-        engine.put(
-            table, TestWorld.key(i * 7 % 2_000), TestWorld.value(i, 100), Durability.BUFFERED);
+        engine.put(table, key(i * 7 % 2_000), value(i, 100), Durability.BUFFERED);
       }
       time.runAll();
       assertThat(engine.statistics().details()).containsEntry("orderedSegments", 0L);
       for (int scan = 0; scan < 3; scan++) {
-        TestWorld.contents(engine, table);
+        contents(engine, table);
         time.runAll();
       }
       assertThat(engine.statistics().details().get("orderedSegments")).isGreaterThan(20);
     }
   }
 
-  /**
-   * Real threads, real files: writers, readers, snapshots and cursors while segments come and go.
-   */
   @Test
-  void disturbsNobody() throws Exception {
+  void snapshotsStayConsistentDuringConcurrentWritesAndCompaction() throws Exception {
     MmapOptions options =
         MmapOptions.builder(dir).segmentBytes(64 << 10).garbageRatio(0.05).build();
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -223,14 +222,14 @@ class CompactionTest {
     try (WriteBatch batch = engine.newBatch()) {
       for (int i = 0; i < 15_000; i++) {
         int key = random.nextInt(300);
-        Bytes value = TestWorld.value(i, 100 + random.nextInt(200));
+        Bytes value = value(i, 100 + random.nextInt(200));
         batch.clear();
         if (random.nextInt(5) == 0) {
-          batch.delete(table, TestWorld.key(key));
-          batch.delete(table, TestWorld.key(key + 1000));
+          batch.delete(table, key(key));
+          batch.delete(table, key(key + 1000));
         } else {
-          batch.put(table, TestWorld.key(key), value);
-          batch.put(table, TestWorld.key(key + 1000), value);
+          batch.put(table, key(key), value);
+          batch.put(table, key(key + 1000), value);
         }
         engine.write(batch, Durability.BUFFERED);
       }
@@ -240,17 +239,17 @@ class CompactionTest {
   private static void checkPairs(MmapEngine engine, Table table) {
     for (int i = 0; i < 300; i++) {
       try (Snapshot snapshot = engine.snapshot()) {
-        Bytes one = snapshot.get(table, TestWorld.key(i));
-        assertThat(snapshot.get(table, TestWorld.key(i + 1000))).isEqualTo(one);
+        Bytes one = snapshot.get(table, key(i));
+        assertThat(snapshot.get(table, key(i + 1000))).isEqualTo(one);
       }
-      engine.get(table, TestWorld.key(i));
+      engine.get(table, key(i));
     }
   }
 
   private static void checkSnapshot(Snapshot snapshot, Table table) {
-    Map<Bytes, Bytes> all = TestWorld.contents(snapshot, table);
+    Map<Bytes, Bytes> all = contents(snapshot, table);
     for (int i = 0; i < 300; i++) {
-      assertThat(all.get(TestWorld.key(i + 1000))).isEqualTo(all.get(TestWorld.key(i)));
+      assertThat(all.get(key(i + 1000))).isEqualTo(all.get(key(i)));
     }
     TreeMap<Bytes, Bytes> reversed = new TreeMap<>();
     ScanRange backwards = new ScanRange(ScanRange.all().keys(), true, false);
@@ -276,43 +275,43 @@ class CompactionTest {
   }
 
   @Test
-  void aFullDiskEndsTheRoundAndHarmsNobody() {
+  void writeFailureDuringCompactionIsReportedAndLosesNoData() {
     CrashableFiles disk = new CrashableFiles();
     FaultyFiles files = new FaultyFiles(disk);
     VirtualTime time = new VirtualTime(1);
-    StringBuilder told = new StringBuilder();
+    StringBuilder reported = new StringBuilder();
     StorageListener listener =
         new StorageListener() {
           @Override
           public void backgroundFailed(Throwable error) {
-            told.append(error.getMessage());
+            reported.append(error.getMessage());
           }
         };
     try (MmapEngine engine =
-        MmapEngine.open(TestWorld.options(files, time).listener(listener).build())) {
+        MmapEngine.open(EngineFixture.options(files, time).listener(listener).build())) {
       Table table = engine.table("t");
       for (int i = 0; i < 3_000; i++) {
-        engine.put(table, TestWorld.key(i % 300), TestWorld.value(i, 100), Durability.BUFFERED);
+        engine.put(table, key(i % 300), value(i, 100), Durability.BUFFERED);
       }
-      Map<Bytes, Bytes> before = TestWorld.contents(engine, table);
+      Map<Bytes, Bytes> before = contents(engine, table);
       for (int i = 0; i < 3; i++) {
         files.failAfter(FileOperation.WRITE, 1 + i);
         time.advance(Duration.ofSeconds(10));
         files.heal();
-        assertThat(TestWorld.contents(engine, table)).isEqualTo(before);
+        assertThat(contents(engine, table)).isEqualTo(before);
       }
-      assertThat(told).isNotEmpty();
-      engine.put(table, TestWorld.key(1), Bytes.EMPTY, Durability.SYNC);
+      assertThat(reported).isNotEmpty();
+      engine.put(table, key(1), Bytes.EMPTY, Durability.SYNC);
       time.runAll();
       engine.compact();
-      before.put(TestWorld.key(1), Bytes.EMPTY);
-      assertThat(TestWorld.contents(engine, table)).isEqualTo(before);
+      before.put(key(1), Bytes.EMPTY);
+      assertThat(contents(engine, table)).isEqualTo(before);
       engine.verify();
     }
   }
 
   @Test
-  void aCheckpointThatWaitsForACompactionMissesNoKey() throws Exception {
+  void checkpointIncludesAKeyOverwrittenWhileItWaitsForCompaction() throws Exception {
     Path copy = dir.resolve("copy");
     CompletableFuture<Void> inRound = new CompletableFuture<>();
     StorageListener listener =
@@ -329,7 +328,7 @@ class CompactionTest {
                 .listener(listener)
                 .build())) {
       Table table = engine.table("t");
-      engine.put(table, TestWorld.key(1), TestWorld.key(1), Durability.SYNC);
+      engine.put(table, key(1), key(1), Durability.SYNC);
       Thread checkpoint = new Thread(() -> engine.checkpoint(copy));
       CompletableFuture<Void> overwritten =
           inRound.thenRun(
@@ -338,14 +337,14 @@ class CompactionTest {
                 while (checkpoint.isAlive() && checkpoint.getState() != Thread.State.WAITING) {
                   Thread.onSpinWait();
                 }
-                engine.put(table, TestWorld.key(1), TestWorld.key(2), Durability.SYNC);
+                engine.put(table, key(1), key(2), Durability.SYNC);
               });
       engine.compact();
       checkpoint.join();
       assertThat(overwritten).isCompleted();
     }
     try (MmapEngine engine = MmapEngine.open(MmapOptions.at(copy))) {
-      assertThat(engine.get(engine.table("t"), TestWorld.key(1))).isEqualTo(TestWorld.key(2));
+      assertThat(engine.get(engine.table("t"), key(1))).isEqualTo(key(2));
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
@@ -10,35 +13,33 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 
-/**
- * Puts, deletes, batches, reads, snapshots and compaction at once are as if one after the other.
- */
+/** The Lincheck model: puts, deletes, batches, reads, scans and compaction must be linearizable. */
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
 @Param(name = "value", gen = IntGen.class, conf = "1:9")
 public class ConcurrentCalls {
-  private final MmapEngine engine = TestWorld.open(new CrashableFiles());
+  private final MmapEngine engine = EngineFixture.open(new CrashableFiles());
   private final Table table = engine.table("t");
 
   @Operation
   public void put(@Param(name = "key") int key, @Param(name = "value") int value) {
-    engine.put(table, TestWorld.key(key), TestWorld.key(value), Durability.BUFFERED);
+    engine.put(table, key(key), key(value), Durability.BUFFERED);
   }
 
   @Operation
   public void delete(@Param(name = "key") int key) {
-    engine.delete(table, TestWorld.key(key), Durability.BUFFERED);
+    engine.delete(table, key(key), Durability.BUFFERED);
   }
 
   @Operation
   public String get(@Param(name = "key") int key) {
-    return String.valueOf(engine.get(table, TestWorld.key(key)));
+    return String.valueOf(engine.get(table, key(key)));
   }
 
   @Operation
   public void putBoth(@Param(name = "value") int value) {
     try (WriteBatch batch = engine.newBatch()) {
-      batch.put(table, TestWorld.key(1), TestWorld.key(value));
-      batch.delete(table, TestWorld.key(2));
+      batch.put(table, key(1), key(value));
+      batch.delete(table, key(2));
       engine.write(batch, Durability.BUFFERED);
     }
   }
@@ -46,7 +47,7 @@ public class ConcurrentCalls {
   @Operation
   public String scan() {
     StringBuilder all = new StringBuilder();
-    TestWorld.contents(engine, table).forEach((Bytes k, Bytes v) -> all.append(k).append(v));
+    contents(engine, table).forEach((Bytes k, Bytes v) -> all.append(k).append(v));
     return all.toString();
   }
 
@@ -55,7 +56,7 @@ public class ConcurrentCalls {
     engine.compact();
   }
 
-  /** Ends normally if no run was found that no order of the calls explains. */
+  /** Exits normally if Lincheck finds no linearizability violation. */
   public static void main(String[] args) {
     new StressOptions()
         .iterations(8)

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -28,9 +31,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every single-bit flip and every truncation of every file of a small engine, closed cleanly or
- * killed. Whatever is found, a value is the one that was written last, or one that was once written
- * where the end of an unsynced log was cut, or the engine says DAMAGED; nothing else.
+ * Flips bits in, and truncates, every file of a small engine that was closed or killed. A read must
+ * return the latest value or fail with DAMAGED. It may return an older value only if recovery
+ * truncated an unsynced tail.
  */
 class DamageTest {
   private static final int LENGTH = 16;
@@ -38,12 +41,12 @@ class DamageTest {
   private final Map<Bytes, Bytes> newest = new TreeMap<>();
   private final Map<Bytes, List<Bytes>> history = new TreeMap<>();
 
-  /** How many of the writes were synced: they may be damaged but not gone. */
+  /** The synced writes, which may be reported as damaged but must never be lost silently. */
   private final Map<Bytes, Bytes> synced = new TreeMap<>();
 
-  private CrashableFiles written(boolean closed, boolean compacted) {
+  private CrashableFiles writeStore(boolean closed, boolean compacted) {
     CrashableFiles files = new CrashableFiles();
-    MmapEngine engine = TestWorld.open(files);
+    MmapEngine engine = EngineFixture.open(files);
     Table table = engine.table("t");
     for (int i = 0; i < 6; i++) {
       put(engine, table, i, i, Durability.BUFFERED);
@@ -51,17 +54,17 @@ class DamageTest {
     put(engine, table, 1, 11, Durability.SYNC);
     put(engine, table, 2, 12, Durability.SYNC);
     synced.putAll(newest);
-    put(engine, table, 5, 15, Durability.SYNC); // makes the watermark of the one before durable
-    engine.delete(table, TestWorld.key(0), Durability.BUFFERED);
-    newest.remove(TestWorld.key(0));
-    synced.remove(TestWorld.key(0));
+    put(engine, table, 5, 15, Durability.SYNC); // persists the previous sync's watermark
+    engine.delete(table, key(0), Durability.BUFFERED);
+    newest.remove(key(0));
+    synced.remove(key(0));
     if (compacted) {
       engine.compact();
     }
     try (WriteBatch batch = engine.newBatch()) {
       for (int i = 3; i < 5; i++) {
-        batch.put(table, TestWorld.key(i), remember(i, 20 + i));
-        synced.remove(TestWorld.key(i));
+        batch.put(table, key(i), remember(i, 20 + i));
+        synced.remove(key(i));
       }
       engine.write(batch, Durability.BUFFERED);
     }
@@ -69,55 +72,55 @@ class DamageTest {
       engine.close();
       synced.putAll(newest);
     }
-    synced.keySet().removeIf(key -> !closed && key.equals(TestWorld.key(5)));
+    synced.keySet().removeIf(key -> !closed && key.equals(key(5)));
     return files;
   }
 
   private void put(MmapEngine engine, Table table, int key, int value, Durability durability) {
-    engine.put(table, TestWorld.key(key), remember(key, value), durability);
+    engine.put(table, key(key), remember(key, value), durability);
   }
 
   private Bytes remember(int key, int seed) {
-    Bytes value = TestWorld.value(seed, LENGTH);
-    newest.put(TestWorld.key(key), value);
-    history.computeIfAbsent(TestWorld.key(key), k -> new ArrayList<>()).add(value);
+    Bytes value = value(seed, LENGTH);
+    newest.put(key(key), value);
+    history.computeIfAbsent(key(key), k -> new ArrayList<>()).add(value);
     return value;
   }
 
   @Test
-  void noFlippedBitGivesAWrongValueAfterACleanClose() throws IOException {
-    flipEverything(written(true, false), 1);
+  void flippedBitNeverYieldsAWrongValueAfterACleanClose() throws IOException {
+    flipBits(writeStore(true, false), 1);
   }
 
   @Test
-  void noFlippedBitGivesAWrongValueAfterCompaction() throws IOException {
-    flipEverything(written(true, true), 3);
+  void flippedBitNeverYieldsAWrongValueAfterCompaction() throws IOException {
+    flipBits(writeStore(true, true), 3);
   }
 
   @Test
-  void noFlippedBitGivesAWrongValueAfterAKill() throws IOException {
-    flipEverything(written(false, false), 1);
+  void flippedBitNeverYieldsAWrongValueAfterAKill() throws IOException {
+    flipBits(writeStore(false, false), 1);
   }
 
-  private void flipEverything(CrashableFiles disk, int stride) throws IOException {
-    int told = 0;
+  private void flipBits(CrashableFiles disk, int stride) throws IOException {
+    int reported = 0;
     for (Path file : filesOf(disk)) {
       long length = lastByte(disk.afterKill(), file) + 1;
-      // The index file is large and all of it under checksums: some of its bits stand for the rest.
+      // The index file is large and fully checksummed, so a sample of its bits is enough.
       int step = file.endsWith(IndexFile.NAME) ? 997 : stride;
       for (long bit = 0; bit < length * 8; bit += step) {
         CrashableFiles copy = disk.afterKill();
         flip(copy, file, bit);
-        told += check(copy, file + " with bit " + bit + " flipped") ? 1 : 0;
+        reported += check(copy, file + " with bit " + bit + " flipped") ? 1 : 0;
       }
     }
-    assertThat(told).isGreaterThan(100);
+    assertThat(reported).isGreaterThan(100);
   }
 
   @Test
-  void noTruncationGivesAWrongValue() throws IOException {
+  void truncatedFileNeverYieldsAWrongValue() throws IOException {
     for (boolean closed : new boolean[] {true, false}) {
-      CrashableFiles disk = written(closed, true);
+      CrashableFiles disk = writeStore(closed, true);
       for (Path file : filesOf(disk)) {
         long length = lastByte(disk.afterKill(), file) + 1;
         int step = file.endsWith(IndexFile.NAME) ? 97 : 1;
@@ -133,52 +136,52 @@ class DamageTest {
   }
 
   @Test
-  void aMissingFileIsToldOrNotNeeded() throws IOException {
-    CrashableFiles disk = written(true, true);
+  void missingFileIsReportedUnlessTheEngineCanRebuildIt() throws IOException {
+    CrashableFiles disk = writeStore(true, true);
     for (Path file : filesOf(disk)) {
       CrashableFiles copy = disk.afterKill();
       copy.delete(file);
-      boolean told = check(copy, file + " removed");
-      boolean spare = file.endsWith(IndexFile.NAME) || file.endsWith(SpaceReserve.NAME);
-      assertThat(told).as("%s removed", file).isEqualTo(!spare);
+      boolean reported = check(copy, file + " removed");
+      boolean rebuildable = file.endsWith(IndexFile.NAME) || file.endsWith(SpaceReserve.NAME);
+      assertThat(reported).as("%s removed", file).isEqualTo(!rebuildable);
     }
   }
 
   @Test
-  void damageBelowTheWatermarkIsToldWithItsPlaceAndNothingIsCut() throws IOException {
-    CrashableFiles disk = written(false, false);
+  void damageToSyncedDataIsReportedWithItsOffsetAndNotTruncated() throws IOException {
+    CrashableFiles disk = writeStore(false, false);
     Path segment = filesOf(disk).stream().filter(SegmentFiles::isSegment).findFirst().orElseThrow();
     CrashableFiles copy = disk.afterKill();
     flip(copy, segment, (SegmentHeader.BYTES + RecordFormat.HEADER + 2) * 8L);
-    List<String> told = new ArrayList<>();
+    List<String> reported = new ArrayList<>();
     StorageListener listener =
         new StorageListener() {
           @Override
           public void damaged(String place) {
-            told.add(place);
+            reported.add(place);
           }
 
           @Override
           public void tailCut(String file, long bytes) {
-            told.add("cut " + file);
+            reported.add("cut " + file);
           }
         };
     try {
-      TestWorld.open(copy, listener).close();
-      assertThat(told).as("the engine opened").isEmpty();
+      EngineFixture.open(copy, listener).close();
+      assertThat(reported).as("the engine opened").isEmpty();
     } catch (KvException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED);
       assertThat(e).hasMessageContaining(segment.toString()).hasMessageContaining("40");
     }
-    assertThat(told).containsExactly(segment + " at offset " + SegmentHeader.BYTES);
+    assertThat(reported).containsExactly(segment + " at offset " + SegmentHeader.BYTES);
   }
 
-  /** Returns whether the damage was told. */
-  private boolean check(CrashableFiles disk, String what) {
-    return check(disk, false, what);
+  /** Returns whether the engine reported the damage. */
+  private boolean check(CrashableFiles disk, String label) {
+    return check(disk, false, label);
   }
 
-  private boolean check(CrashableFiles disk, boolean shortened, String what) {
+  private boolean check(CrashableFiles disk, boolean shortened, String label) {
     List<String> cut = new ArrayList<>();
     StorageListener listener =
         new StorageListener() {
@@ -187,17 +190,17 @@ class DamageTest {
             cut.add(file);
           }
         };
-    try (MmapEngine engine = TestWorld.open(disk, listener)) {
+    try (MmapEngine engine = EngineFixture.open(disk, listener)) {
       Table table = engine.table("t");
-      boolean told = false;
+      boolean reported = false;
       for (int i = 0; i < 6; i++) {
-        told |= checkKey(engine, table, TestWorld.key(i), shortened || !cut.isEmpty(), what);
+        reported |= checkKey(engine, table, key(i), shortened || !cut.isEmpty(), label);
       }
-      told |= checkScan(engine, table, what);
-      return told;
+      reported |= checkScan(engine, table, label);
+      return reported;
     } catch (KvException e) {
       assertThat(e.code())
-          .as("%s: %s", what, e)
+          .as("%s: %s", label, e)
           .isIn(
               ErrorCode.DAMAGED,
               ErrorCode.WRONG_ENGINE,
@@ -207,36 +210,36 @@ class DamageTest {
     }
   }
 
-  private boolean checkKey(MmapEngine engine, Table table, Bytes key, boolean cut, String what) {
+  private boolean checkKey(MmapEngine engine, Table table, Bytes key, boolean cut, String label) {
     try {
       Bytes value = engine.get(table, key);
       if (synced.containsKey(key)) {
-        assertThat(value).as("%s: synced %s", what, key).isEqualTo(synced.get(key));
+        assertThat(value).as("%s: synced %s", label, key).isEqualTo(synced.get(key));
       } else if (cut) {
-        assertThat(value == null || history.get(key).contains(value)).as(what).isTrue();
+        assertThat(value == null || history.get(key).contains(value)).as(label).isTrue();
       } else {
-        assertThat(value).as("%s: %s", what, key).isEqualTo(newest.get(key));
+        assertThat(value).as("%s: %s", label, key).isEqualTo(newest.get(key));
       }
       return false;
     } catch (KvException e) {
-      assertThat(e.code()).as("%s: %s", what, e).isEqualTo(ErrorCode.DAMAGED);
+      assertThat(e.code()).as("%s: %s", label, e).isEqualTo(ErrorCode.DAMAGED);
       return true;
     }
   }
 
-  private boolean checkScan(MmapEngine engine, Table table, String what) {
+  private boolean checkScan(MmapEngine engine, Table table, String label) {
     try {
-      TestWorld.contents(engine, table)
-          .forEach((key, value) -> assertThat(history.get(key)).as(what).contains(value));
+      contents(engine, table)
+          .forEach((key, value) -> assertThat(history.get(key)).as(label).contains(value));
       return false;
     } catch (KvException e) {
-      assertThat(e.code()).as("%s: %s", what, e).isEqualTo(ErrorCode.DAMAGED);
+      assertThat(e.code()).as("%s: %s", label, e).isEqualTo(ErrorCode.DAMAGED);
       return true;
     }
   }
 
   private static List<Path> filesOf(CrashableFiles disk) throws IOException {
-    return disk.afterKill().list(TestWorld.HOME).stream()
+    return disk.afterKill().list(EngineFixture.HOME).stream()
         .filter(file -> !file.endsWith(EngineDirectory.LOCK))
         .toList();
   }
@@ -244,7 +247,7 @@ class DamageTest {
   private static long lastByte(CrashableFiles disk, Path file) throws IOException {
     byte[] content = disk.readAll(file);
     int last = content.length - 1;
-    if (content.length == TestWorld.SEGMENT) {
+    if (content.length == EngineFixture.SEGMENT) {
       while (last > 0 && content[last] == 0) {
         last--;
       }

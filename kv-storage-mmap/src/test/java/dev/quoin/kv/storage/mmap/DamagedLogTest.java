@@ -1,6 +1,9 @@
 package dev.quoin.kv.storage.mmap;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +33,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DamagedLogTest {
-  private static final Path FIRST = TestWorld.HOME.resolve(SegmentFiles.name(1));
+  private static final Path FIRST = EngineFixture.HOME.resolve(SegmentFiles.name(1));
   private final List<String> hints = new ArrayList<>();
   private final List<Damage> findings = new ArrayList<>();
   private final StorageListener listener =
@@ -43,10 +46,9 @@ class DamagedLogTest {
 
   /** Writes entries without a sync, and returns the disk after a kill. */
   private static CrashableFiles killed(CrashableFiles disk, int entries) {
-    MmapEngine engine = TestWorld.open(disk);
+    MmapEngine engine = EngineFixture.open(disk);
     for (int i = 0; i < entries; i++) {
-      engine.put(
-          engine.table("t"), TestWorld.key(i), utf8("value-" + i + "."), Durability.BUFFERED);
+      engine.put(engine.table("t"), key(i), utf8("value-" + i + "."), Durability.BUFFERED);
     }
     return disk.afterKill();
   }
@@ -64,7 +66,7 @@ class DamagedLogTest {
   }
 
   private static List<Path> cuts(FileStore disk) throws IOException {
-    return disk.list(TestWorld.HOME).stream()
+    return disk.list(EngineFixture.HOME).stream()
         .filter(file -> file.toString().contains("cut"))
         .toList();
   }
@@ -73,22 +75,22 @@ class DamagedLogTest {
     try (StorageEngine engine =
         new MmapEngineFactory()
             .openDamaged(
-                TestWorld.HOME,
+                EngineFixture.HOME,
                 new VirtualTime(1).platform().withFiles(disk),
                 Map.of(),
                 findings::add)) {
-      Map<Bytes, Bytes> contents = TestWorld.contents(engine, engine.table("t"));
+      Map<Bytes, Bytes> contents = contents(engine, engine.table("t"));
       engine.verify();
       return contents;
     }
   }
 
   @Test
-  void recoveryKeepsTheLatestFourTailsThatItCuts() throws IOException {
+  void recoverySavesTheLastFourTruncatedLogTails() throws IOException {
     CrashableFiles disk = new CrashableFiles();
     for (int crash = 1; crash <= 6; crash++) {
       disk = damaged(killed(disk, 200), "value-1.", 1);
-      TestWorld.open(disk, listener).close();
+      EngineFixture.open(disk, listener).close();
       List<Path> cuts = cuts(disk);
       assertThat(cuts).hasSize(Math.min(crash, 4));
       Path newest = cuts.get(cuts.size() - 1);
@@ -98,7 +100,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aStoreOpensEvenIfItsTailCannotBeKept() throws IOException {
+  void openSucceedsWhenTheTruncatedLogTailCannotBeSaved() throws IOException {
     FileStore full =
         new ForwardingFiles(damaged(killed(new CrashableFiles(), 9), "value-1.", 1)) {
           @Override
@@ -109,7 +111,7 @@ class DamagedLogTest {
             super.rename(from, to);
           }
         };
-    TestWorld.open(full, listener).close();
+    EngineFixture.open(full, listener).close();
     assertThat(hints).anyMatch(hint -> hint.startsWith("Cannot keep"));
     assertThat(cuts(full)).isEmpty();
   }
@@ -117,26 +119,26 @@ class DamagedLogTest {
   @Test
   void salvageReadsPastDamageInUnsyncedWrites() throws IOException {
     assertThat(salvaged(damaged(killed(new CrashableFiles(), 200), "value-1.", 1))).hasSize(199);
-    assertThat(findings).extracting(Damage::key).containsExactly(TestWorld.key(1));
+    assertThat(findings).extracting(Damage::key).containsExactly(key(1));
   }
 
   @Test
-  void aTornLastWriteIsNotDamage() throws IOException {
+  void salvageReportsAnIncompleteLastWriteAsTorn() throws IOException {
     assertThat(salvaged(damaged(killed(new CrashableFiles(), 9), "value-8.", 8))).hasSize(8);
     assertThat(findings).extracting(Damage::effect).containsExactly(Damage.Effect.TORN);
   }
 
   @Test
-  void afterAKillAtAnyPointSalvageAgreesWithRecovery() {
+  void salvageAndRecoveryFindTheSameEntriesAfterAKillAtAnyPoint() {
     boolean finished = false;
     for (int step = 1; !finished; step++) {
       CrashableFiles disk = killed(new CrashableFiles(), 1);
       disk.losePowerAt(disk.operations() + step);
-      try (MmapEngine engine = TestWorld.open(disk)) {
+      try (MmapEngine engine = EngineFixture.open(disk)) {
         for (int i = 0; i < 12; i++) {
           try (WriteBatch batch = engine.newBatch()) {
-            batch.put(engine.table("t"), TestWorld.key(i), TestWorld.value(i, 900));
-            batch.delete(engine.table("t"), TestWorld.key(i / 3 + 1));
+            batch.put(engine.table("t"), key(i), value(i, 900));
+            batch.delete(engine.table("t"), key(i / 3 + 1));
             engine.write(batch, i % 4 == 0 ? Durability.SYNC : Durability.BUFFERED);
           }
           if (i == 7) {
@@ -152,8 +154,8 @@ class DamagedLogTest {
       assertThat(findings)
           .as("step %s", step)
           .allMatch(found -> found.effect() == Damage.Effect.TORN);
-      try (MmapEngine engine = TestWorld.open(after)) {
-        assertThat(salvaged).isEqualTo(TestWorld.contents(engine, engine.table("t")));
+      try (MmapEngine engine = EngineFixture.open(after)) {
+        assertThat(salvaged).isEqualTo(contents(engine, engine.table("t")));
       }
     }
   }
@@ -175,9 +177,7 @@ class DamagedLogTest {
             };
           }
         };
-    assertThat(salvaged(failing))
-        .containsKeys(TestWorld.key(0), TestWorld.key(199))
-        .doesNotContainKey(TestWorld.key(100));
+    assertThat(salvaged(failing)).containsKeys(key(0), key(199)).doesNotContainKey(key(100));
     assertThat(findings)
         .extracting(Damage::effect)
         .contains(Damage.Effect.LOST, Damage.Effect.STALE);
@@ -187,7 +187,7 @@ class DamagedLogTest {
   void aCheckpointOpensReadOnlyAlthoughItHasNoLog() {
     CrashableFiles disk = killed(new CrashableFiles(), 9);
     Path copy = Path.of("/disk/copy");
-    try (MmapEngine engine = TestWorld.open(disk)) {
+    try (MmapEngine engine = EngineFixture.open(disk)) {
       engine.checkpoint(copy);
     }
     try (MmapEngine engine =

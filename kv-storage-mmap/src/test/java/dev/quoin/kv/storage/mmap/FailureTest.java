@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -33,25 +36,25 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Full disks, failing writes and syncs, interrupts, and too many keys for the memory. */
+/** Tests full disks, failed writes and syncs, interrupts, and the index memory limit. */
 class FailureTest {
   @TempDir Path dir;
 
   private static KvException failureOf(ThrowingCallable call) {
     KvException failure = catchThrowableOfType(KvException.class, call);
-    assertThat(failure).as("it failed").isNotNull();
+    assertThat(failure).as("expected a KvException").isNotNull();
     return failure;
   }
 
   @Test
-  void aWriteThatFailedLeavesNothingAndTheNextOneGoesOn() {
+  void failedWriteIsNotAppliedAndLaterWritesSucceed() {
     CrashableFiles disk = new CrashableFiles();
     FaultyFiles files = new FaultyFiles(disk);
-    MmapEngine engine = TestWorld.open(files);
+    MmapEngine engine = EngineFixture.open(files);
     Table table = engine.table("t");
     Map<Bytes, Bytes> model = new TreeMap<>();
     for (int i = 0; i < 30; i++) {
-      Bytes key = TestWorld.key(i);
+      Bytes key = key(i);
       if (i % 3 == 1) {
         files.failAfter(FileOperation.WRITE, 0);
         KvException failure =
@@ -60,28 +63,27 @@ class FailureTest {
         assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         files.heal();
       } else {
-        model.put(key, TestWorld.value(i, 100));
+        model.put(key, value(i, 100));
         engine.put(table, key, model.get(key), Durability.BUFFERED);
       }
     }
-    assertThat(TestWorld.contents(engine, table)).isEqualTo(model);
-    try (MmapEngine again = TestWorld.open(disk.afterKill())) {
-      assertThat(TestWorld.contents(again, again.table("t"))).isEqualTo(model);
+    assertThat(contents(engine, table)).isEqualTo(model);
+    try (MmapEngine again = EngineFixture.open(disk.afterKill())) {
+      assertThat(contents(again, again.table("t"))).isEqualTo(model);
     }
   }
 
   @Test
-  void aFullDiskIsToldAndReadsGoOnAndSoDoWritesWhenThereIsRoomAgain() {
+  void fullDiskRejectsWritesButServesReadsUntilSpaceIsFreed() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
-    try (MmapEngine engine = TestWorld.open(files)) {
+    try (MmapEngine engine = EngineFixture.open(files)) {
       Table table = engine.table("t");
       files.limitSpace(20_000);
       int written = 0;
       KvException failure = null;
       while (failure == null) {
         try {
-          engine.put(
-              table, TestWorld.key(written), TestWorld.value(written, 500), Durability.BUFFERED);
+          engine.put(table, key(written), value(written, 500), Durability.BUFFERED);
           written++;
         } catch (KvException e) {
           failure = e;
@@ -89,71 +91,69 @@ class FailureTest {
       }
       assertThat(failure.code()).isEqualTo(ErrorCode.NO_SPACE);
       assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      assertThat(TestWorld.contents(engine, table)).hasSize(written);
+      assertThat(contents(engine, table)).hasSize(written);
       files.heal();
       files.limitSpace(Long.MAX_VALUE);
-      engine.put(table, TestWorld.key(written), Bytes.EMPTY, Durability.SYNC);
-      assertThat(TestWorld.contents(engine, table)).hasSize(written + 1);
+      engine.put(table, key(written), Bytes.EMPTY, Durability.SYNC);
+      assertThat(contents(engine, table)).hasSize(written + 1);
     }
   }
 
   @Test
-  void aCheckpointIsCopiedToWhereFilesCannotBeLinked() {
+  void checkpointCopiesFilesWhenHardLinksFail() {
     CrashableFiles disk = new CrashableFiles();
     FaultyFiles files = new FaultyFiles(disk);
     Map<Bytes, Bytes> model = new TreeMap<>();
-    Path copy = TestWorld.HOME.resolveSibling("copy");
-    try (MmapEngine engine = TestWorld.open(files)) {
+    Path copy = EngineFixture.HOME.resolveSibling("copy");
+    try (MmapEngine engine = EngineFixture.open(files)) {
       Table table = engine.table("t");
       for (int i = 0; i < 100; i++) {
-        model.put(TestWorld.key(i), TestWorld.value(i, 20_000));
-        engine.put(table, TestWorld.key(i), model.get(TestWorld.key(i)), Durability.BUFFERED);
+        model.put(key(i), value(i, 20_000));
+        engine.put(table, key(i), model.get(key(i)), Durability.BUFFERED);
       }
       files.fail(FileOperation.LINK);
       engine.checkpoint(copy);
-      engine.put(table, TestWorld.key(1), Bytes.EMPTY, Durability.BUFFERED);
+      engine.put(table, key(1), Bytes.EMPTY, Durability.BUFFERED);
     }
     MmapOptions options =
         MmapOptions.builder(copy)
             .platform(new VirtualTime(1).platform().withFiles(disk.afterPowerLoss(1)))
             .build();
     try (MmapEngine copied = MmapEngine.open(options)) {
-      assertThat(TestWorld.contents(copied, copied.table("t"))).isEqualTo(model);
+      assertThat(contents(copied, copied.table("t"))).isEqualTo(model);
     }
   }
 
   @Test
-  void afterAFailedSyncNothingIsClaimedToBeDurable() {
+  void failedSyncRejectsAllWritesUntilTheEngineIsReopened() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
-    MmapEngine engine = TestWorld.open(files);
+    MmapEngine engine = EngineFixture.open(files);
     Table table = engine.table("t");
-    engine.put(table, TestWorld.key(1), Bytes.EMPTY, Durability.SYNC);
+    engine.put(table, key(1), Bytes.EMPTY, Durability.SYNC);
     files.fail(FileOperation.SYNC);
-    KvException failure =
-        failureOf(() -> engine.put(table, TestWorld.key(2), Bytes.EMPTY, Durability.SYNC));
+    KvException failure = failureOf(() -> engine.put(table, key(2), Bytes.EMPTY, Durability.SYNC));
     assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
     files.heal();
     for (Durability durability : Durability.values()) {
-      KvException later =
-          failureOf(() -> engine.put(table, TestWorld.key(3), Bytes.EMPTY, durability));
+      KvException later = failureOf(() -> engine.put(table, key(3), Bytes.EMPTY, durability));
       assertThat(later.code()).isEqualTo(ErrorCode.IO_ERROR);
       assertThat(later.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
     assertThat(failureOf(engine::sync).code()).isEqualTo(ErrorCode.IO_ERROR);
-    assertThat(engine.get(table, TestWorld.key(1))).isEqualTo(Bytes.EMPTY);
+    assertThat(engine.get(table, key(1))).isEqualTo(Bytes.EMPTY);
     assertThat(failureOf(engine::close).outcome()).isEqualTo(Outcome.IN_DOUBT);
-    try (MmapEngine again = TestWorld.open(files)) {
-      again.put(again.table("t"), TestWorld.key(3), Bytes.EMPTY, Durability.SYNC);
+    try (MmapEngine again = EngineFixture.open(files)) {
+      again.put(again.table("t"), key(3), Bytes.EMPTY, Durability.SYNC);
     }
   }
 
   @Test
-  void aWriteThatWroteNothingNeedsNoUndoing() {
+  void engineStaysWritableAfterAWriteFailsBeforeItsFirstByte() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
-    try (MmapEngine engine = TestWorld.open(files)) {
+    try (MmapEngine engine = EngineFixture.open(files)) {
       Table table = engine.table("t");
       files.fail(FileOperation.WRITE);
-      Bytes key = TestWorld.key(1);
+      Bytes key = key(1);
       assertThat(failureOf(() -> engine.put(table, key, key, Durability.BUFFERED)).outcome())
           .isEqualTo(Outcome.NOT_APPLIED);
       files.heal();
@@ -163,19 +163,19 @@ class FailureTest {
   }
 
   @Test
-  void aWriteThatCannotBeUndoneEndsAllWrites() {
+  void tornWriteThatCannotBeRolledBackRejectsWritesUntilReopen() {
     CrashableFiles disk = new CrashableFiles();
     FaultyFiles files = new FaultyFiles(disk);
-    MmapEngine engine = TestWorld.open(files);
+    MmapEngine engine = EngineFixture.open(files);
     Table table = engine.table("t");
-    Bytes key = TestWorld.key(1);
+    Bytes key = key(1);
     engine.put(table, key, Bytes.EMPTY, Durability.BUFFERED);
     int end = SegmentHeader.BYTES + RecordFormat.align(RecordFormat.HEADER + key.length());
     files.probe(
         (operation, file) -> {
           if (operation == FileOperation.WRITE) {
             try (StorageFile torn = disk.open(file, OpenMode.WRITE)) {
-              torn.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), end); // a part of it
+              torn.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), end); // a torn write
             }
             throw new IOException("Input/output error");
           }
@@ -187,16 +187,16 @@ class FailureTest {
         .isEqualTo(Outcome.NOT_APPLIED);
     assertThat(engine.get(table, key)).isEqualTo(Bytes.EMPTY);
     assertThat(failureOf(engine::close).outcome()).isEqualTo(Outcome.IN_DOUBT);
-    try (MmapEngine again = TestWorld.open(disk.afterKill())) {
+    try (MmapEngine again = EngineFixture.open(disk.afterKill())) {
       assertThat(again.get(again.table("t"), key)).isEqualTo(Bytes.EMPTY);
       again.put(again.table("t"), key, key, Durability.BUFFERED);
     }
   }
 
   @Test
-  void aManifestThatCannotBeReplacedRefusesWhatNeedsIt() {
+  void tableCreationFailsWhenTheManifestCannotBeReplaced() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
-    try (MmapEngine engine = TestWorld.open(files)) {
+    try (MmapEngine engine = EngineFixture.open(files)) {
       files.fail(FileOperation.RENAME);
       assertThat(failureOf(() -> engine.table("t")).outcome()).isEqualTo(Outcome.NOT_APPLIED);
       files.heal();
@@ -207,23 +207,23 @@ class FailureTest {
     } catch (KvException e) {
       assertThat(e.outcome()).as("closing").isEqualTo(Outcome.IN_DOUBT);
     }
-    try (MmapEngine again = TestWorld.open(files)) {
+    try (MmapEngine again = EngineFixture.open(files)) {
       assertThat(again.tableNames()).doesNotContain("t", "v");
     }
   }
 
   @Test
-  void anEngineThatCannotBeOpenedLetsGoOfItsDirectory() {
+  void failedOpenReleasesTheDirectoryLock() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
-    TestWorld.open(files).close();
+    EngineFixture.open(files).close();
     files.fail(FileOperation.MAP);
-    assertThat(failureOf(() -> TestWorld.open(files)).code()).isEqualTo(ErrorCode.IO_ERROR);
+    assertThat(failureOf(() -> EngineFixture.open(files)).code()).isEqualTo(ErrorCode.IO_ERROR);
     files.heal();
-    TestWorld.open(files).close();
+    EngineFixture.open(files).close();
   }
 
   @Test
-  void withoutAnIndexFileItOpensSlowly() {
+  void engineReopensAfterCloseFailedToWriteTheIndexFile() {
     FaultyFiles files = new FaultyFiles(new CrashableFiles());
     List<String> hints = new ArrayList<>();
     StorageListener listener =
@@ -233,8 +233,8 @@ class FailureTest {
             hints.add(message);
           }
         };
-    MmapEngine engine = TestWorld.open(files, listener);
-    engine.put(engine.table("t"), TestWorld.key(1), TestWorld.key(2), Durability.BUFFERED);
+    MmapEngine engine = EngineFixture.open(files, listener);
+    engine.put(engine.table("t"), key(1), key(2), Durability.BUFFERED);
     files.probe(
         (operation, file) -> {
           if (file.endsWith(IndexFile.NAME)) {
@@ -244,13 +244,13 @@ class FailureTest {
     engine.close();
     assertThat(hints).hasSize(1);
     files.probe((operation, file) -> {});
-    try (MmapEngine again = TestWorld.open(files)) {
-      assertThat(again.get(again.table("t"), TestWorld.key(1))).isEqualTo(TestWorld.key(2));
+    try (MmapEngine again = EngineFixture.open(files)) {
+      assertThat(again.get(again.table("t"), key(1))).isEqualTo(key(2));
     }
   }
 
   @Test
-  void newKeysAreRefusedBeforeTheMemoryIsExhausted() {
+  void indexMemoryLimitRejectsNewKeysButAllowsOverwritesAndDeletes() {
     AtomicLong warnings = new AtomicLong();
     StorageListener listener =
         new StorageListener() {
@@ -261,7 +261,7 @@ class FailureTest {
           }
         };
     MmapOptions options =
-        TestWorld.options(new CrashableFiles(), new VirtualTime(1))
+        EngineFixture.options(new CrashableFiles(), new VirtualTime(1))
             .segmentBytes(4 << 20)
             .indexMemoryBytes(1 << 20)
             .listener(listener)
@@ -272,7 +272,7 @@ class FailureTest {
       int keys = 0;
       while (failure == null) {
         try {
-          engine.put(table, TestWorld.key(keys), Bytes.EMPTY, Durability.BUFFERED);
+          engine.put(table, key(keys), Bytes.EMPTY, Durability.BUFFERED);
           keys++;
         } catch (KvException e) {
           failure = e;
@@ -285,40 +285,40 @@ class FailureTest {
           .hasMessageContaining("index of " + keys + " keys")
           .hasMessageContaining("per key");
       assertThat(engine.statistics().indexBytes()).isLessThanOrEqualTo((1 << 20) + 4096);
-      engine.put(table, TestWorld.key(1), TestWorld.key(1), Durability.BUFFERED);
-      engine.delete(table, TestWorld.key(2), Durability.BUFFERED);
-      assertThat(TestWorld.contents(engine, table)).hasSize(keys - 1);
+      engine.put(table, key(1), key(1), Durability.BUFFERED);
+      engine.delete(table, key(2), Durability.BUFFERED);
+      assertThat(contents(engine, table)).hasSize(keys - 1);
     }
   }
 
   @Test
-  void aBatchLargerThanASegmentGetsOneOfItsOwn() {
+  void batchLargerThanASegmentIsStoredAndSurvivesAReopen() {
     CrashableFiles disk = new CrashableFiles();
     Map<Bytes, Bytes> model = new TreeMap<>();
-    try (MmapEngine engine = TestWorld.open(disk);
+    try (MmapEngine engine = EngineFixture.open(disk);
         WriteBatch batch = engine.newBatch()) {
       Table table = engine.table("t");
       for (int round = 0; round < 3; round++) {
         batch.clear();
         for (int i = 0; i < 50; i++) {
-          Bytes value = TestWorld.value(i + round, 1000);
-          batch.put(table, TestWorld.key(i * 3 + round), value);
-          model.put(TestWorld.key(i * 3 + round), value);
+          Bytes value = value(i + round, 1000);
+          batch.put(table, key(i * 3 + round), value);
+          model.put(key(i * 3 + round), value);
         }
         engine.write(batch, Durability.BUFFERED);
-        engine.put(table, TestWorld.key(round), Bytes.EMPTY, Durability.BUFFERED);
-        model.put(TestWorld.key(round), Bytes.EMPTY);
+        engine.put(table, key(round), Bytes.EMPTY, Durability.BUFFERED);
+        model.put(key(round), Bytes.EMPTY);
       }
-      assertThat(TestWorld.contents(engine, table)).isEqualTo(model);
+      assertThat(contents(engine, table)).isEqualTo(model);
       engine.verify();
     }
-    try (MmapEngine again = TestWorld.open(disk.afterKill())) {
-      assertThat(TestWorld.contents(again, again.table("t"))).isEqualTo(model);
+    try (MmapEngine again = EngineFixture.open(disk.afterKill())) {
+      assertThat(contents(again, again.table("t"))).isEqualTo(model);
     }
   }
 
   @Test
-  void concurrentSyncsShareTheDevice() throws Exception {
+  void concurrentSyncWritesShareFileSyncs() throws Exception {
     AtomicLong syncs = new AtomicLong();
     StorageListener listener =
         new StorageListener() {
@@ -341,7 +341,7 @@ class FailureTest {
                 () -> {
                   ready.countDown();
                   for (int i = 0; i < each; i++) {
-                    engine.put(table, TestWorld.key(first + i), Bytes.EMPTY, Durability.SYNC);
+                    engine.put(table, key(first + i), Bytes.EMPTY, Durability.SYNC);
                   }
                 });
         threads.add(thread);
@@ -350,7 +350,7 @@ class FailureTest {
       for (Thread thread : threads) {
         thread.join();
       }
-      assertThat(TestWorld.contents(engine, table)).hasSize(writers * each);
+      assertThat(contents(engine, table)).hasSize(writers * each);
       assertThat(syncs.get()).isBetween(1L, writers * (each / 3L));
     }
   }
@@ -365,7 +365,7 @@ class FailureTest {
               () -> {
                 for (int i = 0; i < 500; i++) {
                   Thread.currentThread().interrupt();
-                  engine.put(table, TestWorld.key(i), TestWorld.value(i, 100), Durability.BUFFERED);
+                  engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
                   if (i % 50 == 0) {
                     engine.sync();
                   }
@@ -374,15 +374,15 @@ class FailureTest {
               });
       writer.start();
       writer.join();
-      assertThat(TestWorld.contents(engine, table)).hasSize(500);
+      assertThat(contents(engine, table)).hasSize(500);
       engine.verify();
     }
   }
 
   @Test
-  void theMetadataOfOverwritesCannotExceedTheMemoryLimitByMuch() {
+  void batchesThatAddOnlyMetadataKeysStillHitTheIndexMemoryLimit() {
     MmapOptions options =
-        TestWorld.options(new CrashableFiles(), new VirtualTime(1))
+        EngineFixture.options(new CrashableFiles(), new VirtualTime(1))
             .segmentBytes(4 << 20)
             .indexMemoryBytes(256 << 10)
             .build();
@@ -396,8 +396,8 @@ class FailureTest {
               () -> {
                 for (int i = 0; i < 20_000; i++) {
                   batch.clear();
-                  batch.put(data, TestWorld.key(0), Bytes.EMPTY);
-                  batch.put(metadata, TestWorld.key(i), Bytes.EMPTY);
+                  batch.put(data, key(0), Bytes.EMPTY);
+                  batch.put(metadata, key(i), Bytes.EMPTY);
                   engine.write(batch, Durability.BUFFERED);
                 }
               });

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.event.StorageListener;
@@ -19,13 +22,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** How much garbage there may be: while writes keep coming, once they pause, and at the most. */
+/** Tests the limits on garbage during writes and after they stop. */
 class GarbageTest {
   private static final int KEYS = 1_000;
   private static final int VALUE = 400;
 
-  /** What the segments of the log may hold besides, of which compaction cannot take any. */
-  private static final long LOG = 34L * TestWorld.SEGMENT;
+  /** The size of the active log segments, which compaction cannot reclaim. */
+  private static final long LOG_BYTES = 34L * EngineFixture.SEGMENT;
 
   private final VirtualTime time = new VirtualTime(1);
   private final CrashableFiles files = new CrashableFiles();
@@ -47,35 +50,34 @@ class GarbageTest {
 
   private MmapEngine open(UnaryOperator<MmapOptions.Builder> settings) {
     return MmapEngine.open(
-        settings.apply(TestWorld.options(files, time).listener(listener)).build());
+        settings.apply(EngineFixture.options(files, time).listener(listener)).build());
   }
 
   private void load(MmapEngine engine, Table table) {
     for (int i = 0; i < KEYS; i++) {
-      engine.put(table, TestWorld.key(i), TestWorld.value(i, VALUE), Durability.BUFFERED);
+      engine.put(table, key(i), value(i, VALUE), Durability.BUFFERED);
     }
     time.advance(Duration.ofSeconds(30));
   }
 
   private void overwriteOne(MmapEngine engine, Table table) {
     engine.put(
-        table,
-        TestWorld.key(random.nextInt(KEYS)),
-        TestWorld.value(random.nextInt(), VALUE),
-        Durability.BUFFERED);
+        table, key(random.nextInt(KEYS)), value(random.nextInt(), VALUE), Durability.BUFFERED);
   }
 
-  /** Overwrites keys at this pace, background work in its time; returns the most disk space. */
+  /**
+   * Overwrites one key per {@code pace} while background tasks run. Returns the peak disk usage.
+   */
   private long overwrite(MmapEngine engine, Table table, int writes, Duration pace) {
-    long most = 0;
+    long peak = 0;
     for (int i = 0; i < writes; i++) {
       overwriteOne(engine, table);
       time.advance(pace);
       if (i % 64 == 0) {
-        most = Math.max(most, engine.statistics().diskBytes());
+        peak = Math.max(peak, engine.statistics().diskBytes());
       }
     }
-    return most;
+    return peak;
   }
 
   private static double garbage(MmapEngine engine) {
@@ -84,16 +86,16 @@ class GarbageTest {
   }
 
   @Test
-  void growsWhileWritesKeepComingAndGoesWhenTheyPause() {
+  void garbageAccumulatesDuringWritesAndIsCompactedWhenIdle() {
     try (MmapEngine engine = open(options -> options.busyGarbageRatio(0.6))) {
       Table table = engine.table("t");
       load(engine, table);
-      double most = 0;
+      double peak = 0;
       for (int i = 0; i < 10; i++) {
         overwrite(engine, table, KEYS / 2, Duration.ofMillis(10));
-        most = Math.max(most, garbage(engine));
+        peak = Math.max(peak, garbage(engine));
       }
-      assertThat(most).isBetween(0.3, 0.65);
+      assertThat(peak).isBetween(0.3, 0.65);
       overwrite(engine, table, KEYS, Duration.ofMillis(10));
       time.advance(Duration.ofSeconds(10));
       EngineStatistics settled = engine.statistics();
@@ -105,14 +107,15 @@ class GarbageTest {
   }
 
   @Test
-  void lettingItGrowSavesCopying() {
-    long eager = copiedBesideWrites(options -> options.busyGarbageRatio(0.12));
-    long patient = copiedBesideWrites(options -> options);
-    assertThat(patient).isPositive().isLessThan(eager / 2);
+  void higherBusyGarbageRatioMakesCompactionCopyLess() {
+    long eager = bytesCopiedDuringWrites(options -> options.busyGarbageRatio(0.12));
+    long lazy = bytesCopiedDuringWrites(options -> options);
+    assertThat(lazy).isPositive().isLessThan(eager / 2);
   }
 
-  private long copiedBesideWrites(UnaryOperator<MmapOptions.Builder> settings) {
-    MmapOptions.Builder options = TestWorld.options(new CrashableFiles(), time).listener(listener);
+  private long bytesCopiedDuringWrites(UnaryOperator<MmapOptions.Builder> settings) {
+    MmapOptions.Builder options =
+        EngineFixture.options(new CrashableFiles(), time).listener(listener);
     try (MmapEngine engine = MmapEngine.open(settings.apply(options).build())) {
       Table table = engine.table("t");
       load(engine, table);
@@ -123,7 +126,7 @@ class GarbageTest {
   }
 
   @Test
-  void goesAlthoughAFewWritesStillCome() {
+  void garbageIsCompactedDespiteOccasionalWrites() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
       load(engine, table);
@@ -135,40 +138,40 @@ class GarbageTest {
   }
 
   @Test
-  void isBoundedUnderEndlessOverwriting() {
+  void diskUsageStaysBoundedUnderContinuousOverwrites() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
       load(engine, table);
       long live = engine.statistics().diskBytes();
-      long most = overwrite(engine, table, 20 * KEYS, Duration.ofMillis(2));
-      assertThat(most).isLessThan(2 * live + LOG);
+      long peak = overwrite(engine, table, 20 * KEYS, Duration.ofMillis(2));
+      assertThat(peak).isLessThan(2 * live + LOG_BYTES);
     }
   }
 
-  /** As if the background had no processor at all. */
+  /** Virtual time does not advance here, so no background task runs. */
   @Test
-  void isBoundedByTheWritersThemselvesIfNobodyElseGetsToIt() {
+  void writersBoundDiskUsageWhenBackgroundCompactionNeverRuns() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
       load(engine, table);
       long live = engine.statistics().diskBytes();
-      long most = 0;
+      long peak = 0;
       for (int i = 0; i < 20 * KEYS; i++) {
         overwriteOne(engine, table);
         if (i % 64 == 0) {
-          most = Math.max(most, engine.statistics().diskBytes());
+          peak = Math.max(peak, engine.statistics().diskBytes());
         }
       }
-      // Three quarters of what is not in the log may be garbage; a round copies before it removes.
-      long round = (long) CompactionPlan.ROUND * TestWorld.SEGMENT;
-      assertThat(most).isGreaterThan(2 * live).isLessThan(4 * live + LOG + round);
+      // Up to 3/4 of the bytes outside the log may be garbage. A round copies before it deletes.
+      long round = (long) CompactionPlan.ROUND * EngineFixture.SEGMENT;
+      assertThat(peak).isGreaterThan(2 * live).isLessThan(4 * live + LOG_BYTES + round);
       assertThat(stalls).hasPositiveValue();
       engine.verify();
     }
   }
 
   @Test
-  void aWriterWhoCannotHelpWritesAllTheSame() {
+  void writeSucceedsWhenItsInlineCompactionFails() {
     FaultyFiles faulty = new FaultyFiles(files);
     AtomicInteger failures = new AtomicInteger();
     StorageListener failing =
@@ -180,7 +183,7 @@ class GarbageTest {
           }
         };
     try (MmapEngine engine =
-        MmapEngine.open(TestWorld.options(faulty, time).listener(failing).build())) {
+        MmapEngine.open(EngineFixture.options(faulty, time).listener(failing).build())) {
       Table table = engine.table("t");
       load(engine, table);
       faulty.probe(
@@ -195,7 +198,7 @@ class GarbageTest {
       assertThat(failures).hasPositiveValue();
       faulty.heal();
       time.runAll();
-      assertThat(TestWorld.contents(engine, table)).hasSize(KEYS);
+      assertThat(contents(engine, table)).hasSize(KEYS);
       engine.verify();
     }
   }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -12,6 +14,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.segment.KeyHash;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
@@ -27,9 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Keys that the hash index cannot tell apart, so that puts keep displacing each other's records.
- */
+/** Uses keys whose hashes collide, so that puts displace each other's index entries. */
 class HashCollisionTest {
 
   private static final long SEED = 42;
@@ -43,9 +44,9 @@ class HashCollisionTest {
 
   @BeforeEach
   void createAStoreWithTheSeed() throws IOException {
-    disk.createDirectories(TestWorld.HOME);
-    ManifestFile.create(disk, TestWorld.HOME, Manifest.first(SEED));
-    EngineDirectory.mark(disk, TestWorld.HOME, MmapEngine.NAME, Manifest.FORMAT);
+    disk.createDirectories(EngineFixture.HOME);
+    ManifestFile.create(disk, EngineFixture.HOME, Manifest.first(SEED));
+    EngineDirectory.mark(disk, EngineFixture.HOME, MmapEngine.NAME, Manifest.FORMAT);
   }
 
   private static List<List<Bytes>> collidingKeys() {
@@ -73,19 +74,19 @@ class HashCollisionTest {
 
   private MmapEngine open(Platform platform) {
     return MmapEngine.open(
-        MmapOptions.builder(TestWorld.HOME)
-            .segmentBytes(TestWorld.SEGMENT)
+        MmapOptions.builder(EngineFixture.HOME)
+            .segmentBytes(EngineFixture.SEGMENT)
             .platform(platform.withFiles(disk))
             .build());
   }
 
   @Test
-  void theEngineAgreesWithAMap() {
+  void engineMatchesAMapModelWhenKeyHashesCollide() {
     assertThat(GROUPS).hasSize(3);
-    Random random = new Random(TestWorld.seed("hash collisions"));
+    Random random = new Random(Seeds.next("hash collisions"));
     Map<Bytes, Bytes> model = new TreeMap<>();
-    for (int life = 0; life < 10; life++) {
-      VirtualTime time = new VirtualTime(life);
+    for (int run = 0; run < 10; run++) {
+      VirtualTime time = new VirtualTime(run);
       try (MmapEngine engine = open(time.platform())) {
         Table table = engine.table("t");
         for (int i = 0; i < 3_000; i++) {
@@ -95,13 +96,13 @@ class HashCollisionTest {
           }
           switch (random.nextInt(50)) {
             case 0 -> assertThat(engine.statistics().entries()).isEqualTo(model.size());
-            case 1 -> assertThat(TestWorld.contents(engine, table)).isEqualTo(model);
+            case 1 -> assertThat(contents(engine, table)).isEqualTo(model);
             case 2 -> engine.compact();
             default -> time.advance(Duration.ofNanos(random.nextInt(2) * 300_000L));
           }
         }
         engine.compact();
-        assertThat(engine.statistics().diskBytes()).isLessThan(3L * TestWorld.SEGMENT);
+        assertThat(engine.statistics().diskBytes()).isLessThan(3L * EngineFixture.SEGMENT);
         change(engine, table, model, random);
       }
     }
@@ -119,7 +120,7 @@ class HashCollisionTest {
       }
       for (int puts = random.nextInt(4); puts > 0; puts--) {
         Bytes key = KEYS.get(random.nextInt(KEYS.size()));
-        Bytes value = TestWorld.value(random.nextInt(), 1 + random.nextInt(200));
+        Bytes value = value(random.nextInt(), 1 + random.nextInt(200));
         batch.put(table, key, value);
         model.put(key, value);
       }
@@ -128,7 +129,7 @@ class HashCollisionTest {
   }
 
   @Test
-  void aReaderNeverMissesAKeyOrSeesItGoBack() throws Exception {
+  void readsAreNeverMissingOrStaleWhileCollidingKeysAreWritten() throws Exception {
     List<Bytes> group = GROUPS.get(0);
     try (MmapEngine engine = open(Platform.system())) {
       Table table = engine.table("t");

@@ -1,8 +1,10 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,54 +17,53 @@ import org.junit.jupiter.api.Test;
 
 class HashIndexTest {
   @Test
-  void agreesWithAMapWhileItGrowsAndShrinks() throws Exception {
-    long seed = TestWorld.seed("hash index");
+  void hashIndexMatchesAMapModelUnderRandomPutsAndRemoves() throws Exception {
+    long seed = Seeds.next("hash index");
     Random random = new Random(seed);
-    RecordBed bed = new RecordBed(8 << 20);
+    RecordFixture records = new RecordFixture(8 << 20);
     Map<Bytes, Long> model = new HashMap<>();
     for (int i = 0; i < 60_000; i++) {
-      Bytes key = TestWorld.key(random.nextInt(15_000));
+      Bytes key = key(random.nextInt(15_000));
       long previous = model.getOrDefault(key, 0L);
-      assertThat(bed.find(key)).as("seed %d, key %s", seed, key).isEqualTo(previous);
-      long hash = RecordBed.hash(key);
+      assertThat(records.find(key)).as("seed %d, key %s", seed, key).isEqualTo(previous);
+      long hash = RecordFixture.hash(key);
       if (previous != 0 && random.nextInt(3) == 0) {
-        bed.table.index.remove(hash, previous);
+        records.table.index.remove(hash, previous);
         model.remove(key);
       } else {
-        long address = bed.write(key, false);
-        bed.table.index.put(hash, address, previous);
+        long address = records.write(key, false);
+        records.table.index.put(hash, address, previous);
         model.put(key, address);
       }
     }
-    assertThat(bed.table.index.entries()).isEqualTo(model.size());
-    model.forEach((key, address) -> assertThat(bed.find(key)).isEqualTo(address));
+    assertThat(records.table.index.entries()).isEqualTo(model.size());
+    model.forEach((key, address) -> assertThat(records.find(key)).isEqualTo(address));
     AtomicInteger visited = new AtomicInteger();
-    bed.table.index.forEach((partition, entry) -> visited.incrementAndGet());
+    records.table.index.forEach((partition, entry) -> visited.incrementAndGet());
     assertThat(visited).hasValue(model.size());
-    bed.table.index.clear();
-    model.keySet().forEach(key -> assertThat(bed.find(key)).isZero());
+    records.table.index.clear();
+    model.keySet().forEach(key -> assertThat(records.find(key)).isZero());
   }
 
   @Test
-  void takesAboutThirteenBytesPerKey() throws Exception {
-    RecordBed bed = new RecordBed(16 << 20);
+  void hashIndexUsesAboutThirteenBytesPerKey() throws Exception {
+    RecordFixture records = new RecordFixture(16 << 20);
     int keys = 200_000;
     for (int i = 0; i < keys; i++) {
-      Bytes key = TestWorld.key(i);
-      bed.table.index.put(RecordBed.hash(key), bed.write(key, false), 0);
+      Bytes key = key(i);
+      records.table.index.put(RecordFixture.hash(key), records.write(key, false), 0);
     }
-    assertThat(bed.table.index.bytes() / (double) keys).isBetween(8.0, 18.0);
+    assertThat(records.table.index.bytes() / (double) keys).isBetween(8.0, 18.0);
   }
 
-  /** A key that is there all the time is found all the time, whatever is done around it. */
   @Test
-  void readersMissNothingWhileAWriterChangesAllAround() throws Exception {
-    RecordBed bed = new RecordBed(32 << 20);
-    List<Bytes> lasting = new ArrayList<>();
+  void hashIndexLookupsNeverMissAPresentKeyDuringConcurrentWrites() throws Exception {
+    RecordFixture records = new RecordFixture(32 << 20);
+    List<Bytes> permanent = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
-      Bytes key = Bytes.utf8("lasting-" + i);
-      lasting.add(key);
-      bed.table.index.put(RecordBed.hash(key), bed.write(key, false), 0);
+      Bytes key = Bytes.utf8("permanent-" + i);
+      permanent.add(key);
+      records.table.index.put(RecordFixture.hash(key), records.write(key, false), 0);
     }
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Bytes> missed = new AtomicReference<>();
@@ -71,27 +72,28 @@ class HashIndexTest {
             () -> {
               Random random = new Random(1);
               while (!done.get()) {
-                Bytes key = lasting.get(random.nextInt(lasting.size()));
-                if (bed.find(key) == 0) {
+                Bytes key = permanent.get(random.nextInt(permanent.size()));
+                if (records.find(key) == 0) {
                   missed.set(key);
                 }
               }
             });
     reader.start();
     Random random = new Random(2);
-    Map<Bytes, Long> passing = new HashMap<>();
+    Map<Bytes, Long> temporary = new HashMap<>();
     for (int i = 0; i < 150_000; i++) {
-      Bytes key = TestWorld.key(random.nextInt(20_000));
-      Long previous = passing.remove(key);
+      Bytes key = key(random.nextInt(20_000));
+      Long previous = temporary.remove(key);
       if (previous != null) {
-        bed.table.index.remove(RecordBed.hash(key), previous);
+        records.table.index.remove(RecordFixture.hash(key), previous);
       } else {
-        long address = bed.write(key, false);
-        bed.table.index.put(RecordBed.hash(key), address, 0);
-        passing.put(key, address);
+        long address = records.write(key, false);
+        records.table.index.put(RecordFixture.hash(key), address, 0);
+        temporary.put(key, address);
       }
-      Bytes moved = lasting.get(random.nextInt(lasting.size()));
-      bed.table.index.put(RecordBed.hash(moved), bed.write(moved, false), bed.find(moved));
+      Bytes moved = permanent.get(random.nextInt(permanent.size()));
+      records.table.index.put(
+          RecordFixture.hash(moved), records.write(moved, false), records.find(moved));
     }
     done.set(true);
     reader.join();

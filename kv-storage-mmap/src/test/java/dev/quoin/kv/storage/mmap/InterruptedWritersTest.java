@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -16,9 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many threads that were interrupted and go on writing. None sleeps by {@code park} any more, so
- * whoever waits in a loop of it keeps the processor from the one he waits for: for good, if they
- * are virtual threads.
+ * {@code park} returns at once in an interrupted thread, so a loop that waits with it spins.
+ * Spinning virtual threads would starve the thread that they wait for.
  */
 @Tag("second-jdk")
 class InterruptedWritersTest {
@@ -35,7 +36,7 @@ class InterruptedWritersTest {
   }
 
   @Test
-  void allTheirCallsEndAndNobodyIsHeldUp() throws Exception {
+  void interruptedWritersFinishAndDoNotBlockOtherWriters() throws Exception {
     try (MmapEngine engine =
         MmapEngine.open(MmapOptions.builder(directory).segmentBytes(64 << 10).build())) {
       Table table = engine.table("t");
@@ -48,7 +49,7 @@ class InterruptedWritersTest {
               Thread.currentThread().interrupt();
               for (int i = first; i < first + WRITES; i++) {
                 Durability durability = i % 50 == 0 ? Durability.SYNC : Durability.BUFFERED;
-                engine.put(table, TestWorld.key(i), TestWorld.value(i, 500), durability);
+                engine.put(table, key(i), value(i, 500), durability);
               }
               if (Thread.currentThread().isInterrupted()) {
                 ended.incrementAndGet();
@@ -60,7 +61,7 @@ class InterruptedWritersTest {
       }
       Awaits.until("the end of all writers", () -> ended.get() == THREADS);
       assertThat(IntStream.range(0, THREADS * WRITES))
-          .allMatch(i -> engine.get(table, TestWorld.key(i)) != null);
+          .allMatch(i -> engine.get(table, key(i)) != null);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -17,9 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Removed data takes no room, unless a cursor that nobody closes still sees it: then that is told.
- */
+/** A leaked cursor pins obsolete segments, so the engine reports where it was opened. */
 class LeakDetectorTest {
   private static final int KEYS = 200;
 
@@ -35,14 +35,14 @@ class LeakDetectorTest {
             hints.add(message);
           }
         };
-    return MmapEngine.open(TestWorld.options(disk, time).listener(listener).build());
+    return MmapEngine.open(EngineFixture.options(disk, time).listener(listener).build());
   }
 
   private void overwrite(MmapEngine engine) {
     Table table = engine.table("t");
     for (int i = 0; i < 10 * KEYS; i++) {
-      Bytes value = TestWorld.value(i, 400);
-      engine.put(table, TestWorld.key(i % KEYS), value, Durability.BUFFERED);
+      Bytes value = value(i, 400);
+      engine.put(table, key(i % KEYS), value, Durability.BUFFERED);
       time.advance(Duration.ofMillis(2));
     }
     time.advance(Duration.ofMinutes(2));
@@ -50,32 +50,32 @@ class LeakDetectorTest {
 
   private long bytesOnDisk() throws IOException {
     long bytes = 0;
-    for (Path file : disk.list(TestWorld.HOME)) {
+    for (Path file : disk.list(EngineFixture.HOME)) {
       bytes += disk.size(file);
     }
     return bytes;
   }
 
   @Test
-  void theOneWhoForgotToCloseIsNamedOnce() throws IOException {
+  void leakedCursorIsReportedOnceWithTheMethodThatOpenedIt() throws IOException {
     try (MmapEngine engine = open()) {
       overwrite(engine);
       assertThat(hints).isEmpty();
-      long usual = bytesOnDisk();
-      Cursor forgotten = forget(engine);
+      long baseline = bytesOnDisk();
+      Cursor leaked = leakCursor(engine);
       for (int i = 0; i < 5; i++) {
         overwrite(engine);
       }
-      assertThat(hints).hasSize(1).first().asString().contains("LeakDetectorTest.forget");
-      assertThat(bytesOnDisk()).as("with what the cursor sees, once").isLessThan(3 * usual);
-      forgotten.close();
+      assertThat(hints).hasSize(1).first().asString().contains("LeakDetectorTest.leakCursor");
+      assertThat(bytesOnDisk()).as("with the cursor's segments pinned").isLessThan(3 * baseline);
+      leaked.close();
       overwrite(engine);
-      assertThat(bytesOnDisk()).isLessThan(usual * 3 / 2);
+      assertThat(bytesOnDisk()).isLessThan(baseline * 3 / 2);
       assertThat(hints).hasSize(1);
     }
   }
 
-  private static Cursor forget(MmapEngine engine) {
+  private static Cursor leakCursor(MmapEngine engine) {
     return engine.scan(engine.table("t"), ScanRange.all());
   }
 }

@@ -13,16 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever is called at once is as if it was called one after the other. In a process of its own,
- * as Lincheck transforms every class that was loaded before, which takes a minute after all other
- * tests.
+ * Runs {@link ConcurrentCalls} in a child JVM. Lincheck instruments every loaded class, which would
+ * take a minute in the JVM that ran the other tests.
  */
 @Tag("campaign")
 class LinearizabilityTest {
   @TempDir Path dir;
 
   @Test
-  void allCallsAtOnceAreAsIfOneAfterTheOther() throws Exception {
+  void concurrentEngineOperationsAreLinearizable() throws Exception {
     File output = dir.resolve("output").toFile();
     Process child =
         new ProcessBuilder(

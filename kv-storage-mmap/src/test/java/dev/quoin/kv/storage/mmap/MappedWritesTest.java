@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,14 +45,14 @@ class MappedWritesTest {
   private final Map<Bytes, Bytes> model = new TreeMap<>();
 
   private MmapOptions.Builder options(FileStore files) {
-    return TestWorld.options(files, time).segmentBytes(SEGMENT);
+    return EngineFixture.options(files, time).segmentBytes(SEGMENT);
   }
 
   /** Writes {@code count} new entries of about 1 KiB, and lets background tasks run in between. */
   private void write(MmapEngine engine, int count, Durability durability) {
     for (int i = 0; i < count; i++) {
-      Bytes key = TestWorld.key(model.size());
-      Bytes value = TestWorld.value(model.size(), 1000);
+      Bytes key = key(model.size());
+      Bytes value = value(model.size(), 1000);
       engine.put(engine.table("t"), key, value, durability);
       model.put(key, value);
       time.advance(Duration.ofNanos(1));
@@ -63,12 +66,12 @@ class MappedWritesTest {
   private void assertIntact(FileStore files) {
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       engine.verify();
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+      assertThat(contents(engine, engine.table("t"))).isEqualTo(model);
     }
   }
 
   @Test
-  void aLongRunOfWritesGoesThroughTheMappingAcrossSegments() {
+  void sustainedBufferedWritesUseTheMemoryMapAcrossSegments() {
     try (MmapEngine engine = MmapEngine.open(options(disk).build())) {
       write(engine, 3000, Durability.BUFFERED);
       assertThat(mapped(engine)).isGreaterThan(2_900_000);
@@ -78,7 +81,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aSmallStoreAndFrequentSyncsAllocateNothingAhead() {
+  void smallStoresAndSyncWritesUseNeitherPreallocationNorMappedWrites() {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       write(engine, 1, Durability.BUFFERED);
@@ -91,7 +94,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aSyncReturnsToFileWritesForAWhile() {
+  void syncTemporarilySwitchesFromMappedWritesToFileWrites() {
     try (MmapEngine engine = MmapEngine.open(options(disk).build())) {
       write(engine, 300, Durability.BUFFERED);
       engine.sync();
@@ -105,7 +108,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void theSettingAndAnUnawareFileWrapperEachTurnItOff() {
+  void mappedWritesAreDisabledByTheOptionOrByAFileWithoutSupport() {
     FileStore wrapped =
         new ForwardingFiles(disk) {
           @Override
@@ -124,7 +127,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aDiskThatFillsUpWhileZerosAreWrittenCostsNoWrite() {
+  void fullDiskDuringPreallocationFallsBackToFileWrites() {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       write(engine, 300, Durability.BUFFERED);
@@ -145,7 +148,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aStoreThatFaultsHalfwayIsRepeatedAsAFileWrite() {
+  void mappedWriteThatFaultsHalfwayIsRetriedAsAFileWrite() {
     Random random = new Random(1);
     AtomicInteger faults = new AtomicInteger();
     FileStore files =
@@ -208,9 +211,9 @@ class MappedWritesTest {
       files = files.afterPowerLoss(round);
       assertThatThrownBy(engine::close).hasMessageContaining("simulated power loss");
       try (MmapEngine after = MmapEngine.open(options(files).segmentBytes(STEP).build())) {
-        int found = TestWorld.contents(after, after.table("t")).size();
+        int found = contents(after, after.table("t")).size();
         assertThat(found).isGreaterThanOrEqualTo(synced);
-        model.keySet().removeIf(key -> key.compareTo(TestWorld.key(found)) >= 0);
+        model.keySet().removeIf(key -> key.compareTo(key(found)) >= 0);
       }
       assertIntact(files);
     }

@@ -3,7 +3,6 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.FullDiskTck;
 
-/** Full disks, as the conformance kit has them. */
 class MmapFullDiskTest extends FullDiskTck {
   @Override
   protected StorageEngineFactory factory() {

@@ -23,7 +23,7 @@ class MmapOptionsTest {
   @TempDir Path dir;
 
   @Test
-  void theDefaultsAreThese() {
+  void mmapOptionsHaveTheExpectedDefaults() {
     MmapOptions options = MmapOptions.at(dir);
     assertThat(options.directory()).isEqualTo(dir);
     assertThat(options.segmentBytes()).isEqualTo(64 << 20);
@@ -37,7 +37,7 @@ class MmapOptionsTest {
   }
 
   @Test
-  void theFactoryIsFoundByNameAndTakesEverySetting() {
+  void serviceLoaderFindsTheMmapFactoryWhichAcceptsValidSettings() {
     StorageEngineFactory factory =
         ServiceLoader.load(StorageEngineFactory.class).stream()
             .map(ServiceLoader.Provider::get)
@@ -67,7 +67,8 @@ class MmapOptionsTest {
     "compact-in-background, yes, false or true",
     "colour, blue, one of busy-garbage-ratio"
   })
-  void aWrongSettingIsRefusedWithWhatWasExpected(String name, String value, String expected) {
+  void invalidSettingIsRejectedWithItsNameAndExpectedValues(
+      String name, String value, String expected) {
     assertThatThrownBy(
             () ->
                 new MmapEngineFactory()
@@ -79,7 +80,7 @@ class MmapOptionsTest {
   }
 
   @Test
-  void asMuchGarbageIsAllowedWhileWritesComeAsWhenTheyPause() {
+  void busyGarbageRatioIsNeverBelowGarbageRatio() {
     assertThat(MmapOptions.builder(dir).garbageRatio(0.7).build().busyGarbageRatio())
         .isEqualTo(0.7);
     MmapOptions.Builder less = MmapOptions.builder(dir).garbageRatio(0.3).busyGarbageRatio(0.2);
@@ -90,10 +91,10 @@ class MmapOptionsTest {
   }
 
   @Test
-  void theModuleBindsOneEngine() {
+  void guiceModuleOpensASingletonEngineLazily() {
     var injector =
         Guice.createInjector(Stage.PRODUCTION, new MmapStorageModule(MmapOptions.at(dir)));
-    assertThat(dir).as("until it is asked for").isEmptyDirectory();
+    assertThat(dir).as("before the first injection").isEmptyDirectory();
     try (StorageEngine engine = injector.getInstance(StorageEngine.class)) {
       assertThat(injector.getInstance(StorageEngine.class)).isSameAs(engine);
     }

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.function.IntConsumer;
 
-/** Rough rates of the engine alone, for work on it: {@code MmapRates DIRECTORY [KEYS] [VALUE]}. */
+/** A rough benchmark for engine development: {@code MmapRates DIRECTORY [KEYS] [VALUE]}. */
 final class MmapRates {
   private final int keys;
   private final Bytes[] order;

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,9 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OutdatedManifestTest {
   @ParameterizedTest
   @CsvSource({"old, 100", "new, 1"})
-  void openFailsAndDeletesNothing(String table, int entries, @TempDir Path home)
-      throws IOException {
-    MmapOptions options = MmapOptions.builder(home).segmentBytes(TestWorld.SEGMENT).build();
+  void openFailsAndDeletesNothingWhenTheManifestIsOutdated(
+      String table, int entries, @TempDir Path home) throws IOException {
+    MmapOptions options = MmapOptions.builder(home).segmentBytes(EngineFixture.SEGMENT).build();
     Path manifest = home.resolve(ManifestFile.NAME);
     put(options, "old", 1);
     byte[] outdated = Files.readAllBytes(manifest);
@@ -33,15 +36,14 @@ class OutdatedManifestTest {
 
     Files.write(manifest, current);
     try (MmapEngine engine = MmapEngine.open(options)) {
-      assertThat(TestWorld.contents(engine, engine.table(table))).hasSize(entries);
+      assertThat(contents(engine, engine.table(table))).hasSize(entries);
     }
   }
 
   private static void put(MmapOptions options, String table, int entries) {
     try (MmapEngine engine = MmapEngine.open(options)) {
       for (int i = 0; i < entries; i++) {
-        engine.put(
-            engine.table(table), TestWorld.key(i), TestWorld.value(i, 200), Durability.BUFFERED);
+        engine.put(engine.table(table), key(i), value(i, 200), Durability.BUFFERED);
       }
     }
   }

@@ -28,7 +28,7 @@ class PagesAheadTest {
 
   @TempDir Path directory;
   private final VirtualTime time = new VirtualTime(1);
-  private long readTo;
+  private long maxReadPosition;
 
   private final FileStore files =
       new ForwardingFiles(Platform.system().files()) {
@@ -37,7 +37,7 @@ class PagesAheadTest {
           return new ForwardingFile(super.open(path, mode)) {
             @Override
             public int read(ByteBuffer target, long position) throws IOException {
-              readTo = Math.max(readTo, position);
+              maxReadPosition = Math.max(maxReadPosition, position);
               return super.read(target, position);
             }
           };
@@ -45,7 +45,7 @@ class PagesAheadTest {
       };
 
   @Test
-  void withoutMappedWritesOnlyALogThatGrowsFastHasItsPagesPrepared() {
+  void pagesArePrefetchedOnlyWhenTheLogGrowsQuickly() {
     try (StorageEngine engine =
         new MmapEngineFactory()
             .open(directory, time.platform().withFiles(files), StorageListener.NONE, Map.of())) {
@@ -54,11 +54,11 @@ class PagesAheadTest {
       time.advance(Duration.ofSeconds(1));
       engine.put(table, utf8("slow"), value, Durability.BUFFERED);
       time.advance(Duration.ofMillis(1));
-      assertThat(readTo).isLessThan(MIB);
+      assertThat(maxReadPosition).isLessThan(MIB);
 
       engine.put(table, utf8("fast"), value, Durability.BUFFERED);
       time.advance(Duration.ofMillis(1));
-      assertThat(readTo).isBetween(4L * MIB, 8L * MIB);
+      assertThat(maxReadPosition).isBetween(4L * MIB, 8L * MIB);
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -19,21 +22,22 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Power lost at moments spread over the life of an engine that writes, rolls, compacts, drops,
- * closes and opens again. What was synced is there; what is there is the state after some write, no
- * older than the last sync: never one write without an earlier one, never half a batch.
+ * Cuts the power at random points while an engine writes, rolls segments, compacts, drops a table,
+ * closes and reopens. Recovery must yield a prefix of the writes that includes the last sync and no
+ * partial batch.
  */
 class PowerLossTest {
   private static final int STEPS = 160;
 
-  /** The states after each write, in order, and how many of them were durable. */
+  /** The state after each write, in order. */
   private final List<Map<Bytes, Bytes>> states = new ArrayList<>();
 
+  /** The index of the last durable state. */
   private int durable;
 
   @Test
-  void whatIsThereAfterwardsIsAStateNoOlderThanTheLastSync() throws Exception {
-    long seed = TestWorld.seed("power loss");
+  void powerLossRecoversAPrefixOfTheWritesUpToAtLeastTheLastSync() throws Exception {
+    long seed = Seeds.next("power loss");
     long operations = run(new CrashableFiles(), seed);
     Random random = new Random(seed);
     for (int round = 0; round < Seeds.rounds(40); round++) {
@@ -47,55 +51,55 @@ class PowerLossTest {
   }
 
   @Test
-  void aSyncAlsoCoversWhatAProcessHadWrittenThatWasKilled() {
-    long seed = TestWorld.seed("kill and power loss");
+  void syncAfterRestartMakesTheKilledProcessWritesDurable() {
+    long seed = Seeds.next("kill and power loss");
     CrashableFiles first = new CrashableFiles();
     Map<Bytes, Bytes> written = new TreeMap<>();
-    MmapEngine killed = TestWorld.open(first);
+    MmapEngine killed = EngineFixture.open(first);
     for (int i = 0; i < 50; i++) {
-      written.put(TestWorld.key(i), TestWorld.value(i, 500));
-      killed.put(killed.table("t"), TestWorld.key(i), TestWorld.value(i, 500), Durability.BUFFERED);
+      written.put(key(i), value(i, 500));
+      killed.put(killed.table("t"), key(i), value(i, 500), Durability.BUFFERED);
     }
     CrashableFiles second = first.afterKill();
     release(killed);
-    MmapEngine engine = TestWorld.open(second);
+    MmapEngine engine = EngineFixture.open(second);
     engine.sync();
-    for (int world = 0; world < Seeds.rounds(40); world++) {
-      try (MmapEngine found = TestWorld.open(second.afterPowerLoss(seed + world))) {
-        assertThat(TestWorld.contents(found, found.table("t"))).isEqualTo(written);
+    for (int trial = 0; trial < Seeds.rounds(40); trial++) {
+      try (MmapEngine found = EngineFixture.open(second.afterPowerLoss(seed + trial))) {
+        assertThat(contents(found, found.table("t"))).isEqualTo(written);
       }
     }
     release(engine);
   }
 
-  private void check(CrashableFiles found, String what) {
+  private void check(CrashableFiles found, String label) {
     for (int opening = 0; opening < 2; opening++) {
-      try (MmapEngine engine = TestWorld.open(found)) {
-        Map<Bytes, Bytes> contents = TestWorld.contents(engine, engine.table("t"));
-        assertThat(states.subList(durable, states.size())).as(what).contains(contents);
+      try (MmapEngine engine = EngineFixture.open(found)) {
+        Map<Bytes, Bytes> contents = contents(engine, engine.table("t"));
+        assertThat(states.subList(durable, states.size())).as(label).contains(contents);
         contents.forEach(
             (key, value) ->
-                assertThat(engine.get(engine.table("t"), key)).as(what).isEqualTo(value));
+                assertThat(engine.get(engine.table("t"), key)).as(label).isEqualTo(value));
         engine.verify();
       } catch (KvException e) {
-        throw new AssertionError(what, e);
+        throw new AssertionError(label, e);
       }
     }
   }
 
-  /** Runs the scenario until its end or that of the power; returns the count of operations. */
+  /** Runs the workload until it ends or the power fails. Returns the number of file operations. */
   private long run(CrashableFiles disk, long seed) {
     states.clear();
     states.add(Map.of());
     durable = 0;
     Random random = new Random(seed);
     Map<Bytes, Bytes> model = new TreeMap<>();
-    for (int life = 0; life < 3 && !disk.isLost(); life++) {
+    for (int session = 0; session < 3 && !disk.isLost(); session++) {
       VirtualTime time = new VirtualTime(1);
       MmapEngine engine = null;
       try {
-        engine = MmapEngine.open(TestWorld.options(disk, time).build());
-        live(engine, time, random, model);
+        engine = MmapEngine.open(EngineFixture.options(disk, time).build());
+        runSession(engine, time, random, model);
         engine.close();
         durable = states.size() - 1;
       } catch (KvException e) {
@@ -116,7 +120,8 @@ class PowerLossTest {
     }
   }
 
-  private void live(MmapEngine engine, VirtualTime time, Random random, Map<Bytes, Bytes> model) {
+  private void runSession(
+      MmapEngine engine, VirtualTime time, Random random, Map<Bytes, Bytes> model) {
     Table table = engine.table("t");
     for (int step = 0; step < STEPS; step++) {
       Durability durability = random.nextInt(10) == 0 ? Durability.SYNC : Durability.BUFFERED;
@@ -126,7 +131,7 @@ class PowerLossTest {
         for (int i = 0; i < count; i++) {
           change(batch, table, random, next);
         }
-        states.add(new TreeMap<>(next)); // it may be there even if it fails
+        states.add(new TreeMap<>(next)); // a failed write may still be applied
         engine.write(batch, durability);
       }
       model.clear();
@@ -146,12 +151,12 @@ class PowerLossTest {
 
   private static void change(
       WriteBatch batch, Table table, Random random, Map<Bytes, Bytes> model) {
-    Bytes key = TestWorld.key(random.nextInt(40));
+    Bytes key = key(random.nextInt(40));
     if (random.nextInt(5) == 0) {
       batch.delete(table, key);
       model.remove(key);
     } else {
-      Bytes value = TestWorld.value(random.nextInt(), random.nextInt(3000));
+      Bytes value = value(random.nextInt(), random.nextInt(3000));
       batch.put(table, key, value);
       model.put(key, value);
     }

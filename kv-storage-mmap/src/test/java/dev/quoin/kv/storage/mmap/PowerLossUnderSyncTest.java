@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -16,19 +17,19 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Test;
 
 /**
- * Power lost while several threads wait for their writes to be durable, and segments are sealed and
- * compacted beside them. {@code -Dquoin.tck.rounds=300} makes a campaign of it.
+ * Cuts the power while several threads wait for a sync and segments are sealed and compacted. For a
+ * long run, pass {@code -Dquoin.tck.rounds=300}.
  */
 class PowerLossUnderSyncTest {
   private static final int THREADS = 4;
   private static final int KEYS = 10;
 
-  /** Enough for some segments, and a round of compaction. */
+  /** Enough to fill several segments and run a compaction round. */
   private static final int MAX_OPERATIONS = 1500;
 
   @Test
-  void whatWasAcknowledgedIsThere() {
-    long seed = TestWorld.seed("power loss under sync");
+  void acknowledgedConcurrentSyncWritesSurviveAPowerLoss() {
+    long seed = Seeds.next("power loss under sync");
     Random random = new Random(seed);
     for (int round = 0; round < Seeds.rounds(10); round++) {
       CrashableFiles disk = new CrashableFiles();
@@ -43,14 +44,14 @@ class PowerLossUnderSyncTest {
       try (MmapEngine engine = open(disk.afterPowerLoss(seed + round))) {
         Table table = engine.table("t");
         for (int key = 0; key < THREADS * KEYS; key++) {
-          Bytes value = engine.get(table, TestWorld.key(key));
+          Bytes value = engine.get(table, key(key));
           int found = value == null ? 0 : value.slice(0, 8).asByteBuffer().getInt(4);
           assertThat(found)
               .as("key %d, seed %d, round %d", key, seed, round)
               .isBetween(acknowledged.get(key), begun.get(key));
         }
         engine.verify();
-        engine.put(table, TestWorld.key(0), Bytes.EMPTY, Durability.SYNC);
+        engine.put(table, key(0), Bytes.EMPTY, Durability.SYNC);
       }
     }
   }
@@ -58,7 +59,7 @@ class PowerLossUnderSyncTest {
   private static MmapEngine open(CrashableFiles disk) {
     Platform platform = Platform.system().withFiles(disk);
     return MmapEngine.open(
-        MmapOptions.builder(TestWorld.HOME).segmentBytes(8 << 10).platform(platform).build());
+        MmapOptions.builder(EngineFixture.HOME).segmentBytes(8 << 10).platform(platform).build());
   }
 
   private static void write(
@@ -74,7 +75,7 @@ class PowerLossUnderSyncTest {
               for (int i = 1; !disk.isLost(); i++) {
                 int key = first + i % KEYS;
                 begun.set(key, i);
-                if (isWritten(engine, table, key, i)) {
+                if (tryWrite(engine, table, key, i)) {
                   acknowledged.set(key, i);
                 }
               }
@@ -86,10 +87,10 @@ class PowerLossUnderSyncTest {
     }
   }
 
-  private static boolean isWritten(MmapEngine engine, Table table, int key, int number) {
+  private static boolean tryWrite(MmapEngine engine, Table table, int key, int number) {
     Bytes value = Bytes.copyOf(ByteBuffer.allocate(200 + number % 300).putInt(4, number).array());
     try {
-      engine.put(table, TestWorld.key(key), value, Durability.SYNC);
+      engine.put(table, key(key), value, Durability.SYNC);
       return true;
     } catch (KvException e) {
       return false; // the simulated power loss

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,7 @@ class ReclaimTest {
 
   @ParameterizedTest
   @ValueSource(ints = {30, 1_000})
-  void writesResumeAfterARandomHalfIsDeleted(int valueBytes) {
+  void writesResumeOnAFullDiskAfterHalfOfTheKeysAreDeleted(int valueBytes) {
     try (MmapEngine engine = open()) {
       Table table = engine.table("t");
       fill(engine, valueBytes);
@@ -58,7 +59,7 @@ class ReclaimTest {
   }
 
   @Test
-  void compactFailsIfAnotherProgramHasTakenItsRoom() {
+  void compactFailsWhileAnotherProgramOccupiesTheFreeSpace() {
     try (MmapEngine engine = open()) {
       fill(engine, 1_000);
       disk.allocated.put(Path.of("other"), disk.usableBytes(directory) - 10_000);
@@ -79,7 +80,7 @@ class ReclaimTest {
 
   private void fill(MmapEngine engine, int valueBytes) {
     Table table = engine.table("t");
-    Bytes value = TestWorld.value(1, valueBytes);
+    Bytes value = value(1, valueBytes);
     try {
       while (true) {
         engine.put(table, key(written), value, Durability.BUFFERED);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +35,7 @@ class SmallHeapTest {
   }
 
   @Test
-  void enginesShareOneBudgetAndGetBackWhatOthersRelease() throws Exception {
+  void enginesShareOneMemoryBudgetAndReuseMemoryFreedByDeletes() throws Exception {
     run("share");
   }
 
@@ -121,7 +122,7 @@ class SmallHeapTest {
   private static void release(Path home) {
     MmapEngine engine = MmapEngine.open(MmapOptions.builder(home).segmentBytes(2 << 20).build());
     Table table = engine.table("t");
-    Bytes value = TestWorld.value(1, 500_000);
+    Bytes value = value(1, 500_000);
     for (int i = 0; i < 100; i++) {
       engine.put(table, key(i % 10), value, Durability.BUFFERED);
     }

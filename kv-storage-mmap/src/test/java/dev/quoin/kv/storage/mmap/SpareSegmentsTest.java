@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +22,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Files of segments that compaction emptied are written anew, and never under a reader. */
+/** The engine reuses the files of compacted segments, but never one that a reader still needs. */
 class SpareSegmentsTest {
   private static final int KEYS = 300;
 
@@ -37,14 +40,14 @@ class SpareSegmentsTest {
             reused++;
           }
         });
-    return MmapEngine.open(TestWorld.options(files, time).build());
+    return MmapEngine.open(EngineFixture.options(files, time).build());
   }
 
   private void overwrite(MmapEngine engine, int writes) {
     Table table = engine.table("t");
     for (int i = 0; i < writes; i++) {
-      Bytes key = TestWorld.key(random.nextInt(KEYS));
-      Bytes value = TestWorld.value(random.nextInt(), 400);
+      Bytes key = key(random.nextInt(KEYS));
+      Bytes value = value(random.nextInt(), 400);
       engine.put(table, key, value, Durability.BUFFERED);
       model.put(key, value);
       time.advance(Duration.ofMillis(2));
@@ -52,32 +55,32 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void filesAreWrittenAnewWhileWritesKeepComing() throws Exception {
+  void segmentFilesAreRecycledDuringWritesAndSparesDeletedWhenIdle() throws Exception {
     try (MmapEngine engine = open()) {
       overwrite(engine, 20 * KEYS);
       assertThat(reused).isGreaterThan(100);
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+      assertThat(contents(engine, engine.table("t"))).isEqualTo(model);
       engine.verify();
       time.advance(Duration.ofSeconds(10));
-      assertThat(time.waiting()).as("what still watches").isZero();
+      assertThat(time.waiting()).as("timers of an idle engine").isZero();
       long inUse = engine.statistics().details().get("segments");
-      assertThat(disk.list(TestWorld.HOME).stream().filter(SegmentFiles::isSegment))
-          .as("files once writes paused")
+      assertThat(disk.list(EngineFixture.HOME).stream().filter(SegmentFiles::isSegment))
+          .as("segment files of an idle engine")
           .hasSize((int) inUse);
     }
   }
 
   @Test
-  void aSnapshotAndItsCursorsSeeWhatTheySaw() {
+  void snapshotIsUnaffectedBySegmentRecycling() {
     try (MmapEngine engine = open()) {
       overwrite(engine, KEYS);
-      Map<Bytes, Bytes> then = new TreeMap<>(model);
+      Map<Bytes, Bytes> expected = new TreeMap<>(model);
       try (Snapshot snapshot = engine.snapshot()) {
         reused = 0;
         overwrite(engine, 10 * KEYS);
-        assertThat(reused).as("files that were made later").isPositive();
-        assertThat(TestWorld.contents(snapshot, engine.table("t"))).isEqualTo(then);
-        then.forEach(
+        assertThat(reused).as("reused files newer than the snapshot").isPositive();
+        assertThat(contents(snapshot, engine.table("t"))).isEqualTo(expected);
+        expected.forEach(
             (key, value) -> assertThat(snapshot.get(engine.table("t"), key)).isEqualTo(value));
       }
       overwrite(engine, 10 * KEYS);
@@ -86,13 +89,13 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void aCheckpointKeepsWhatItHas() {
-    Path copy = TestWorld.HOME.resolveSibling("copy");
-    Map<Bytes, Bytes> then;
+  void checkpointIsUnaffectedBySegmentRecycling() {
+    Path copy = EngineFixture.HOME.resolveSibling("copy");
+    Map<Bytes, Bytes> expected;
     try (MmapEngine engine = open()) {
       overwrite(engine, 5 * KEYS);
       engine.checkpoint(copy);
-      then = new TreeMap<>(model);
+      expected = new TreeMap<>(model);
       reused = 0;
       overwrite(engine, 10 * KEYS);
       assertThat(reused).isPositive();
@@ -101,20 +104,20 @@ class SpareSegmentsTest {
         MmapEngine.open(
             MmapOptions.builder(copy).platform(time.platform().withFiles(disk)).build())) {
       engine.verify();
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(then);
+      assertThat(contents(engine, engine.table("t"))).isEqualTo(expected);
     }
   }
 
   @Test
-  void whatWasSyncedIsThereAfterPowerWasLost() {
+  void syncedWritesInRecycledSegmentsSurviveAPowerLoss() {
     for (int round = 0; round < 20; round++) {
       MmapEngine engine = open();
       Table table = engine.table("t");
-      assertThat(TestWorld.contents(engine, table)).as("round %d", round).isEqualTo(model);
+      assertThat(contents(engine, table)).as("round %d", round).isEqualTo(model);
       overwrite(engine, 4 * KEYS + random.nextInt(100));
       engine.sync();
       for (int i = 0; i < 20; i++) {
-        engine.put(table, Bytes.utf8("lost?"), TestWorld.value(i, 300), Durability.BUFFERED);
+        engine.put(table, Bytes.utf8("lost?"), value(i, 300), Durability.BUFFERED);
       }
       CrashableFiles found = disk.afterPowerLoss(round);
       assertThatThrownBy(engine::close).hasMessageContaining("simulated power loss");

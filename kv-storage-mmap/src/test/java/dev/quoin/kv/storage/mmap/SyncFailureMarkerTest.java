@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,39 +20,39 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * A sync that failed, an opening that still sees what was written, and then a loss of power: what a
- * later sync has promised is there, with all that was before it.
+ * After a failed sync, a reopened store can still read the unsynced data from the page cache. The
+ * next successful sync must make that data durable too.
  */
 class SyncFailureMarkerTest {
-  private static final int WORLDS = 20;
+  private static final int POWER_LOSSES = 20;
 
   private final CrashableFiles disk = new CrashableFiles();
 
   @Test
-  void anEngineMakesDurableWhatItFinds() {
-    MmapEngine failing = TestWorld.open(disk);
+  void engineReopenedAfterAFailedSyncMakesRecoveredWritesDurable() {
+    MmapEngine failing = EngineFixture.open(disk);
     Table table = failing.table("t");
-    failing.put(table, TestWorld.key(0), Bytes.EMPTY, Durability.SYNC);
+    failing.put(table, key(0), Bytes.EMPTY, Durability.SYNC);
     for (int i = 1; i < 40; i++) {
-      failing.put(table, TestWorld.key(i), TestWorld.value(i, 300), Durability.BUFFERED);
+      failing.put(table, key(i), value(i, 300), Durability.BUFFERED);
     }
     disk.failNextSync();
     assertThatThrownBy(failing::sync).isInstanceOf(KvException.class);
     assertThatThrownBy(failing::close).isInstanceOf(KvException.class);
-    MmapEngine engine = TestWorld.open(disk);
+    MmapEngine engine = EngineFixture.open(disk);
     Table again = engine.table("t");
-    assertThat(TestWorld.contents(engine, again)).hasSize(40);
-    engine.put(again, TestWorld.key(40), Bytes.EMPTY, Durability.SYNC);
-    for (int world = 0; world < WORLDS; world++) {
-      try (MmapEngine found = TestWorld.open(disk.afterPowerLoss(world))) {
-        assertThat(TestWorld.contents(found, found.table("t"))).hasSize(41);
+    assertThat(contents(engine, again)).hasSize(40);
+    engine.put(again, key(40), Bytes.EMPTY, Durability.SYNC);
+    for (int seed = 0; seed < POWER_LOSSES; seed++) {
+      try (MmapEngine found = EngineFixture.open(disk.afterPowerLoss(seed))) {
+        assertThat(contents(found, found.table("t"))).hasSize(41);
       }
     }
   }
 
   private static PhysicalLog open(CrashableFiles files) {
     return MmapLog.open(
-        MmapLogOptions.at(TestWorld.HOME)
+        MmapLogOptions.at(EngineFixture.HOME)
             .withPlatform(Platform.system().withFiles(files))
             .withFileBytes(8 << 10));
   }
@@ -71,7 +74,7 @@ class SyncFailureMarkerTest {
   }
 
   @Test
-  void aLogMakesDurableWhatItFinds() {
+  void logReopenedAfterAFailedSyncMakesRecoveredRecordsDurable() {
     PhysicalLog failing = open(disk);
     append(failing, 0, 10);
     failing.sync();
@@ -84,8 +87,8 @@ class SyncFailureMarkerTest {
     assertThat(count(log)).isEqualTo(60);
     append(log, 60, 70);
     log.sync();
-    for (int world = 0; world < WORLDS; world++) {
-      try (PhysicalLog found = open(disk.afterPowerLoss(world))) {
+    for (int seed = 0; seed < POWER_LOSSES; seed++) {
+      try (PhysicalLog found = open(disk.afterPowerLoss(seed))) {
         assertThat(count(found)).isEqualTo(70);
       }
     }

@@ -1,5 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
+import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -19,16 +22,16 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tombstones must go in time, and never while they hide a record. */
+/** Compaction must eventually remove a tombstone, but never while it shadows a record. */
 class TombstonesTest {
-  private static final int UNCHANGING = 200;
+  private static final int COLD_KEYS = 200;
 
   private final Map<Bytes, Bytes> model = new TreeMap<>();
   private CrashableFiles disk = new CrashableFiles();
   private VirtualTime time = new VirtualTime(1);
 
   @Test
-  void aQueueBesideSlowlyChangingDataTakesBoundedSpace() {
+  void queueWorkloadNextToColdDataUsesBoundedDiskSpace() {
     try (MmapEngine engine = open(true)) {
       fill(engine);
       for (int round = 0; round < 10; round++) {
@@ -41,7 +44,7 @@ class TombstonesTest {
   }
 
   @Test
-  void aStoreThatHasGrownShrinksWithoutFurtherWrites() {
+  void reopenedStoreCompactsTombstonesWithoutFurtherWrites() {
     try (MmapEngine engine = open(false)) {
       fill(engine);
       runQueue(engine, 1_000);
@@ -54,7 +57,7 @@ class TombstonesTest {
   }
 
   @Test
-  void theSmallOutputsOfRoundsAreMerged() {
+  void compactionMergesSmallSegmentsFromEarlierCompactions() {
     try (MmapEngine engine = open(false)) {
       for (int i = 0; i < 40; i++) {
         put(engine, i, 1);
@@ -75,7 +78,7 @@ class TombstonesTest {
         delete(engine, i);
       }
       time.runAll();
-      assertThat(engine.statistics().diskBytes()).isLessThan(2 * TestWorld.SEGMENT);
+      assertThat(engine.statistics().diskBytes()).isLessThan(2 * EngineFixture.SEGMENT);
     }
   }
 
@@ -85,7 +88,7 @@ class TombstonesTest {
   }
 
   @Test
-  void recoveryThatIsShortOfMemoryFindsTheSameEntries() {
+  void recoveryWithLittleIndexMemoryFindsAllEntries() {
     try (MmapEngine engine = open(true)) {
       for (int i = 0; i < 1_500; i++) {
         put(engine, 10_000 + i, 1);
@@ -95,9 +98,11 @@ class TombstonesTest {
         30,
         () -> {
           var options =
-              TestWorld.options(disk, new VirtualTime(1)).readOnly(true).indexMemoryBytes(64 << 10);
+              EngineFixture.options(disk, new VirtualTime(1))
+                  .readOnly(true)
+                  .indexMemoryBytes(64 << 10);
           try (MmapEngine copy = MmapEngine.open(options.build())) {
-            assertThat(TestWorld.contents(copy, copy.table("t"))).isEqualTo(model);
+            assertThat(contents(copy, copy.table("t"))).isEqualTo(model);
           }
         });
   }
@@ -108,7 +113,7 @@ class TombstonesTest {
       fill(engine);
       time.runAll();
       Path first =
-          disk.list(TestWorld.HOME).stream()
+          disk.list(EngineFixture.HOME).stream()
               .filter(path -> path.toString().endsWith(".seg"))
               .sorted()
               .findFirst()
@@ -116,7 +121,7 @@ class TombstonesTest {
       try (StorageFile file = disk.open(first, OpenMode.WRITE)) {
         file.write(ByteBuffer.allocate(8), SegmentHeader.BYTES + 100); // in the value of key 0
       }
-      for (int i = 1; i < UNCHANGING; i++) {
+      for (int i = 1; i < COLD_KEYS; i++) {
         delete(engine, i);
       }
       time.advance(Duration.ofSeconds(30));
@@ -131,11 +136,11 @@ class TombstonesTest {
     }
   }
 
-  private void crashRepeatedly(int lives, Runnable afterCrash) {
-    Random random = new Random(TestWorld.seed("tombstones and crashes"));
-    for (int life = 0; life < lives; life++) {
+  private void crashRepeatedly(int crashes, Runnable afterCrash) {
+    Random random = new Random(Seeds.next("tombstones and crashes"));
+    for (int crash = 0; crash < crashes; crash++) {
       MmapEngine engine = open(true);
-      assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+      assertThat(contents(engine, engine.table("t"))).isEqualTo(model);
       for (int i = random.nextInt(800); i > 0; i--) {
         int key = random.nextInt(1 << (1 + random.nextInt(11))); // low keys change often
         if (random.nextBoolean()) {
@@ -151,17 +156,17 @@ class TombstonesTest {
         engine.close();
       }
       disk = disk.afterKill();
-      time = new VirtualTime(life);
+      time = new VirtualTime(crash);
       afterCrash.run();
     }
   }
 
   private MmapEngine open(boolean compacts) {
-    return MmapEngine.open(TestWorld.options(disk, time).compactInBackground(compacts).build());
+    return MmapEngine.open(EngineFixture.options(disk, time).compactInBackground(compacts).build());
   }
 
   private void fill(MmapEngine engine) {
-    for (int i = 0; i < UNCHANGING; i++) {
+    for (int i = 0; i < COLD_KEYS; i++) {
       put(engine, i, 200);
     }
   }
@@ -175,18 +180,18 @@ class TombstonesTest {
   }
 
   private void put(MmapEngine engine, int key, int length) {
-    Bytes value = TestWorld.value(key, length);
-    engine.put(engine.table("t"), TestWorld.key(key), value, Durability.BUFFERED);
-    model.put(TestWorld.key(key), value);
+    Bytes value = value(key, length);
+    engine.put(engine.table("t"), key(key), value, Durability.BUFFERED);
+    model.put(key(key), value);
   }
 
   private void delete(MmapEngine engine, int key) {
-    engine.delete(engine.table("t"), TestWorld.key(key), Durability.BUFFERED);
-    model.remove(TestWorld.key(key));
+    engine.delete(engine.table("t"), key(key), Durability.BUFFERED);
+    model.remove(key(key));
   }
 
   private void assertSmall(MmapEngine engine) {
     assertThat(engine.statistics().diskBytes()).isLessThan(engine.statistics().liveBytes() * 3 / 2);
-    assertThat(TestWorld.contents(engine, engine.table("t"))).isEqualTo(model);
+    assertThat(contents(engine, engine.table("t"))).isEqualTo(model);
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -11,6 +12,7 @@ import dev.quoin.kv.storage.mmap.index.Node;
 import dev.quoin.kv.storage.mmap.index.TreeMerge;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
 import dev.quoin.kv.storage.mmap.segment.Address;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The tree against a sorted map, for kinds of keys that are hard on prefixes and heads. */
+/** Compares the tree with a sorted map, using keys that stress prefix compression and key heads. */
 class TreeMergeTest {
   @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
   enum Kind {
-    NUMBERS(random -> TestWorld.key(random.nextInt(9_000))),
+    NUMBERS(random -> key(random.nextInt(9_000))),
     RANDOM(random -> bytes(random, 16)),
-    /** Keys of zeros are where padded heads cannot tell keys apart. */
+    /** Zero-padded key heads cannot distinguish keys that consist of zeros. */
     ZEROS(random -> Bytes.copyOf(new byte[1 + random.nextInt(40)])),
     PREFIXES(random -> Bytes.utf8("a".repeat(1 + random.nextInt(300)))),
     TWO_LETTERS(
@@ -60,10 +62,10 @@ class TreeMergeTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void agreesWithASortedMap(Kind kind) throws Exception {
-    long seed = TestWorld.seed("tree of " + kind);
+  void treeMatchesASortedMapModelAfterRandomMerges(Kind kind) throws Exception {
+    long seed = Seeds.next("tree of " + kind);
     Random random = new Random(seed);
-    RecordBed bed = new RecordBed(24 << 20);
+    RecordFixture records = new RecordFixture(24 << 20);
     TreeMap<Bytes, Long> model = new TreeMap<>();
     Node root = Leaf.EMPTY;
     for (int round = 0; round < 60; round++) {
@@ -77,8 +79,8 @@ class TreeMergeTest {
           Bytes near = model.ceilingKey(key);
           key = near == null ? key : near;
         }
-        long address = bed.write(key, removal);
-        run.add(bed.segment(), Address.offset(address), address);
+        long address = records.write(key, removal);
+        run.add(records.segment(), Address.offset(address), address);
         if (removal) {
           model.remove(key);
         } else {
@@ -88,17 +90,19 @@ class TreeMergeTest {
       run.sort();
       Node before = root;
       long entriesBefore = before.entries();
-      root = TreeMerge.merge(root, run, bed.keys());
-      assertThat(before.entries()).as("a tree is never changed").isEqualTo(entriesBefore);
-      check(root, model, bed.keys(), random, "seed " + seed + ", round " + round);
+      root = TreeMerge.merge(root, run, records.keys());
+      assertThat(before.entries())
+          .as("entries of the tree before the merge")
+          .isEqualTo(entriesBefore);
+      check(root, model, records.keys(), random, "seed " + seed + ", round " + round);
     }
-    root = TreeMerge.build(leaves(root), bed.keys());
-    check(root, model, bed.keys(), random, "built from its leaves, seed " + seed);
+    root = TreeMerge.build(leaves(root), records.keys());
+    check(root, model, records.keys(), random, "built from its leaves, seed " + seed);
   }
 
   @Test
-  void takesAboutSeventeenBytesPerKey() throws Exception {
-    RecordBed bed = new RecordBed(24 << 20);
+  void treeUsesAboutSeventeenBytesPerKey() throws Exception {
+    RecordFixture records = new RecordFixture(24 << 20);
     Random random = new Random(5);
     Node root = Leaf.EMPTY;
     int keys = 200_000;
@@ -110,26 +114,26 @@ class TreeMergeTest {
     for (int from = 0; from < keys; from += 20_000) {
       KeyRun run = new KeyRun();
       for (int i = from; i < from + 20_000; i++) {
-        long address = bed.write(Bytes.utf8("key-%012d".formatted(order.get(i))), false);
-        run.add(bed.segment(), Address.offset(address), address);
+        long address = records.write(Bytes.utf8("key-%012d".formatted(order.get(i))), false);
+        run.add(records.segment(), Address.offset(address), address);
       }
       run.sort();
-      root = TreeMerge.merge(root, run, bed.keys());
+      root = TreeMerge.merge(root, run, records.keys());
     }
     assertThat(root.entries()).isEqualTo(keys);
     assertThat(root.bytes() / (double) keys).isBetween(16.0, 20.0);
   }
 
   private static void check(
-      Node root, NavigableMap<Bytes, Long> model, Keys keys, Random random, String what) {
-    assertThat(root.entries()).as(what).isEqualTo(model.size());
+      Node root, NavigableMap<Bytes, Long> model, Keys keys, Random random, String label) {
+    assertThat(root.entries()).as(label).isEqualTo(model.size());
     List<Long> expected = new ArrayList<>(model.values());
     TreeWalk walk = new TreeWalk(root, keys);
     walk.seek(null, 0, 0);
-    assertThat(rest(walk)).as(what).isEqualTo(expected);
+    assertThat(rest(walk)).as(label).isEqualTo(expected);
     walk.seekEnd();
     for (int i = expected.size() - 1; i >= 0; i--) {
-      assertThat(walk.previous()).as(what).isEqualTo(expected.get(i));
+      assertThat(walk.previous()).as(label).isEqualTo(expected.get(i));
     }
     assertThat(walk.previous()).isZero();
     for (int i = 0; i < 20 && !model.isEmpty(); i++) {
@@ -137,9 +141,9 @@ class TreeMergeTest {
       byte[] bytes = (random.nextBoolean() ? key : key.concat(Bytes.utf8("\0"))).toByteArray();
       Map.Entry<Bytes, Long> next = model.ceilingEntry(Bytes.copyOf(bytes));
       walk.seek(bytes, 0, bytes.length);
-      assertThat(walk.next()).as(what).isEqualTo(next == null ? 0L : next.getValue());
+      assertThat(walk.next()).as(label).isEqualTo(next == null ? 0L : next.getValue());
       assertThat(TreeMerge.find(root, bytes, 0, bytes.length, keys))
-          .as(what)
+          .as(label)
           .isEqualTo(model.getOrDefault(Bytes.copyOf(bytes), 0L));
     }
   }

@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
+import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -24,13 +26,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Segments that somebody cuts under an open engine: reads through the map then end in faults, as
- * they do where a sector cannot be read. Whatever is asked is answered rightly or fails by code.
+ * Truncates the segments of an open engine, so that mapped reads fault as on a bad sector. Every
+ * call must return the correct result or throw a {@link KvException}.
  */
 @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnreadableFileTest {
   private static final int KEYS = 2000;
-  private static final int LEFT = 8 << 10;
+  private static final int TRUNCATED_BYTES = 8 << 10;
 
   @TempDir Path directory;
 
@@ -41,7 +43,7 @@ class UnreadableFileTest {
   }
 
   private static Bytes value(int i) {
-    return TestWorld.value(i, 100);
+    return EngineFixture.value(i, 100);
   }
 
   private Path home() {
@@ -52,64 +54,64 @@ class UnreadableFileTest {
     MmapEngine engine = MmapEngine.open(MmapOptions.builder(home()).segmentBytes(64 << 10).build());
     Table table = engine.table("t");
     for (int i = 0; i < KEYS; i++) {
-      engine.put(table, TestWorld.key(i), value(i), Durability.BUFFERED);
+      engine.put(table, key(i), value(i), Durability.BUFFERED);
     }
-    // Until the compiler has had them: compiled code goes on after a fault.
+    // Warms up the JIT, because compiled code continues after a fault.
     for (int round = 0; round < 30; round++) {
-      TestWorld.contents(engine, table);
+      contents(engine, table);
       for (int i = 0; i < KEYS; i++) {
-        assertThat(engine.get(table, TestWorld.key(i))).isEqualTo(value(i));
+        assertThat(engine.get(table, key(i))).isEqualTo(value(i));
       }
     }
     return engine;
   }
 
-  private void cutSegments() throws IOException {
+  private void truncateSegments() throws IOException {
     try (var files = Files.list(home())) {
       for (Path segment : files.filter(SegmentFiles::isSegment).toList()) {
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-          file.truncate(Math.min(file.size(), LEFT));
+          file.truncate(Math.min(file.size(), TRUNCATED_BYTES));
         }
       }
     }
   }
 
-  /** Returns whether a call did its work; it may also fail, but only by one of two codes. */
-  private static boolean succeeds(String what, Call call) {
+  /** Returns whether the call succeeded. It may fail only with a storage error code. */
+  private static boolean succeeds(String label, Call call) {
     try {
       call.run();
       return true;
     } catch (KvException e) {
       assertThat(e.code())
-          .as("%s: %s", what, e)
+          .as("%s: %s", label, e)
           .isIn(ErrorCode.IO_ERROR, ErrorCode.DAMAGED, ErrorCode.NO_SPACE);
       return false;
     } catch (Exception e) {
-      throw new AssertionError(what, e);
+      throw new AssertionError(label, e);
     }
   }
 
   @Test
-  void noAnswerIsWrongAndNoCallHangs() throws Exception {
+  void truncatingMappedSegmentsCausesNoWrongResultOrHang() throws Exception {
     MmapEngine engine = filled();
     Table table = engine.table("t");
     Snapshot older = engine.snapshot();
-    Cursor under = engine.scan(table, ScanRange.all());
-    cutSegments();
+    Cursor openCursor = engine.scan(table, ScanRange.all());
+    truncateSegments();
     int read = 0;
     for (int i = 0; i < KEYS; i++) {
-      Bytes key = TestWorld.key(i);
+      Bytes key = key(i);
       Bytes value = value(i);
       read += succeeds("get", () -> assertThat(engine.get(table, key)).isEqualTo(value)) ? 1 : 0;
       succeeds("get of a snapshot", () -> assertThat(older.get(table, key)).isEqualTo(value));
     }
-    assertThat(read).as("values in what was left").isBetween(1, KEYS / 2);
-    succeeds("next", () -> assertWholeOrFailing(under));
-    succeeds("scan", () -> assertWholeOrFailing(engine.scan(table, ScanRange.all())));
-    succeeds("scan of a snapshot", () -> assertWholeOrFailing(older.scan(table, ScanRange.all())));
-    succeeds("keys", () -> assertWholeOrFailing(engine.scan(table, KEYS_ONLY)));
+    assertThat(read).as("values readable after the truncation").isBetween(1, KEYS / 2);
+    succeeds("next", () -> assertCompleteScan(openCursor));
+    succeeds("scan", () -> assertCompleteScan(engine.scan(table, ScanRange.all())));
+    succeeds("scan of a snapshot", () -> assertCompleteScan(older.scan(table, ScanRange.all())));
+    succeeds("keys", () -> assertCompleteScan(engine.scan(table, KEYS_ONLY)));
     for (int i = 0; i < KEYS; i += 7) {
-      Bytes key = TestWorld.key(i);
+      Bytes key = key(i);
       if (succeeds("put", () -> engine.put(table, key, key, Durability.BUFFERED))) {
         succeeds("get", () -> assertThat(engine.get(table, key)).isEqualTo(key));
       }
@@ -134,25 +136,25 @@ class UnreadableFileTest {
   }
 
   @Test
-  void aRecordThatIsZeroedBeforeItsMergeIsNotReportedAsMissing() throws IOException {
+  void snapshotFailsWhenUnmergedRecordsHaveBeenZeroed() throws IOException {
     MmapEngine engine = MmapEngine.open(MmapOptions.at(home()));
     Table table = engine.table("t");
     for (int i = 0; i < KEYS; i++) {
-      engine.put(table, TestWorld.key(i), value(i), Durability.BUFFERED);
+      engine.put(table, key(i), value(i), Durability.BUFFERED);
     }
-    cutSegments();
+    truncateSegments();
     // This extends the file again, so the lost records read as zeros instead of faulting.
-    engine.put(table, TestWorld.key(KEYS), value(KEYS), Durability.BUFFERED);
+    engine.put(table, key(KEYS), value(KEYS), Durability.BUFFERED);
     assertThat(succeeds("snapshot", () -> engine.snapshot().close())).isFalse();
     succeeds("close", engine::close);
   }
 
-  /** All entries, or an exception before one is missing. */
-  private static void assertWholeOrFailing(Cursor cursor) {
+  /** Asserts that the cursor returns every entry, unless it throws first. */
+  private static void assertCompleteScan(Cursor cursor) {
     try (cursor) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(cursor.next()).as("entry %d", i).isTrue();
-        assertThat(cursor.key()).isEqualTo(TestWorld.key(i));
+        assertThat(cursor.key()).isEqualTo(key(i));
       }
     }
   }

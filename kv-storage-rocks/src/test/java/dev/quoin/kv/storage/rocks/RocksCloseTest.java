@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Closes and drops under threads that use everything: they are told CLOSED or NOT_FOUND. */
+/** Closes the engine or drops a table while other threads use every kind of operation. */
 class RocksCloseTest {
   private static final Bytes VALUE = UnsafeBytes.wrap(new byte[1000]);
   private static final int CLOSINGS = Seeds.rounds(50);
@@ -33,13 +33,13 @@ class RocksCloseTest {
 
   private final Queue<Throwable> unexpected = new ConcurrentLinkedQueue<>();
 
-  /** Does one thing again and again until it is refused. */
-  private interface Use {
-    void use(RocksEngine engine, Table table) throws Exception;
+  /** An operation that a thread repeats until it fails. */
+  private interface Operation {
+    void run(RocksEngine engine, Table table) throws Exception;
   }
 
   @Test
-  void closingUnderUseIsRefusedAndNeverACrash() throws Exception {
+  void closeDuringConcurrentCallsFailsThemWithClosedAndNeverCrashes() throws Exception {
     for (int round = 0; round < CLOSINGS; round++) {
       RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
       Snapshot shared = engine.snapshot();
@@ -59,7 +59,7 @@ class RocksCloseTest {
   }
 
   @Test
-  void droppingUnderUseIsRefusedAndNeverACrash() throws Exception {
+  void dropTableDuringConcurrentCallsFailsThemWithNotFound() throws Exception {
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
         Snapshot shared = engine.snapshot()) {
       for (int round = 0; round < DROPS; round++) {
@@ -84,19 +84,19 @@ class RocksCloseTest {
     for (int i = 0; i < 100; i++) {
       engine.put(table, utf8("" + i), VALUE, Durability.NONE);
     }
-    // One that never ends, walked by one thread and closed by another.
+    // A cursor that is opened on this thread and closed on another.
     Cursor open = engine.scan(table, ScanRange.all());
-    List<Use> uses =
+    List<Operation> operations =
         List.of(
             (e, t) -> assertThat(e.get(t, utf8("7"))).isNotNull(),
             (e, t) -> e.put(t, utf8("7"), utf8("head"), VALUE, Durability.BUFFERED),
-            (e, t) -> walk(e.scan(t, ScanRange.all())),
-            (e, t) -> walk(shared.scan(t, ScanRange.all())),
+            (e, t) -> drain(e.scan(t, ScanRange.all())),
+            (e, t) -> drain(shared.scan(t, ScanRange.all())),
             (e, t) -> shared.get(t, utf8("7")),
             (e, t) -> {
               try (Snapshot snapshot = e.snapshot()) {
                 snapshot.get(t, utf8("7"));
-                walk(snapshot.scan(t, ScanRange.all()));
+                drain(snapshot.scan(t, ScanRange.all()));
               }
             },
             (e, t) -> {
@@ -111,8 +111,8 @@ class RocksCloseTest {
               e.statistics();
             });
     List<Thread> threads = new ArrayList<>();
-    for (Use use : uses) {
-      Thread thread = new Thread(() -> until(end, use, engine, table, begun));
+    for (Operation operation : operations) {
+      Thread thread = new Thread(() -> repeatUntil(end, operation, engine, table, begun));
       thread.start();
       threads.add(thread);
     }
@@ -123,7 +123,7 @@ class RocksCloseTest {
     return threads;
   }
 
-  private static void walk(Cursor cursor) {
+  private static void drain(Cursor cursor) {
     try (cursor) {
       while (cursor.next()) {
         assertThat(cursor.value().length()).isPositive();
@@ -131,11 +131,12 @@ class RocksCloseTest {
     }
   }
 
-  private void until(ErrorCode end, Use use, RocksEngine engine, Table table, AtomicInteger begun) {
+  private void repeatUntil(
+      ErrorCode end, Operation operation, RocksEngine engine, Table table, AtomicInteger begun) {
     boolean first = true;
     while (true) {
       try {
-        use.use(engine, table);
+        operation.run(engine, table);
       } catch (KvException e) {
         if (e.code() != end) {
           unexpected.add(e);

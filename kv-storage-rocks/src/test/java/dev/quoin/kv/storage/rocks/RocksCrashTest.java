@@ -23,15 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A child JVM writes and tells what was acknowledged, and is killed; what is there afterwards? */
+/** Kills a child JVM while it writes, and checks the store that remains. */
 @Tag("campaign")
 class RocksCrashTest {
   @TempDir Path dir;
 
-  /** NONE too: it promises nothing, but half a batch it must never leave. */
+  /** Includes NONE, which guarantees no durability but must not leave a partial batch. */
   @ParameterizedTest
   @EnumSource(Durability.class)
-  void whatWasAcknowledgedIsThereAfterAKill(Durability durability) throws Exception {
+  void acknowledgedBatchesSurviveAProcessKill(Durability durability) throws Exception {
     int acknowledged = killAfter("mixed", durability, 300);
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir))) {
       List<Bytes> a = keys(engine, engine.table("a"));
@@ -43,7 +43,7 @@ class RocksCrashTest {
   }
 
   @Test
-  void withoutALogAllTablesComeBackAtOnePoint() throws Exception {
+  void allTablesRecoverToTheSamePointWithAnExternalLog() throws Exception {
     int flushed = killAfter("external", Durability.NONE, 3000);
     RocksOptions options = RocksOptions.builder(dir).externalLog(true).build();
     try (RocksEngine engine = RocksEngine.open(options)) {
@@ -54,7 +54,10 @@ class RocksCrashTest {
     }
   }
 
-  /** Starts the child, kills it when it has acknowledged {@code enough}, returns the last one. */
+  /**
+   * Kills the child once it has acknowledged write {@code enough}. Returns its last
+   * acknowledgement.
+   */
   private int killAfter(String mode, Durability durability, int enough) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -93,7 +96,7 @@ class RocksCrashTest {
     return utf8("%08d".formatted(i));
   }
 
-  /** The child. */
+  /** Writes until it is killed, and prints the number of each acknowledged write. */
   static final class Child {
     private Child() {}
 
@@ -126,7 +129,7 @@ class RocksCrashTest {
         if (external) {
           engine.sync();
         }
-        // The number alone, and nothing held back: only what was acknowledged is told.
+        // Prints a number only after its write was acknowledged.
         System.out.write((i + "\n").getBytes(StandardCharsets.US_ASCII));
         System.out.flush();
       }

@@ -26,21 +26,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bits turn over in a file: it is told, and never a wrong value returned. */
+/** Damaged files must be reported, and must never yield a wrong value. */
 class RocksDamageTest {
   private static final int ENTRIES = 500;
 
   @TempDir Path dir;
 
-  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final List<String> reported = new CopyOnWriteArrayList<>();
 
   @AfterEach
-  void nothingNativeIsLeft() {
+  void assertNoNativeObjectLeaks() {
     assertThat(NativeObjects.live()).isZero();
   }
 
   @Test
-  void damageInATableFileIsTold() throws IOException {
+  void readsAndVerifyReportAFlippedBitInAnSstFile() throws IOException {
     try (RocksEngine engine = open()) {
       fill(engine.table("t"), engine);
     }
@@ -50,7 +50,7 @@ class RocksDamageTest {
     try (RocksEngine engine = open()) {
       Table table = engine.table("t");
       assertDamaged(engine::verify);
-      assertThat(told).anyMatch(place -> place.contains(".sst"));
+      assertThat(reported).anyMatch(place -> place.contains(".sst"));
       assertDamaged(
           () -> {
             try (Cursor cursor = engine.scan(table, ScanRange.all())) {
@@ -73,16 +73,16 @@ class RocksDamageTest {
   }
 
   @Test
-  void damageToWhatWasSyncedOfTheLogIsTold() throws Exception {
+  void openReportsAFlippedBitInTheSyncedWriteAheadLog() throws Exception {
     killedWriter();
     Path log = only(".log");
     flip(log, Files.size(log) / 2);
     assertDamaged(this::open);
-    assertThat(told).isNotEmpty();
+    assertThat(reported).isNotEmpty();
   }
 
   @Test
-  void aTornEndOfTheLogIsCut() throws Exception {
+  void recoveryDiscardsATornWriteAheadLogTail() throws Exception {
     int acknowledged = killedWriter();
     Path log = only(".log");
     byte[] content = Files.readAllBytes(log);
@@ -97,7 +97,7 @@ class RocksDamageTest {
   }
 
   @Test
-  void aMissingTableFileIsDamage() throws IOException {
+  void openFailsAsDamagedWhenAnSstFileIsMissing() throws IOException {
     try (RocksEngine engine = open()) {
       fill(engine.table("t"), engine);
     }
@@ -106,7 +106,7 @@ class RocksDamageTest {
   }
 
   @Test
-  void damageInTheManifestIsTold() throws IOException {
+  void openFailsAsDamagedWhenTheManifestHasAFlippedBit() throws IOException {
     try (RocksEngine engine = open()) {
       fill(engine.table("t"), engine);
     }
@@ -126,13 +126,13 @@ class RocksDamageTest {
                 new StorageListener() {
                   @Override
                   public void damaged(String place) {
-                    told.add(place);
+                    reported.add(place);
                   }
                 })
             .build());
   }
 
-  /** Leaves a log behind, as only a process that was not closed does. Returns how many writes. */
+  /** Leaves a write-ahead log by halting a child JVM. Returns the number of synced writes. */
   private int killedWriter() throws Exception {
     Process child =
         new ProcessBuilder(
@@ -188,7 +188,7 @@ class RocksDamageTest {
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
   }
 
-  /** Writes and dies without closing. */
+  /** Writes and halts without closing the engine. */
   static final class Child {
     static final int DIED = 7;
 

@@ -20,7 +20,7 @@ class RocksDeletesTest {
   @TempDir Path dir;
 
   @Test
-  void aScanSoonNeedNotPassWhatWasDeleted() throws Exception {
+  void scansBecomeFastAgainAfterAMassDelete() throws Exception {
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
         WriteBatch batch = engine.newBatch()) {
       Table table = engine.table("t");

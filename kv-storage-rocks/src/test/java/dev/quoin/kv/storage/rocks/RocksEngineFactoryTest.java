@@ -30,7 +30,7 @@ class RocksEngineFactoryTest {
   @TempDir Path dir;
 
   @Test
-  void isFoundByName() {
+  void serviceLoaderAndGuiceFindTheRocksFactory() {
     assertThat(ServiceLoader.load(StorageEngineFactory.class))
         .anyMatch(factory -> factory.name().equals("rocks"));
     assertThat(
@@ -41,7 +41,7 @@ class RocksEngineFactoryTest {
   }
 
   @Test
-  void guiceOpensOneWhenItIsAskedFor() {
+  void guiceModuleOpensASingletonEngineLazily() {
     Injector injector =
         Guice.createInjector(
             Stage.PRODUCTION, new RocksStorageModule(RocksOptions.at(dir.resolve("store"))));
@@ -52,7 +52,7 @@ class RocksEngineFactoryTest {
   }
 
   @Test
-  void settingsAreHeeded() {
+  void factoryAppliesValidSettings() {
     Map<String, String> settings =
         Map.of(
             "compression", "none",
@@ -80,13 +80,13 @@ class RocksEngineFactoryTest {
     "block-bytes,   1,     expected: 1024 to 1048576",
     "block-bytes,   99999999999, expected: -2147483648 to 2147483647",
   })
-  void settingsThatMakeNoSenseAreRefused(String name, String value, String told) {
+  void invalidSettingIsRejectedBeforeAnyFileIsCreated(String name, String value, String message) {
     assertThatThrownBy(() -> open(Map.of(name, value)).close())
         .isInstanceOfSatisfying(
             KvException.class,
             e -> {
               assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-              assertThat(e).hasMessageContaining(told);
+              assertThat(e).hasMessageContaining(message);
             });
     assertThat(dir).isEmptyDirectory();
   }

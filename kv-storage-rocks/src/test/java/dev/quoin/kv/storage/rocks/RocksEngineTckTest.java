@@ -5,7 +5,6 @@ import dev.quoin.kv.tck.StorageEngineTck;
 import java.util.List;
 import java.util.Map;
 
-/** The storage contract, as the conformance kit has it. */
 class RocksEngineTckTest extends StorageEngineTck {
   @Override
   protected StorageEngineFactory factory() {

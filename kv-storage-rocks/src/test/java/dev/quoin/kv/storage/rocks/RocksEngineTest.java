@@ -33,17 +33,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is particular to RocksDB; the contract itself is tested by the conformance kit. */
+/** Tests behavior that is specific to RocksDB. The conformance kit covers the storage contract. */
 class RocksEngineTest {
   @TempDir Path dir;
 
   @AfterEach
-  void nothingNativeIsLeft() {
+  void assertNoNativeObjectLeaks() {
     assertThat(NativeObjects.live()).isZero();
   }
 
   @Test
-  void whatUsersLeaveOpenIsFreedWithTheEngine() {
+  void closeFreesOpenCursorsSnapshotsAndBatches() {
     RocksEngine engine = open();
     Table table = engine.table("t");
     engine.put(table, utf8("k"), utf8("v"), Durability.BUFFERED);
@@ -76,7 +76,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void aTableIsDroppedUnderOpenCursorsAndBatches() {
+  void dropTableInvalidatesItsOpenCursorsAndBatches() {
     try (RocksEngine engine = open();
         WriteBatch batch = engine.newBatch()) {
       Table gone = engine.table("gone");
@@ -93,15 +93,15 @@ class RocksEngineTest {
       assertCode(() -> engine.write(batch, Durability.BUFFERED), ErrorCode.NOT_FOUND);
       assertCode(() -> engine.dropTable(gone), ErrorCode.NOT_FOUND);
       cursor.close();
-      Table anew = engine.table("gone");
-      assertThat(engine.get(anew, utf8("k"))).isNull();
+      Table recreated = engine.table("gone");
+      assertThat(engine.get(recreated, utf8("k"))).isNull();
       assertThat(engine.get(kept, utf8("k"))).isEqualTo(utf8("v"));
       assertThat(engine.tableNames()).containsExactly("gone", "kept");
     }
   }
 
   @Test
-  void aTableMayBeNamedAsTheOneRocksDbAlwaysHas() {
+  void tableNamedDefaultCanBeCreatedAndDropped() {
     try (RocksEngine engine = open()) {
       assertThat(engine.tableNames()).isEmpty();
       engine.put(engine.table("default"), utf8("k"), utf8("v"), Durability.SYNC);
@@ -114,7 +114,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void largeValuesAndBatchesComeBack() {
+  void largeValuesAndBatchesRoundTrip() {
     Random random = new Random(1);
     Bytes value = random(random, (16 << 20) + 64);
     try (RocksEngine engine = open();
@@ -139,12 +139,12 @@ class RocksEngineTest {
   }
 
   @Test
-  void limitsAreToldBeforeAnythingIsChanged() {
+  void oversizedOrInvalidArgumentsAreRejectedWithoutEffect() {
     try (RocksEngine engine = open();
         WriteBatch batch = engine.newBatch()) {
       Table table = engine.table("t");
-      int most = engine.limits().valueBytes();
-      Bytes longest = UnsafeBytes.wrap(new byte[most]);
+      int maxValueBytes = engine.limits().valueBytes();
+      Bytes longest = UnsafeBytes.wrap(new byte[maxValueBytes]);
       assertCode(
           () -> engine.put(table, utf8("k"), utf8("h"), longest, Durability.BUFFERED),
           ErrorCode.TOO_LARGE);
@@ -162,7 +162,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void cursorsKeepToTheirBoundsInBothDirections() {
+  void cursorsRespectRangeBoundsInBothDirections() {
     try (RocksEngine engine = open()) {
       Table table = engine.table("t");
       Bytes wide = UnsafeBytes.wrap(new byte[700]);
@@ -185,11 +185,11 @@ class RocksEngineTest {
   }
 
   @Test
-  void aFirstOpeningThatWasCutOffIsDoneAnew() throws IOException {
+  void openRecreatesAStoreWhoseCreationWasInterrupted() throws IOException {
     RocksEngine engine = open();
     engine.put(engine.table("t"), utf8("k"), utf8("v"), Durability.SYNC);
     engine.close();
-    // As a crash before the mark leaves it.
+    // Simulates a crash before the engine marker was written.
     Files.delete(dir.resolve(EngineDirectory.MARK));
     Files.createFile(dir.resolve("QUOIN.making"));
     assertThat(Platform.system().files().list(dir)).noneMatch(Files::isDirectory);
@@ -199,14 +199,14 @@ class RocksEngineTest {
   }
 
   @Test
-  void aMissingDatabaseIsNotMadeAnew() throws IOException {
+  void openFailsInsteadOfRecreatingAMissingDatabase() throws IOException {
     open().close();
     Files.delete(dir.resolve("CURRENT"));
     assertCode(this::open, ErrorCode.DAMAGED);
   }
 
   @Test
-  void aCheckpointIsAnEngineOfItsOwn() throws Exception {
+  void checkpointTakenDuringWritesOpensAsAConsistentStore() throws Exception {
     Path target = dir.resolveSibling(dir.getFileName() + "-checkpoint");
     try (RocksEngine engine = open()) {
       Table a = engine.table("a");
@@ -244,7 +244,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void compactionDropsGarbageAndFiguresSaySo() {
+  void statisticsShowThatCompactRemovedOverwrittenValues() {
     try (RocksEngine engine = open()) {
       Table table = engine.table("t");
       Random random = new Random(2);
@@ -266,7 +266,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void twoEnginesShareTheirMemory() throws Exception {
+  void enginesThatShareAMemoryBudgetFlushWhenItIsExceeded() throws Exception {
     Path other = Files.createTempDirectory(dir.getParent(), "other");
     try (RocksResources resources = new RocksResources(8 << 20, 8 << 20);
         RocksEngine one = RocksEngine.open(RocksOptions.builder(dir).resources(resources).build());
@@ -288,7 +288,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void withoutCompressionAndFilter() {
+  void storeWrittenWithoutCompressionOrBloomFilterOpensWithDefaults() {
     RocksOptions plain =
         RocksOptions.builder(dir)
             .compression(RocksOptions.Compression.NONE)
@@ -306,7 +306,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void withAnExternalLogOnlyWhatCanBePromisedIsTaken() {
+  void externalLogModeAcceptsOnlyDurabilityNone() {
     try (RocksEngine engine =
         RocksEngine.open(RocksOptions.builder(dir).externalLog(true).build())) {
       assertThat(engine.capabilities()).contains(Capability.EXTERNAL_LOG);
@@ -324,7 +324,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void manyShortOpeningsLeaveFewFiles() {
+  void manyOpenWriteCloseCyclesLeaveFewSstFiles() {
     for (int i = 0; i < 20; i++) {
       try (RocksEngine engine = open()) {
         engine.put(engine.table("t"), utf8("%02d".formatted(i)), utf8("v"), Durability.BUFFERED);
@@ -337,7 +337,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void theDirectoryIsHeldAgainstOthers() {
+  void secondOpenOfTheSameDirectoryFailsWithInUse() {
     try (RocksEngine engine = open()) {
       assertCode(this::open, ErrorCode.IN_USE);
       assertThat(EngineDirectory.engineAt(Platform.system().files(), dir)).isEqualTo("rocks");

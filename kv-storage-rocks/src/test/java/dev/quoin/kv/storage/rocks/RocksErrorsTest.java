@@ -13,12 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Status;
 
-/** Errors are told by what is the case, not by their words, which are in the user's language. */
+/**
+ * Errors are classified by status and file state, because the message text depends on the locale.
+ */
 class RocksErrorsTest {
   @TempDir Path dir;
 
   @Test
-  void aStoreIsInUseOnlyIfSomebodyHoldsItsLock() throws Exception {
+  void openFailsWithInUseOnlyWhenTheLockIsHeld() throws Exception {
     open().close();
     try (RocksDB held = RocksDB.open(dir.toString())) {
       assertRefused(ErrorCode.IN_USE);
@@ -29,14 +31,14 @@ class RocksErrorsTest {
   }
 
   @Test
-  void whatIsMissingIsDamage() throws Exception {
+  void openFailsAsDamagedWhenTheCurrentFileIsMissing() throws Exception {
     open().close();
     Files.delete(dir.resolve("CURRENT"));
     assertRefused(ErrorCode.DAMAGED);
   }
 
   @Test
-  void eachStatusHasACode() {
+  void rocksDbStatusesMapToErrorCodes() {
     Map<Status.Code, ErrorCode> codes =
         Map.of(
             Status.Code.Corruption, ErrorCode.DAMAGED,

@@ -52,7 +52,7 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void losingTheOnlyLogIsDamage(boolean afterFlush) throws IOException {
+  void openFailsAsDamagedWhenTheOnlyWriteAheadLogIsMissing(boolean afterFlush) throws IOException {
     if (afterFlush) {
       startNewLog();
     }
@@ -62,14 +62,14 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void losingOneOfThreeLogsIsDamage(int index) throws IOException {
+  void openFailsAsDamagedWhenOneOfThreeWriteAheadLogsIsMissing(int index) throws IOException {
     fillThreeLogs();
     Files.delete(copyStore().get(index));
     assertDamagedAndUnchanged();
   }
 
   @Test
-  void aManifestThatLostAFlushIsDamage() throws IOException {
+  void openFailsAsDamagedWhenTheManifestLacksTheLastFlush() throws IOException {
     Path manifest = Manifest.current(FILES, running);
     int beforeFlush = (int) Files.size(manifest);
     engine.close();
@@ -86,7 +86,7 @@ class RocksLostLogTest {
   }
 
   @Test
-  void aCrashBetweenRecoveryAndTheMarkerUpdateIsNotDamage() throws IOException {
+  void openSucceedsAfterACrashBetweenRecoveryAndTheSyncMarkerUpdate() throws IOException {
     put("dropped", "key", 1);
     engine.dropTable(engine.table("dropped"));
     copyStore();
@@ -112,7 +112,7 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void emptyingOneOfThreeLogsIsDamage(int index) throws IOException {
+  void openFailsAsDamagedWhenOneOfThreeWriteAheadLogsIsEmptied(int index) throws IOException {
     startNewLog();
     fillThreeLogs();
     Files.write(copyStore().get(index), new byte[0]);

@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.PowerLossTck;
 import java.util.Map;
 
-/** With small buffers, so that logs are switched and tables flushed all the time. */
+/** Uses small write buffers, so that RocksDB switches logs and flushes tables often. */
 class RocksPowerLossTest extends PowerLossTck {
   @Override
   protected StorageEngineFactory factory() {

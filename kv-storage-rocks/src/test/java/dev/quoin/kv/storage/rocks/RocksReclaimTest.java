@@ -80,7 +80,7 @@ class RocksReclaimTest {
   }
 
   @Test
-  void compactFailsWithoutSpaceForOneStep() {
+  void compactFailsWhileTheDiskHasTooLittleFreeSpace() {
     diskBytes = engine.statistics().diskBytes() + (2 << 20);
     assertThatThrownBy(engine::compact)
         .isInstanceOfSatisfying(
@@ -90,7 +90,7 @@ class RocksReclaimTest {
   }
 
   @Test
-  void filesGrowWhenTheDiskDoes() {
+  void compactWritesLargerSstFilesAfterTheDiskGrows() {
     assertThat(engine.statistics().details().get("sst_files")).isGreaterThan(10);
     diskBytes = 1L << 40;
     assertThat(tryWrite()).isTrue();

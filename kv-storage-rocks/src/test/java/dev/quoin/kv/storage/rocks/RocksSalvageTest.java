@@ -68,7 +68,7 @@ class RocksSalvageTest {
   }
 
   @AfterEach
-  void noNativeObjectLeaks() {
+  void assertNoNativeObjectLeaks() {
     assertThat(NativeObjects.live()).isZero();
   }
 
@@ -79,7 +79,7 @@ class RocksSalvageTest {
   }
 
   @Test
-  void aDamagedBlockLosesOnlyItsEntries() throws IOException {
+  void salvageLosesOnlyTheEntriesOfDamagedSstBlocks() throws IOException {
     flip(newest(".sst"), 10);
     flip(newest(".sst"), 50_000);
     Map<Bytes, Bytes> saved = salvage();
@@ -88,13 +88,13 @@ class RocksSalvageTest {
   }
 
   @Test
-  void aMissingFileLeavesTheOthersReadable() throws IOException {
+  void salvageReadsTheOtherSstFilesWhenOneIsMissing() throws IOException {
     Files.delete(newest(".sst"));
     assertRevertedKeysAreNamed(salvage());
   }
 
   @Test
-  void aDamagedLogRecordLosesOnlyItsBatch() throws IOException {
+  void salvageLosesOnlyTheBatchOfADamagedLogRecord() throws IOException {
     Path log = newest(".log");
     for (long at : new long[] {5, 8, 32_770, Files.size(log) - 1}) {
       flip(log, at);
@@ -106,7 +106,7 @@ class RocksSalvageTest {
   }
 
   @Test
-  void aDamagedByteInTheManifestOrItsPointerLosesNothing() throws IOException {
+  void salvageLosesNothingToADamagedByteInManifestOrCurrentFile() throws IOException {
     for (Path file : List.of(newest("MANIFEST"), newest("CURRENT"))) {
       for (long at : new long[] {0, 5, 6, Files.size(file) - 3}) {
         flip(file, at);

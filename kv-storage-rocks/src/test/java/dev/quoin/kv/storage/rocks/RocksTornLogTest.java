@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a running store whose log lacks something, as after a loss of power or by damage. */
+/** Opens copies of a running store whose write-ahead log is torn or damaged. */
 class RocksTornLogTest {
   private static final int SYNCED = 20;
   private static final int ALL = 2000;
@@ -66,17 +66,17 @@ class RocksTornLogTest {
   }
 
   @Test
-  void zerosBehindWhatWasSyncedEndTheLog() throws IOException {
+  void recoveryStopsAtZerosInTheUnsyncedPartOfTheLog() throws IOException {
     long length = Files.size(log(running()));
     for (long at = syncedBytes; at < length; at += 3 * 4096 + 1111) {
       Path copy = copy();
       overwrite(log(copy), at, new byte[4096]);
-      assertThat(found(copy)).as("zeros at %d", at).isBetween(SYNCED, ALL - 1);
+      assertThat(recoveredWrites(copy)).as("zeros at %d", at).isBetween(SYNCED, ALL - 1);
     }
   }
 
   @Test
-  void whatWasSyncedAndIsDamagedIsTold() throws IOException {
+  void openFailsAsDamagedWhenTheSyncedPartOfTheLogIsOverwritten() throws IOException {
     byte[] other = "not what was written".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     for (byte[] damage : List.of(new byte[20], other)) {
       for (long at : new long[] {0, 7, 100, syncedBytes / 2, syncedBytes - damage.length}) {
@@ -89,7 +89,7 @@ class RocksTornLogTest {
   }
 
   @Test
-  void aLogThatWasCutBelowWhatWasSyncedIsTold() throws IOException {
+  void openFailsAsDamagedWhenTheSyncedPartOfTheLogIsTruncated() throws IOException {
     for (long length : new long[] {0, 100, syncedBytes - 1}) {
       Path copy = copy();
       try (FileChannel log = FileChannel.open(log(copy), StandardOpenOption.WRITE)) {
@@ -100,22 +100,22 @@ class RocksTornLogTest {
   }
 
   @Test
-  void aStoreThatNeverSaidWhatWasSyncedOpensUpToTheGap() throws IOException {
+  void storeWithoutASyncMarkerRecoversUpToTheFirstGapInTheLog() throws IOException {
     Path copy = copy();
     Files.delete(copy.resolve("quoin.synced"));
     overwrite(log(copy), 40_000, new byte[4096]);
-    assertThat(found(copy)).isBetween(SYNCED, ALL - 1);
-    assertThat(found(copy)).isBetween(SYNCED, ALL - 1);
+    assertThat(recoveredWrites(copy)).isBetween(SYNCED, ALL - 1);
+    assertThat(recoveredWrites(copy)).isBetween(SYNCED, ALL - 1);
   }
 
   @Test
-  void aReadOnlyOpenSeesWhatRecoveryKeepsAndChangesNoFile() throws IOException {
+  void readOnlyOpenSeesTheSameEntriesAsRecoveryAndChangesNoFile() throws IOException {
     for (long at : new long[] {syncedBytes, 32_768, 40_000}) {
       Path copy = copy();
       overwrite(log(copy), at, new byte[4096]);
       Map<Path, Bytes> before = contents(copy);
       RocksOptions readOnly = RocksOptions.builder(copy).readOnly(true).build();
-      int seen = found(readOnly);
+      int seen = recoveredWrites(readOnly);
       try (RocksEngine engine = RocksEngine.open(readOnly);
           Snapshot snapshot = engine.snapshot()) {
         Table table = engine.table("t");
@@ -134,12 +134,12 @@ class RocksTornLogTest {
         }
       }
       assertThat(contents(copy)).isEqualTo(before);
-      assertThat(found(copy)).isEqualTo(seen);
+      assertThat(recoveredWrites(copy)).isEqualTo(seen);
     }
   }
 
   @Test
-  void theLastFourCutTailsAreKeptAndAllAreReported() throws IOException {
+  void recoveryReportsEveryTruncatedLogTailAndSavesTheLastFour() throws IOException {
     Path copy = copy();
     List<Long> cuts = new ArrayList<>();
     StorageListener listener =
@@ -151,7 +151,8 @@ class RocksTornLogTest {
         };
     for (int i = 0; i < 6; i++) {
       Files.writeString(log(copy), "tail " + i, StandardOpenOption.APPEND);
-      assertThat(found(RocksOptions.builder(copy).listener(listener).build())).isEqualTo(ALL);
+      assertThat(recoveredWrites(RocksOptions.builder(copy).listener(listener).build()))
+          .isEqualTo(ALL);
     }
     Map<Path, Bytes> kept = contents(copy);
     kept.keySet().removeIf(file -> !file.toString().contains("quoin.cut-"));
@@ -173,12 +174,12 @@ class RocksTornLogTest {
     return dir.resolve("running");
   }
 
-  /** Opens a store, and returns how many writes it holds: the first ones, without a gap. */
-  private static int found(Path directory) {
-    return found(RocksOptions.at(directory));
+  /** Opens a store, asserts that it holds a prefix of the writes, and returns the prefix length. */
+  private static int recoveredWrites(Path directory) {
+    return recoveredWrites(RocksOptions.at(directory));
   }
 
-  private static int found(RocksOptions options) {
+  private static int recoveredWrites(RocksOptions options) {
     try (RocksEngine engine = RocksEngine.open(options);
         Cursor cursor = engine.scan(engine.table("t"), ScanRange.all())) {
       int count = 0;

@@ -21,21 +21,18 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The operating system refuses a write: in a child whose files may not grow beyond a limit, as
- * {@code prlimit} sets it.
- */
+/** Makes a write fail in a child JVM by limiting its file size with {@code prlimit}. */
 class RocksWriteFailureTest {
   private static final Bytes VALUE = value();
 
   @TempDir Path dir;
 
   @Test
-  void aRefusedWriteIsInDoubtAndTheLast() throws Exception {
-    assumeTrue(Files.isExecutable(Child.LIMITER), "no prlimit to set a limit with");
+  void failedWriteIsInDoubtAndRejectsLaterWritesUntilReopen() throws Exception {
+    assumeTrue(Files.isExecutable(Child.PRLIMIT), "no prlimit to set a limit with");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // What measures this process is to measure that one as well.
+    // Passes the coverage agent to the child.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("-javaagent:"))
         .forEach(command::add);
@@ -47,9 +44,9 @@ class RocksWriteFailureTest {
 
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir.resolve("data")))) {
       Table table = engine.table("t");
-      int known = Integer.parseInt(Files.readString(dir.resolve("data.known")));
-      assertThat(known).isPositive();
-      for (int i = 0; i < known; i++) {
+      int acknowledged = Integer.parseInt(Files.readString(dir.resolve("data.acknowledged")));
+      assertThat(acknowledged).isPositive();
+      for (int i = 0; i < acknowledged; i++) {
         assertThat(engine.get(table, utf8("" + i))).isEqualTo(VALUE);
       }
       engine.put(table, utf8("again"), VALUE, Durability.SYNC);
@@ -62,9 +59,9 @@ class RocksWriteFailureTest {
     return UnsafeBytes.wrap(value);
   }
 
-  /** Writes until it is refused, and then expects to be refused for good. */
+  /** Writes until a write fails, and then expects every later write to fail. */
   static final class Child {
-    static final Path LIMITER = Path.of("/usr/bin/prlimit");
+    static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
 
     private Child() {}
 
@@ -74,31 +71,32 @@ class RocksWriteFailureTest {
       Table table = engine.table("t");
       String self = Long.toString(ProcessHandle.current().pid());
       Process limiter =
-          new ProcessBuilder(LIMITER.toString(), "--pid", self, "--fsize=4000000").start();
-      expect(limiter.waitFor() == 0, () -> "a limit can be set");
-      int known = 0;
+          new ProcessBuilder(PRLIMIT.toString(), "--pid", self, "--fsize=4000000").start();
+      expect(limiter.waitFor() == 0, () -> "prlimit succeeds");
+      int acknowledged = 0;
       KvException first = null;
       while (first == null) {
         try {
-          engine.put(table, utf8("" + known), VALUE, Durability.BUFFERED);
-          known++;
+          engine.put(table, utf8("" + acknowledged), VALUE, Durability.BUFFERED);
+          acknowledged++;
         } catch (KvException e) {
           first = e;
         }
       }
       expect(first.outcome() == Outcome.IN_DOUBT, () -> "in doubt");
       expect(first.code() == ErrorCode.IO_ERROR, () -> "an I/O error");
-      Files.writeString(data.resolveSibling(data.getFileName() + ".known"), "" + known);
-      refused(() -> engine.put(table, utf8("more"), VALUE, Durability.BUFFERED));
-      refused(() -> engine.delete(table, utf8("0"), Durability.SYNC));
-      refused(engine::sync);
-      refused(() -> engine.table("another"));
-      expect(VALUE.equals(engine.get(table, utf8("0"))), () -> "reads go on");
+      Files.writeString(
+          data.resolveSibling(data.getFileName() + ".acknowledged"), "" + acknowledged);
+      expectRejected(() -> engine.put(table, utf8("more"), VALUE, Durability.BUFFERED));
+      expectRejected(() -> engine.delete(table, utf8("0"), Durability.SYNC));
+      expectRejected(engine::sync);
+      expectRejected(() -> engine.table("another"));
+      expect(VALUE.equals(engine.get(table, utf8("0"))), () -> "reads still succeed");
       engine.close();
-      expect(NativeObjects.live() == 0, () -> "nothing native left");
+      expect(NativeObjects.live() == 0, () -> "no native object leaks");
     }
 
-    private static void refused(Runnable call) {
+    private static void expectRejected(Runnable call) {
       try {
         call.run();
       } catch (KvException e) {
@@ -107,12 +105,12 @@ class RocksWriteFailureTest {
             () -> "IO_ERROR, NOT_APPLIED; found: " + e.code() + " " + e.outcome());
         return;
       }
-      throw new AssertionError("expected: no write is taken after one that failed");
+      throw new AssertionError("a write succeeded after an earlier one failed");
     }
 
-    private static void expect(boolean holds, Supplier<String> what) {
+    private static void expect(boolean holds, Supplier<String> description) {
       if (!holds) {
-        throw new AssertionError("expected: " + what.get());
+        throw new AssertionError("expected: " + description.get());
       }
     }
   }

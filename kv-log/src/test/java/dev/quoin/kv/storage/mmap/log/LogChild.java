@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The process of {@link LogKillTest}: appends numbers, and prints each that it has. */
+/** The child process of {@link LogKillTest}. It appends numbers and prints each one afterwards. */
 final class LogChild {
   static final int HALTED = 77;
 
@@ -71,7 +71,7 @@ final class LogChild {
   static long numberOf(Bytes record) {
     long number = record.asByteBuffer().getLong();
     if (!record.equals(Bytes.copyOf(recordOf(number)))) {
-      throw new AssertionError("not what was appended: " + record);
+      throw new AssertionError("corrupt record: " + record);
     }
     return number;
   }

@@ -22,16 +22,16 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every truncation, and every single turned bit, of each file of a small log. */
+/** Truncates each file of a small log at many lengths, and flips its bits one at a time. */
 class LogDamageTest {
-  private static final Path PLACE = Path.of("/disk/log");
+  private static final Path DIRECTORY = Path.of("/disk/log");
 
   private final List<Bytes> records = new ArrayList<>();
   private int synced;
 
   private static PhysicalLog open(CrashableFiles disk) {
     return MmapLog.open(
-        MmapLogOptions.at(PLACE)
+        MmapLogOptions.at(DIRECTORY)
             .withPlatform(Platform.system().withFiles(disk).withScheduler(new NoBackground()))
             .withFileBytes(MmapLogOptions.LEAST_FILE_BYTES));
   }
@@ -48,7 +48,8 @@ class LogDamageTest {
   }
 
   /**
-   * Three files, one of them recycled, a reopening, a synced part and, if killed, one that is not.
+   * Returns the files of a reopened log with three files, one of them recycled. Unless {@code
+   * clean}, the log is killed with an unsynced tail.
    */
   private Map<Path, byte[]> smallLog(boolean clean) throws IOException {
     CrashableFiles disk = new CrashableFiles();
@@ -74,7 +75,7 @@ class LogDamageTest {
     }
     CrashableFiles left = disk.afterKill();
     Map<Path, byte[]> contents = new LinkedHashMap<>();
-    for (Path file : left.list(PLACE)) {
+    for (Path file : left.list(DIRECTORY)) {
       contents.put(file, left.readAll(file));
     }
     return contents;
@@ -93,61 +94,64 @@ class LogDamageTest {
   private static CrashableFiles diskOf(Map<Path, byte[]> contents, Path file, byte[] changed)
       throws IOException {
     CrashableFiles disk = new CrashableFiles();
-    disk.createDirectories(PLACE);
+    disk.createDirectories(DIRECTORY);
     for (Map.Entry<Path, byte[]> entry : contents.entrySet()) {
-      try (StorageFile made = disk.open(entry.getKey(), OpenMode.CREATE)) {
-        made.write(ByteBuffer.wrap(entry.getKey().equals(file) ? changed : entry.getValue()), 0);
+      try (StorageFile created = disk.open(entry.getKey(), OpenMode.CREATE)) {
+        created.write(ByteBuffer.wrap(entry.getKey().equals(file) ? changed : entry.getValue()), 0);
       }
     }
     return disk;
   }
 
-  /** The data, a clean cut above what was synced, or DAMAGED with the name of a file. */
-  private boolean openChecked(CrashableFiles disk, String what) {
+  /**
+   * Returns true if the log opens with at least its synced records, and false if it fails with
+   * DAMAGED and names a file. Anything else fails the test.
+   */
+  private boolean openChecked(CrashableFiles disk, String label) {
     try (PhysicalLog log = open(disk)) {
       List<Bytes> found = all(log);
-      assertThat(found.size()).as(what).isBetween(synced, records.size());
-      assertThat(found).as(what).isEqualTo(records.subList(0, found.size()));
+      assertThat(found.size()).as(label).isBetween(synced, records.size());
+      assertThat(found).as(label).isEqualTo(records.subList(0, found.size()));
       log.append(record(50).asByteBuffer());
-      assertThat(all(log)).as(what).hasSize(found.size() + 1);
+      assertThat(all(log)).as(label).hasSize(found.size() + 1);
       return true;
     } catch (KvException e) {
-      assertThat(e.code()).as("%s: %s", what, e).isEqualTo(ErrorCode.DAMAGED);
-      assertThat(e.getMessage()).as(what).contains(PLACE.toString());
+      assertThat(e.code()).as("%s: %s", label, e).isEqualTo(ErrorCode.DAMAGED);
+      assertThat(e.getMessage()).as(label).contains(DIRECTORY.toString());
       return false;
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void noTruncationGivesAWrongRecord(boolean clean) throws IOException {
+  void truncatedLogFileNeverYieldsAWrongRecord(boolean clean) throws IOException {
     Map<Path, byte[]> contents = smallLog(clean);
-    int told = 0;
+    int reported = 0;
     for (Path file : contents.keySet()) {
       byte[] whole = contents.get(file);
       for (int length = 0; length < whole.length; length += length < 128 ? 1 : 8) {
         CrashableFiles disk = diskOf(contents, file, Arrays.copyOf(whole, length));
-        told += openChecked(disk, file + " cut to " + length) ? 0 : 1;
+        reported += openChecked(disk, file + " cut to " + length) ? 0 : 1;
       }
     }
-    assertThat(told).as("truncations told as damage").isGreaterThan(1000);
+    assertThat(reported).as("truncations reported as damage").isGreaterThan(1000);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void noTurnedBitGivesAWrongRecord(boolean clean) throws IOException {
+  void flippedBitInALogFileNeverYieldsAWrongRecord(boolean clean) throws IOException {
     Map<Path, byte[]> contents = smallLog(clean);
-    int told = 0;
+    int reported = 0;
     for (Path file : contents.keySet()) {
       byte[] whole = contents.get(file);
-      // Every bit where there is structure, one bit of each byte in long runs of payload.
+      // Flips every bit of the headers, but only a sample in long runs of payload.
       for (int bit = 0; bit < 8 * whole.length; bit += step(whole, bit)) {
-        byte[] turned = whole.clone();
-        turned[bit / 8] ^= (byte) (1 << bit % 8);
-        told += openChecked(diskOf(contents, file, turned), file + " bit " + bit) ? 0 : 1;
+        byte[] flipped = whole.clone();
+        flipped[bit / 8] ^= (byte) (1 << bit % 8);
+        reported += openChecked(diskOf(contents, file, flipped), file + " bit " + bit) ? 0 : 1;
       }
     }
-    assertThat(told).as("bits told as damage").isGreaterThan(500);
+    assertThat(reported).as("bits reported as damage").isGreaterThan(500);
   }
 
   private static int step(byte[] content, int bit) {

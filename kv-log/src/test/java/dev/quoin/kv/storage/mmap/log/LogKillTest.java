@@ -14,17 +14,17 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another process appends and is killed; everything it had acknowledged is there. */
+/** Kills a child process while it appends, and checks the log that remains. */
 class LogKillTest {
   private static final int KILLS = Seeds.rounds("quoin.log.kills", 12);
 
   @TempDir Path scratch;
 
   @Test
-  void whatAKilledProcessAcknowledgedIsThere() throws Exception {
+  void acknowledgedAppendsSurviveAProcessKill() throws Exception {
     Long given = Long.getLong("quoin.tck.seed");
     long seed = given != null ? given : System.nanoTime();
-    System.out.println("whatAKilledProcessAcknowledgedIsThere: -Dquoin.tck.seed=" + seed);
+    System.out.println("acknowledgedAppendsSurviveAProcessKill: -Dquoin.tck.seed=" + seed);
     Random random = new Random(seed);
     long acknowledged = -1;
     for (int round = 0; round < KILLS; round++) {
@@ -38,7 +38,7 @@ class LogKillTest {
     assertThat(acknowledged).isPositive();
   }
 
-  /** Returns the last number that the child said to have appended. */
+  /** Returns the last number that the child acknowledged. */
   private long runAndKill(int linesBeforeKill, long haltAt)
       throws IOException, InterruptedException {
     Process child =
@@ -72,14 +72,14 @@ class LogKillTest {
     return last;
   }
 
-  /** Reads all, checks that no number is missing, and returns the last. */
-  private long check(String what) {
+  /** Reads the whole log, checks that no number is missing, and returns the last one. */
+  private long check(String label) {
     try (PhysicalLog log = LogChild.open(scratch.resolve("log"), LogChild.files());
         LogCursor cursor = log.cursor(0)) {
       long last = -1;
       while (cursor.next()) {
         long number = LogChild.numberOf(cursor.record());
-        assertThat(number).as(what).isEqualTo(last < 0 ? number : last + 1);
+        assertThat(number).as(label).isEqualTo(last < 0 ? number : last + 1);
         last = number;
       }
       return last;

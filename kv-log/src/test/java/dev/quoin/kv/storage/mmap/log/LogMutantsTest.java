@@ -12,19 +12,17 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/**
- * The kit catches every log that is broken on purpose, and the same test passes one that is not.
- */
+/** Checks that the conformance kit detects each deliberately broken log. */
 @Tag("campaign")
 class LogMutantsTest {
   @ParameterizedTest
   @EnumSource(LogMutation.class)
-  void theKitCatches(LogMutation mutation) {
-    TestExecutionSummary sound = run(null, mutation);
-    assertThat(sound.getFailures().stream().map(TestExecutionSummary.Failure::getException))
+  void kitTestFailsOnTheMutatedLogAndPassesOnTheRealOne(LogMutation mutation) {
+    TestExecutionSummary unmutated = run(null, mutation);
+    assertThat(unmutated.getFailures().stream().map(TestExecutionSummary.Failure::getException))
         .as("%s: not mutated", mutation.caughtBy)
         .isEmpty();
-    assertThat(sound.getTestsSucceededCount()).as("%s: not mutated", mutation.caughtBy).isOne();
+    assertThat(unmutated.getTestsSucceededCount()).as("%s: not mutated", mutation.caughtBy).isOne();
     TestExecutionSummary mutated = run(mutation, mutation);
     assertThat(mutated.getTestsFailedCount()).as("%s: %s", mutation, mutation.caughtBy).isOne();
     assertThat(mutated.getFailures().get(0).getException())

@@ -1,41 +1,41 @@
 package dev.quoin.kv.storage.mmap.log;
 
-/** A way to break a log, and the test of the kit that must notice. */
+/** A deliberate bug in a log, and the kit test that must detect it. */
 enum LogMutation {
   /** No fsync ever reaches the device. */
   SKIPS_THE_SYNC("Crashes", "powerLossLeavesAPrefixWithAllSyncedRecords"),
-  /** Names of files are never made durable. */
+  /** Directory entries are never synced. */
   SKIPS_THE_SYNC_OF_DIRECTORIES("Crashes", "syncedRecordsSurvivePowerLossAtAnyMoment"),
-  /** Says that all is durable that was appended. */
+  /** Reports every appended record as durable. */
   CLAIMS_TOO_MUCH_DURABILITY("Records", "syncedPositionDoesNotAdvanceWithoutAFileSync"),
-  /** Every caller syncs for itself. */
+  /** Concurrent callers do not share a sync. */
   SHARES_NO_SYNC("Threads", "concurrentCallersShareASync"),
-  /** Takes damage for a torn tail. */
+  /** Treats damage to synced records as a torn tail. */
   CUTS_BELOW_THE_WATERMARK("Crashes", "damageToSyncedRecordsIsReportedAndNeverTruncated"),
-  /** Forgets at a clean close that all was durable. */
+  /** Does not record at a clean close that all records are durable. */
   FORGETS_THE_WATERMARK_AT_CLOSE("Crashes", "aDamagedTailIsReportedAfterACleanClose"),
-  /** Shows another record in the place of a dropped one. */
+  /** Returns another record when a dropped one is read. */
   RETURNS_STALE_RECORDS("Histories", "aRecycledFileExposesNoOldRecords"),
-  /** The last record is gone after a reopening. */
+  /** Loses the last record on reopening. */
   LOSES_THE_LAST_RECORD("Histories", "allRecordsSurviveAReopen"),
-  /** Counts positions from the first record it has. */
+  /** Numbers positions from the first retained record. */
   REUSES_POSITIONS("Histories", "positionsIncreaseAcrossReopens"),
-  /** Appends every second record before the one that came first. */
+  /** Swaps each pair of appended records. */
   CHANGES_THE_ORDER("Records", "aCursorReturnsRecordsInOrderFromItsStartPosition"),
-  /** Drops files of which only the first part was to be dropped. */
+  /** Drops a file that still holds records to keep. */
   DROPS_TOO_MUCH("Histories", "dropBeforeKeepsRecordsAtOrAfterThePosition"),
   /** Drops nothing. */
   KEEPS_EVERYTHING("Histories", "droppedSpaceIsReused"),
-  /** Lets anybody in. */
+  /** Does not lock its directory. */
   TAKES_NO_LOCK("Records", "aDirectoryCannotBeOpenedTwice"),
-  /** Says nothing of a failed sync. */
+  /** Does not report a failed sync. */
   SWALLOWS_FAILED_SYNCS("Crashes", "afterAFailedSyncNothingIsAppendedOrSynced"),
-  /** Goes on after a failed append. */
-  GOES_ON_AFTER_A_FAILED_APPEND("Crashes", "afterAFailedAppendNothingIsAppendedOrSynced"),
-  /** Answers after it was closed. */
+  /** Accepts appends after a failed one. */
+  CONTINUES_AFTER_A_FAILED_APPEND("Crashes", "afterAFailedAppendNothingIsAppendedOrSynced"),
+  /** Serves a call after it was closed. */
   ANSWERS_AFTER_CLOSE("Records", "everythingIsRefusedAfterClose"),
-  /** Leaves the buffer where it was. */
-  LEAVES_THE_BUFFER("Records", "appendConsumesTheRemainingBytesOfTheBuffer");
+  /** Does not advance the position of the appended buffer. */
+  DOES_NOT_CONSUME_THE_BUFFER("Records", "appendConsumesTheRemainingBytesOfTheBuffer");
 
   final String suite;
   final String caughtBy;

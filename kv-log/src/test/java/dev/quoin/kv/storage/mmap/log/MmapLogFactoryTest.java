@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MmapLogFactoryTest {
   @Test
-  void isFoundAndOpensALog(@TempDir Path directory) {
+  void serviceLoaderFindsAFactoryThatOpensAnMmapLog(@TempDir Path directory) {
     PhysicalLogFactory found =
         ServiceLoader.load(PhysicalLogFactory.class).findFirst().orElseThrow();
     try (PhysicalLog log = found.open(directory.resolve("log"), Platform.system())) {

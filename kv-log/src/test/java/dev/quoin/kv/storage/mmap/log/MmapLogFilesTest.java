@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What this log promises beyond the contract: its files, its options, what it tells. */
+/** Tests the behavior that is specific to this log: its files, options and error reports. */
 class MmapLogFilesTest {
   @TempDir Path scratch;
 
@@ -40,7 +40,7 @@ class MmapLogFilesTest {
         .withFileBytes(8 << 10);
   }
 
-  private List<Path> named(String ending) throws IOException {
+  private List<Path> filesEndingWith(String ending) throws IOException {
     return files.list(scratch.resolve("log")).stream()
         .filter(file -> file.toString().endsWith(ending))
         .toList();
@@ -53,7 +53,7 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void optionsThatMakeNoSenseAreRefused() {
+  void logOptionsRejectInvalidFileSizesAndSpareCounts() {
     for (int bytes : new int[] {-1, 0, 4000, 4097, Integer.MAX_VALUE}) {
       assertThatThrownBy(() -> options().withFileBytes(bytes))
           .isInstanceOf(KvException.class)
@@ -65,33 +65,33 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void droppedFilesAreKeptUpToTheLimitAndUsedAgain() throws IOException {
+  void droppedLogFilesAreRecycledUpToTheSpareLimit() throws IOException {
     try (MmapLog log = MmapLog.open(options().withSpareFiles(3))) {
       fill(log, 80);
       log.dropBefore(log.endPosition());
-      assertThat(named(".spare")).hasSize(3);
-      long made = files.count(FileOperation.CREATE);
+      assertThat(filesEndingWith(".spare")).hasSize(3);
+      long created = files.count(FileOperation.CREATE);
       fill(log, 14);
-      assertThat(named(".spare").size()).isLessThan(3);
-      // The mark of the first file is the only other file that is ever made.
-      assertThat(files.count(FileOperation.CREATE)).isEqualTo(made);
+      assertThat(filesEndingWith(".spare").size()).isLessThan(3);
+      // Only spare files were used.
+      assertThat(files.count(FileOperation.CREATE)).isEqualTo(created);
     }
     try (MmapLog log = MmapLog.open(options().withSpareFiles(0))) {
-      assertThat(named(".spare")).isEmpty();
+      assertThat(filesEndingWith(".spare")).isEmpty();
       fill(log, 80);
       log.dropBefore(log.endPosition());
-      assertThat(named(".spare")).isEmpty();
+      assertThat(filesEndingWith(".spare")).isEmpty();
     }
   }
 
   @Test
-  void aTornTailIsToldWithItsFile() throws IOException {
-    List<String> told = new ArrayList<>();
+  void tornTailIsTruncatedAndReportedWithItsFileName() throws IOException {
+    List<String> reported = new ArrayList<>();
     StorageListener listener =
         new StorageListener() {
           @Override
           public void tailCut(String file, long bytes) {
-            told.add(file + " " + bytes);
+            reported.add(file + " " + bytes);
           }
         };
     MmapLog log = MmapLog.open(options());
@@ -101,20 +101,20 @@ class MmapLogFilesTest {
     assertThatThrownBy(() -> fill(log, 1)).isInstanceOf(KvException.class);
     files.heal();
     log.close();
-    Path file = named(".log").get(0);
+    Path file = filesEndingWith(".log").get(0);
     try (StorageFile opened = files.open(file, OpenMode.WRITE)) {
       opened.write(ByteBuffer.wrap(new byte[] {1}), last + 500);
     }
     try (MmapLog reopened = MmapLog.open(options().withListener(listener))) {
       assertThat(reopened.endPosition()).isEqualTo(last);
     }
-    assertThat(told).containsExactly(file + " " + Frame.sizeOf(1000));
+    assertThat(reported).containsExactly(file + " " + Frame.sizeOf(1000));
   }
 
   @Test
-  void aFileOfANewerFormatIsRefusedByName() throws IOException {
+  void openRejectsAndNamesALogFileOfANewerFormat() throws IOException {
     MmapLog.open(options()).close();
-    Path file = named(".log").get(0);
+    Path file = filesEndingWith(".log").get(0);
     byte[] bytes = Bytes.copyOf(new FileHeader(1, 0, 0, 8 << 10, 0).encode()).toByteArray();
     ByteBuffer header = ByteBuffer.wrap(bytes);
     header.putInt(8, FileHeader.FORMAT + 1).putInt(12, 0);
@@ -126,12 +126,12 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void aMissingFileIsToldByName() throws IOException {
+  void openFailsAndNamesAMissingLogFile() throws IOException {
     try (MmapLog log = MmapLog.open(options())) {
       fill(log, 80);
     }
     FileStore real = Platform.system().files();
-    for (Path file : List.of(named(".log").get(3), named(".log").get(0))) {
+    for (Path file : List.of(filesEndingWith(".log").get(3), filesEndingWith(".log").get(0))) {
       real.rename(file, scratch.resolve("aside"));
       assertRefused(ErrorCode.DAMAGED, file);
       real.rename(scratch.resolve("aside"), file);
@@ -148,7 +148,7 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void bufferedRecordsShareOneWriteAndAreReadableBefore() {
+  void bufferedRecordsShareOneWriteAndAreReadableBeforeASync() {
     AtomicInteger writes = new AtomicInteger();
     FileStore counting =
         new ForwardingFiles(files) {
@@ -181,7 +181,7 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void bufferedRecordsOfAnySizeSurviveRollsAndAClose() {
+  void bufferedRecordsOfAnySizeSurviveFileRolloverAndReopen() {
     SplittableRandom random = new SplittableRandom(Seeds.next("buffered records"));
     Map<Long, byte[]> records = new HashMap<>();
     try (MmapLog log = MmapLog.open(options())) {

@@ -7,7 +7,7 @@ import dev.quoin.kv.tck.fault.ForwardingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file system that leaves out what a broken log would leave out. */
+/** A file store that skips the sync or lock that the mutation omits. */
 final class MutatedFiles extends ForwardingFiles {
   private final LogMutation mutation;
 

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A log that is broken in one way, around one that is not. */
+/** Wraps a correct log and adds one bug. */
 final class MutatedLog implements PhysicalLog {
   private final MmapLogOptions options;
   private final LogMutation mutation;
@@ -43,11 +43,11 @@ final class MutatedLog implements PhysicalLog {
       if (e.code() != ErrorCode.DAMAGED || !cuts) {
         throw e;
       }
-      return openOnNothing(options);
+      return deleteFilesAndOpen(options);
     }
   }
 
-  private static PhysicalLog openOnNothing(MmapLogOptions options) {
+  private static PhysicalLog deleteFilesAndOpen(MmapLogOptions options) {
     try {
       for (Path file : options.platform().files().list(options.directory())) {
         options.platform().files().delete(file);
@@ -72,9 +72,9 @@ final class MutatedLog implements PhysicalLog {
   public long append(ByteBuffer record) {
     dirty = true;
     return switch (mutation) {
-      case LEAVES_THE_BUFFER -> log.append(record.duplicate());
+      case DOES_NOT_CONSUME_THE_BUFFER -> log.append(record.duplicate());
       case CHANGES_THE_ORDER -> appendSwapped(record);
-      case GOES_ON_AFTER_A_FAILED_APPEND -> appendStubbornly(record);
+      case CONTINUES_AFTER_A_FAILED_APPEND -> appendReopeningOnFailure(record);
       default -> log.append(record) - shift;
     };
   }
@@ -90,7 +90,7 @@ final class MutatedLog implements PhysicalLog {
     return position;
   }
 
-  private long appendStubbornly(ByteBuffer record) {
+  private long appendReopeningOnFailure(ByteBuffer record) {
     try {
       return log.append(record.duplicate());
     } catch (KvException e) {
@@ -108,7 +108,7 @@ final class MutatedLog implements PhysicalLog {
     try {
       log.sync();
       if (mutation == LogMutation.SHARES_NO_SYNC && dirty) {
-        syncAnything();
+        issueExtraSync();
       }
     } catch (KvException e) {
       if (mutation != LogMutation.SWALLOWS_FAILED_SYNCS) {
@@ -117,7 +117,7 @@ final class MutatedLog implements PhysicalLog {
     }
   }
 
-  private void syncAnything() {
+  private void issueExtraSync() {
     Path file = options.directory().resolve("FIRST");
     try (StorageFile opened = options.platform().files().open(file, OpenMode.WRITE)) {
       opened.sync();
@@ -186,7 +186,7 @@ final class MutatedLog implements PhysicalLog {
     log.close();
   }
 
-  /** A cursor that does not know of one record. */
+  /** A cursor that skips one record. */
   private record HidingCursor(LogCursor cursor, long hidden) implements LogCursor {
     @Override
     public boolean next() {

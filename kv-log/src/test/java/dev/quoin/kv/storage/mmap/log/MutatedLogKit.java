@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.LogTck;
 import java.nio.file.Path;
 
-/** The kit over a log with one mutation; run by {@link LogMutantsTest} only. */
+/** Runs the kit on a mutated log. Only {@link LogMutantsTest} starts it. */
 class MutatedLogKit extends LogTck {
   static volatile LogMutation mutation;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class ColdReadsTest {
   private static final int BYTES = 1 << 30;
-  private static final int APART = 1 << 16;
+  private static final int STRIDE = 1 << 16;
 
   @TempDir Path directory;
   private final ColdReads reads = new ColdReads();
@@ -27,19 +27,19 @@ class ColdReadsTest {
   }
 
   @Test
-  void readsFetchTheirOwnPagesForAsLongAsMissesKeepComing() throws IOException {
+  void readsBypassReadAheadOnlyWhilePageCacheMissesAreFrequent() throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(directory.resolve("sparse").toFile(), "rw")) {
       file.setLength(BYTES);
       MappedByteBuffer map = file.getChannel().map(FileChannel.MapMode.READ_ONLY, 0, BYTES);
       int offset = 0;
-      for (int inARow = 0; inARow < 20; offset += APART) {
+      for (int inARow = 0; inARow < 20; offset += STRIDE) {
         inARow = fetches(map, offset) ? inARow + 1 : 0;
       }
-      assertThat(offset / APART).as("reads that were left to the kernel").isGreaterThan(1_000);
+      assertThat(offset / STRIDE).as("reads that were left to the kernel").isGreaterThan(1_000);
       assertThat(map.slice(offset, 1).isLoaded()).as("read ahead").isFalse();
 
       for (int hit = 0; hit < 2_000; hit++) {
-        assertThat(fetches(map, offset - APART)).isTrue();
+        assertThat(fetches(map, offset - STRIDE)).isTrue();
       }
       assertThat(fetches(map, offset)).isFalse();
     }

@@ -18,8 +18,8 @@ import dev.quoin.kv.storage.mmap.segment.SpareSegments;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.io.IOException;
 
-/** A segment in memory with records for tests of the indexes. */
-final class RecordBed {
+/** An in-memory segment that holds the records for the index tests. */
+final class RecordFixture {
   static final long SEED = 42;
 
   final SegmentSet segments = new SegmentSet();
@@ -28,21 +28,22 @@ final class RecordBed {
   private int end = SegmentHeader.BYTES;
   private long sequence;
 
-  RecordBed(int capacity) throws IOException {
+  RecordFixture(int capacity) throws IOException {
     CrashableFiles files = new CrashableFiles();
-    files.createDirectories(TestWorld.HOME);
+    files.createDirectories(EngineFixture.HOME);
     SegmentFiles segmentFiles =
         new SegmentFiles(
             files,
-            TestWorld.HOME,
+            EngineFixture.HOME,
             new DamageReports(StorageListener.NONE),
-            new SpareSegments(new CloseGate("a bed"), new OpenViews(), Platform.system().clock()),
+            new SpareSegments(
+                new CloseGate("test segments"), new OpenViews(), Platform.system().clock()),
             true);
     segment = segmentFiles.create(new SegmentHeader(1, false, 0), capacity);
     segments.add(segment);
   }
 
-  /** Writes a record and returns where it is. */
+  /** Writes a record and returns its address. */
   long write(Bytes key, boolean tombstone) throws IOException {
     RecordBuffer buffer = new RecordBuffer(64);
     buffer.add(table, key, Bytes.EMPTY, Bytes.EMPTY, tombstone);

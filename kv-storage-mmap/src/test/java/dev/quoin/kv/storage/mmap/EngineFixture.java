@@ -12,14 +12,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 
-/** What the tests of this package share: small engines, work by hand, contents as maps. */
-final class TestWorld {
+/** Opens engines with small segments and virtual time, and provides their keys and values. */
+final class EngineFixture {
   static final Path HOME = Path.of("/disk/engine");
   static final int SEGMENT = 4 << 10;
 
-  private TestWorld() {}
+  private EngineFixture() {}
 
   static MmapOptions.Builder options(FileStore files, VirtualTime time) {
     return MmapOptions.builder(HOME)
@@ -58,12 +57,5 @@ final class TestWorld {
       }
     }
     return contents;
-  }
-
-  /** Returns {@code -Dquoin.tck.seed}, or a new seed, which is printed. */
-  static long seed(String what) {
-    long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
-    System.out.println("[mmap] " + what + ": repeat with -Dquoin.tck.seed=" + seed);
-    return seed;
   }
 }

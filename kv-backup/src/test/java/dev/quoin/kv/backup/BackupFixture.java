@@ -37,15 +37,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store, a directory of backups that can be made to fail, and a clock that can be put ahead. */
-abstract class Fixture {
+/** Provides a store, a backup directory with fault injection, and an adjustable clock. */
+abstract class BackupFixture {
   @TempDir Path directory;
 
   final AtomicLong aheadMillis = new AtomicLong();
   final AtomicLong readBytes = new AtomicLong();
   final List<String> warnings = new CopyOnWriteArrayList<>();
   final Platform platform =
-      Platform.system().withClock(new AheadClock()).withScheduler(new HastyScheduler());
+      Platform.system().withClock(new AheadClock()).withScheduler(new ShortDelayScheduler());
 
   /** Runs before each write to the target, with the name of the file. */
   volatile Consumer<String> beforeWrite = name -> {};
@@ -69,7 +69,7 @@ abstract class Fixture {
   }
 
   Backups backups() {
-    return Backups.open(new WatchedTarget(), platform, warnings::add);
+    return Backups.open(new InterceptingTarget(), platform, warnings::add);
   }
 
   StorageEngine engine() {
@@ -154,7 +154,7 @@ abstract class Fixture {
   }
 
   /** Shortens the pauses between retries and polls. */
-  private static final class HastyScheduler implements Scheduler {
+  private static final class ShortDelayScheduler implements Scheduler {
     @Override
     public void execute(Runnable task) {
       Platform.system().scheduler().execute(task);
@@ -168,7 +168,7 @@ abstract class Fixture {
     }
   }
 
-  private final class WatchedTarget implements BackupTarget {
+  private final class InterceptingTarget implements BackupTarget {
     private final BackupTarget real =
         new DirectoryTarget(platform.files(), directory.resolve("backups"));
 
