@@ -36,8 +36,8 @@ final class ArchiveTest extends BackupFixture {
 
   /** Returns an instant that is after all earlier writes and before all later ones. */
   private Instant moment() {
-    Instant now = Instant.ofEpochMilli(platform.clock().wallMillis() + 50);
-    aheadMillis.addAndGet(100);
+    Instant now = Instant.ofEpochMilli(clock.wallMillis() + 50);
+    clock.shiftWallTime(Duration.ofMillis(100));
     return now;
   }
 
@@ -116,7 +116,7 @@ final class ArchiveTest extends BackupFixture {
     archiver.step(false);
     List<Instant> days = new ArrayList<>();
     for (int day = 0; day < 6; day++) {
-      aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
+      clock.shiftWallTime(Duration.ofDays(1));
       backUp();
       users.put(key(day), utf8("x"));
       days.add(moment());
@@ -187,14 +187,14 @@ final class ArchiveTest extends BackupFixture {
             hourly)) {
       Awaits.until(() -> scheduled.status().backup() != null);
       flip(files(Repository.DATA).get(0));
-      aheadMillis.addAndGet(Duration.ofHours(2).toMillis());
+      clock.shiftWallTime(Duration.ofHours(2));
       Awaits.until(() -> backups.list().size() == 2);
       assertThat(scheduled.status().failures())
           .singleElement()
           .asString()
           .contains("trial restore", "checksum");
       assertThat(content(backups.latest())).isEqualTo(content(kv));
-      aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
+      clock.shiftWallTime(Duration.ofDays(1));
       Awaits.until("the next scheduled backup", () -> backups.list().size() == 3);
     }
   }
@@ -224,12 +224,12 @@ final class ArchiveTest extends BackupFixture {
 
   @Test
   void scheduledBackupsContinueAfterTheClockIsSetBack() throws Exception {
-    aheadMillis.set(Duration.ofDays(365).toMillis());
+    clock.shiftWallTime(Duration.ofDays(365));
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
-      aheadMillis.set(0);
+      clock.shiftWallTime(Duration.ofDays(-365));
       Awaits.until(() -> scheduled.status().failures().toString().contains("a clock was ahead"));
-      aheadMillis.set(Duration.ofDays(2).toMillis());
+      clock.shiftWallTime(Duration.ofDays(2));
       Awaits.until(() -> backups.list().size() == 2);
     }
   }

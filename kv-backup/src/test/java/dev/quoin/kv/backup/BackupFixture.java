@@ -15,12 +15,12 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.backup.BackupTarget;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,11 +41,11 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class BackupFixture {
   @TempDir Path directory;
 
-  final AtomicLong aheadMillis = new AtomicLong();
+  final FakeClock clock = new FakeClock(Platform.system().clock());
   final AtomicLong readBytes = new AtomicLong();
   final List<String> warnings = new CopyOnWriteArrayList<>();
   final Platform platform =
-      Platform.system().withClock(new AheadClock()).withScheduler(new ShortDelayScheduler());
+      Platform.system().withClock(clock).withScheduler(new ShortDelayScheduler());
 
   /** Runs before each write to the target, with the name of the file. */
   volatile Consumer<String> beforeWrite = name -> {};
@@ -78,7 +78,7 @@ abstract class BackupFixture {
 
   EmbeddedKv store(StorageEngine engine) {
     return EmbeddedKv.open(
-        engine, EmbeddedOptions.defaults().platform(Platform.system().withClock(platform.clock())));
+        engine, EmbeddedOptions.defaults().platform(Platform.system().withClock(clock)));
   }
 
   EmbeddedKv restored(Restore restore) {
@@ -139,18 +139,6 @@ abstract class BackupFixture {
     assertThatThrownBy(call::run)
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code))
         .hasMessageContaining(text);
-  }
-
-  private final class AheadClock implements Clock {
-    @Override
-    public long nanos() {
-      return System.nanoTime();
-    }
-
-    @Override
-    public long wallMillis() {
-      return System.currentTimeMillis() + aheadMillis.get();
-    }
   }
 
   /** Shortens the pauses between retries and polls. */

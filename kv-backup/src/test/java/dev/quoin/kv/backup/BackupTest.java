@@ -78,7 +78,7 @@ final class BackupTest extends BackupFixture {
     backUp();
     try (EmbeddedKv copy = restored(backups.at(early))) {
       assertThat(copy.keyspace("users").put(key(7), utf8("new"))).isGreaterThan(later);
-      aheadMillis.addAndGet(10);
+      clock.shiftWallTime(Duration.ofMillis(10));
       Backup.of(copy).to(directory.resolve("backups"));
       assertThat(content(backups.latest())).isEqualTo(content(copy));
     }
@@ -114,7 +114,7 @@ final class BackupTest extends BackupFixture {
     users.put(key(1), utf8("brief"), PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(1)));
     users.put(key(2), utf8("long"), PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
     backUp();
-    aheadMillis.addAndGet(120_000);
+    clock.shiftWallTime(Duration.ofMinutes(2));
     try (EmbeddedKv copy = restored(backups.latest())) {
       backups.latest().into(copy.keyspace("again"), "users");
       for (String name : List.of("users", "again")) {
@@ -279,7 +279,7 @@ final class BackupTest extends BackupFixture {
   void pruneKeepsFilesThatARunningBackupReuses() {
     fill(users, 10);
     backUp();
-    aheadMillis.addAndGet(10);
+    clock.shiftWallTime(Duration.ofMillis(10));
     beforeWrite =
         name -> {
           if (name.endsWith(".manifest")) {
@@ -295,9 +295,9 @@ final class BackupTest extends BackupFixture {
   void pruneKeepsTheCurrentBackupDespiteAFutureDatedOne() {
     fill(users, 1);
     Instant good = backUp().moment();
-    aheadMillis.set(Duration.ofDays(365).toMillis());
+    clock.shiftWallTime(Duration.ofDays(365));
     backUp();
-    aheadMillis.set(10);
+    clock.shiftWallTime(Duration.ofDays(-365).plusMillis(10));
     try (EmbeddedKv copy = restored(backups.at(good));
         EmbeddedKv second = restored(backups.at(good))) {
       assertThat(copy.keyspace("users").put(key(1), utf8("a")))

@@ -24,6 +24,7 @@ final class FaultyLink implements AutoCloseable {
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
   private final Fault fault;
   private volatile boolean stalled;
+  private volatile Runnable onStall = () -> {};
 
   FaultyLink(int port, Fault fault) throws IOException {
     this.fault = fault;
@@ -32,6 +33,10 @@ final class FaultyLink implements AutoCloseable {
 
   int port() {
     return server.getLocalPort();
+  }
+
+  void onStall(Runnable action) {
+    onStall = action;
   }
 
   boolean isStalled() {
@@ -65,6 +70,7 @@ final class FaultyLink implements AutoCloseable {
       }
       if (fault == Fault.STALL) {
         stalled = true;
+        onStall.run();
       } else {
         from.close();
         to.close();

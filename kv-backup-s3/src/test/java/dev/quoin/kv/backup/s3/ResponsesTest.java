@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.backup.BackupTarget;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -132,10 +133,10 @@ class ResponsesTest {
             disconnected.complete(e);
           }
         });
-    // Time passes only as bytes arrive, which is on the client's own threads.
-    Thread caller = Thread.currentThread();
-    SteppedClock clock = new SteppedClock(() -> Thread.currentThread().equals(caller) ? 0 : 10);
-    try (BackupTarget slow = clock.open("s3://abc", server.getAddress().getPort())) {
+    // The client reads the clock whenever bytes arrive.
+    FakeClock clock = new FakeClock();
+    clock.advanceOnEachRead(Duration.ofMillis(50));
+    try (BackupTarget slow = Targets.open("s3://abc", server.getAddress().getPort(), clock)) {
       assertFails(ErrorCode.DEADLINE_EXCEEDED, "within 10 minutes", () -> slow.read("f", "n"));
       assertThat(disconnected).succeedsWithin(Duration.ofMinutes(1));
     }

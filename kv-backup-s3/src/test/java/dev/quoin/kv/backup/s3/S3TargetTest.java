@@ -12,10 +12,12 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -177,7 +179,9 @@ class S3TargetTest {
   }
 
   private static BackupTarget through(FaultyLink link) {
-    return new SteppedClock(() -> link.isStalled() ? 16 : 0).open(LOCATION, link.port());
+    FakeClock clock = new FakeClock();
+    link.onStall(() -> clock.advanceOnEachRead(Duration.ofSeconds(16)));
+    return Targets.open(LOCATION, link.port(), clock);
   }
 
   @ParameterizedTest

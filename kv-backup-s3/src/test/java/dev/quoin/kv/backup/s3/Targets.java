@@ -7,6 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.util.HashMap;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -31,6 +32,13 @@ final class Targets {
 
   static BackupTarget open(String location, Map<String, String> environment) {
     return new S3TargetFactory().open(location, environment, Platform.system());
+  }
+
+  /** Opens a target whose timeouts follow {@code clock}. */
+  static BackupTarget open(String location, int port, FakeClock clock) {
+    clock.setWallMillis(System.currentTimeMillis()); // The server checks the date of a signature.
+    return new S3TargetFactory()
+        .open(location, environment(port), Platform.system().withClock(clock));
   }
 
   static KvException assertFails(ErrorCode code, String text, ThrowingCallable call) {

@@ -3,8 +3,6 @@ package dev.quoin.kv.storage.lmdb;
 import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageReader;
@@ -41,10 +39,6 @@ final class EngineFixture {
       }
     }
     return count;
-  }
-
-  static boolean isClosed(KvException e) {
-    return e.code() == ErrorCode.CLOSED;
   }
 
   /** Runs each task on its own thread, and fails if any of them fails. */

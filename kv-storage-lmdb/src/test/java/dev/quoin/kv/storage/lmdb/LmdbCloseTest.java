@@ -2,8 +2,10 @@ package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
@@ -70,29 +72,15 @@ class LmdbCloseTest {
     assertThat(cursor.next()).isTrue();
     engine.close();
     engine.close();
-    assertClosed(cursor::next);
-    assertClosed(ofSnapshot::next);
-    assertClosed(() -> snapshot.get(table, key(1)));
-    assertClosed(engine::verify);
-    assertClosed(engine::statistics);
-    assertClosed(() -> engine.checkpoint(directory.resolve("x")));
+    assertFails(ErrorCode.CLOSED, cursor::next);
+    assertFails(ErrorCode.CLOSED, ofSnapshot::next);
+    assertFails(ErrorCode.CLOSED, () -> snapshot.get(table, key(1)));
+    assertFails(ErrorCode.CLOSED, engine::verify);
+    assertFails(ErrorCode.CLOSED, engine::statistics);
+    assertFails(ErrorCode.CLOSED, () -> engine.checkpoint(directory.resolve("x")));
     cursor.close();
     ofSnapshot.close();
     snapshot.close();
-  }
-
-  private static void assertClosed(Runnable call) {
-    try {
-      call.run();
-    } catch (KvException e) {
-      assertThat(e).matches(EngineFixture::isClosed, "is CLOSED");
-      return;
-    }
-    throw new AssertionError("not refused");
-  }
-
-  private static boolean isClosed(Throwable e) {
-    return e instanceof KvException known && EngineFixture.isClosed(known);
   }
 
   private static Void untilClosed(
@@ -104,7 +92,7 @@ class LmdbCloseTest {
         work.run(engine, table);
       }
     } catch (KvException e) {
-      if (!isClosed(e)) {
+      if (e.code() != ErrorCode.CLOSED) {
         throw e;
       }
       started.countDown();

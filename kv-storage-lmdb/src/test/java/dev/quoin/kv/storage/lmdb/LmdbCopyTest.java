@@ -1,11 +1,10 @@
 package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,10 +24,7 @@ class LmdbCopyTest {
     try (LmdbEngine engine = open(original)) {
       engine.put(engine.table("t"), utf8("k"), utf8("v"), Durability.SYNC);
       Path copy = copy(original, "made-open");
-      assertThatThrownBy(() -> open(copy).close())
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED))
-          .hasMessageContaining("delete " + openMarker(copy));
+      assertFails(ErrorCode.DAMAGED, () -> open(copy).close(), "delete " + openMarker(copy));
 
       // No write ran during the copy, so the operator may delete the marker.
       Files.delete(openMarker(copy));

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,40 +30,14 @@ class LmdbCrashTest {
   })
   void acknowledgedWritesSurviveAProcessKill(
       CrashSafety safety, Durability durability, boolean writeMap, int atLeast) throws Exception {
-    Process child =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Child.class.getName(),
-                directory.toString(),
-                safety.name(),
-                durability.name(),
-                Boolean.toString(writeMap))
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    int acknowledged = -1;
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(child.getInputStream(), StandardCharsets.US_ASCII))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.endsWith(".")) {
-          acknowledged = Integer.parseInt(line.substring(0, line.length() - 1));
-        }
-        if (acknowledged == atLeast) {
-          child.toHandle().destroyForcibly(); // Leaves the pipe open, unlike Process.
-        }
-      }
-    } finally {
-      child.destroyForcibly();
-    }
-    assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
-    assertThat(child.exitValue()).as("killed").isEqualTo(137);
+    long acknowledged =
+        new TestJvm(List.of(), Child.class, directory, safety, durability, writeMap)
+            .runUntilKilled(number -> number == atLeast, TestJvm.KILLED);
     try (LmdbEngine engine = LmdbEngine.open(options(directory, safety, writeMap))) {
       engine.verify();
       Table table = engine.table("t");
       int stored = EngineFixture.count(engine, table);
-      assertThat(stored).isGreaterThan(acknowledged);
+      assertThat((long) stored).isGreaterThan(acknowledged);
       for (int i = 0; i < stored; i++) {
         assertThat(engine.get(table, key(i))).isEqualTo(value(i, VALUE));
       }

@@ -2,8 +2,8 @@ package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -54,7 +54,7 @@ class LmdbDamageTest {
   void openFailsAsDamagedWhenTheDataFileIsMissing() throws IOException {
     fill();
     Files.delete(data());
-    assertDamaged(() -> LmdbEngine.open(LmdbOptions.at(directory)).close());
+    assertFails(ErrorCode.DAMAGED, () -> LmdbEngine.open(LmdbOptions.at(directory)).close());
   }
 
   @Test
@@ -67,7 +67,7 @@ class LmdbDamageTest {
           file.write(ByteBuffer.allocate(8).putLong(0, 77), (long) page * PAGE);
         }
       }
-      assertDamaged(engine::verify);
+      assertFails(ErrorCode.DAMAGED, engine::verify);
     }
   }
 
@@ -79,17 +79,15 @@ class LmdbDamageTest {
     Path mark = directory.resolve("quoin.unsynced");
     assertThat(mark).doesNotExist();
     Files.writeString(mark, "0f0f0f0f-another-boot");
-    assertDamaged(() -> LmdbEngine.open(options).close());
-    assertDamaged(() -> LmdbEngine.open(LmdbOptions.at(directory)).close());
+    assertFails(ErrorCode.DAMAGED, () -> LmdbEngine.open(options).close());
+    assertFails(ErrorCode.DAMAGED, () -> LmdbEngine.open(LmdbOptions.at(directory)).close());
   }
 
   @Test
   void unsyncedModeIsUnsupportedWithoutABootId() {
     BootMarker mark =
         new BootMarker(Platform.system().files(), directory, directory.resolve("no-boot-id"));
-    assertThatThrownBy(mark::set)
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    assertFails(ErrorCode.UNSUPPORTED, mark::set);
   }
 
   private Path data() {
@@ -105,11 +103,5 @@ class LmdbDamageTest {
       }
       engine.write(batch, Durability.SYNC);
     }
-  }
-
-  private static void assertDamaged(Runnable call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
   }
 }

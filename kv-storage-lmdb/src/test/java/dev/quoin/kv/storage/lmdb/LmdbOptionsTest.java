@@ -1,6 +1,7 @@
 package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,9 +44,7 @@ class LmdbOptionsTest {
   void checkpointFailsWhenTheParentPathIsAFile() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory.resolve("store")))) {
-      assertThatThrownBy(() -> engine.checkpoint(file.resolve("copy")))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR));
+      assertFails(ErrorCode.IO_ERROR, () -> engine.checkpoint(file.resolve("copy")));
     }
   }
 

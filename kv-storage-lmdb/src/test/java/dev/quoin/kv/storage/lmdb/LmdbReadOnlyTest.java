@@ -1,12 +1,11 @@
 package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
@@ -40,9 +39,7 @@ class LmdbReadOnlyTest {
               () -> engine.table("new"),
               () -> engine.dropTable(table),
               engine::compact)) {
-        assertThatThrownBy(write::run)
-            .isInstanceOfSatisfying(
-                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+        assertFails(ErrorCode.UNSUPPORTED, write::run);
       }
       assertThat(contents()).isEqualTo(before);
     }

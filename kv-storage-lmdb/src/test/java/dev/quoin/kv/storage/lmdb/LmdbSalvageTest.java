@@ -1,30 +1,26 @@
 package dev.quoin.kv.storage.lmdb;
 
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
-import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.SalvageSuite;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +28,14 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class LmdbSalvageTest {
-  @TempDir Path dir;
-  private final Map<Bytes, Bytes> written = new HashMap<>();
-  private final List<Damage> findings = new ArrayList<>();
-
+class LmdbSalvageTest extends SalvageSuite {
   private Path data;
+
+  @Override
+  protected StorageEngineFactory factory() {
+    return new LmdbEngineFactory();
+  }
 
   @BeforeEach
   void write() {
@@ -51,12 +47,6 @@ class LmdbSalvageTest {
         engine.put(engine.table("t"), EngineFixture.key(i), value, Durability.BUFFERED);
       }
     }
-  }
-
-  @Test
-  void anIntactStoreHasNoFindings() {
-    assertThat(salvage()).isEqualTo(written);
-    assertThat(findings).isEmpty();
   }
 
   @Test
@@ -124,7 +114,7 @@ class LmdbSalvageTest {
               () -> engine.dropTable(table),
               engine::newBatch,
               engine::compact);
-      writes.forEach(call -> assertFails(call, ErrorCode.UNSUPPORTED));
+      writes.forEach(call -> assertFails(ErrorCode.UNSUPPORTED, call));
       List<ThrowingCallable> reads =
           List.of(
               () -> engine.get(table, key),
@@ -132,60 +122,15 @@ class LmdbSalvageTest {
               () -> engine.checkpoint(dir.resolve("copy")),
               engine::snapshot,
               engine::statistics);
-      reads.forEach(call -> assertFails(call, ErrorCode.DAMAGED));
+      reads.forEach(call -> assertFails(ErrorCode.DAMAGED, call));
     }
   }
 
   @Test
   void salvageFailsWithoutTheDataFileAndUnlocksTheDirectory() throws IOException {
     Path moved = Files.move(data, dir.resolve("moved"));
-    assertFails(this::salvage, ErrorCode.DAMAGED);
+    assertFails(ErrorCode.DAMAGED, this::salvage);
     Files.move(moved, data);
     assertThat(salvage()).isEqualTo(written);
-  }
-
-  private static void assertFails(ThrowingCallable call, ErrorCode code) {
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code));
-  }
-
-  private Map<Bytes, Bytes> salvage() {
-    findings.clear();
-    Map<Bytes, Bytes> saved = new HashMap<>();
-    try (StorageEngine engine =
-        new LmdbEngineFactory().openDamaged(dir, Platform.system(), Map.of(), findings::add)) {
-      for (String table : engine.tableNames()) {
-        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
-          while (cursor.next()) {
-            saved.put(cursor.key(), cursor.value());
-          }
-        }
-      }
-      engine.verify();
-    }
-    return saved;
-  }
-
-  private long missingFrom(Map<Bytes, Bytes> saved) {
-    return written.entrySet().stream()
-        .filter(entry -> !entry.getValue().equals(saved.get(entry.getKey())))
-        .count();
-  }
-
-  private void assertDoesNotOpen() {
-    assertFails(
-        () ->
-            LmdbEngine.open(LmdbOptions.builder(dir).listener(StorageListener.NONE).build())
-                .close(),
-        ErrorCode.DAMAGED);
-  }
-
-  private static void flip(Path file, long at) throws IOException {
-    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.seek(at);
-      int old = open.read();
-      open.seek(at);
-      open.write(old ^ 0x13);
-    }
   }
 }

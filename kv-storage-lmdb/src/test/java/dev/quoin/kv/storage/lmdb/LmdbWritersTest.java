@@ -2,8 +2,8 @@ package dev.quoin.kv.storage.lmdb;
 
 import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.ErrorCode;
@@ -128,12 +128,9 @@ class LmdbWritersTest {
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
       Table table = engine.table("t");
-      assertThatThrownBy(() -> engine.put(table, key(1), value(1, 1), Durability.SYNC))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-      assertThatThrownBy(engine::sync)
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+      assertFails(
+          ErrorCode.UNSUPPORTED, () -> engine.put(table, key(1), value(1, 1), Durability.SYNC));
+      assertFails(ErrorCode.UNSUPPORTED, engine::sync);
       engine.put(table, key(1), value(1, 1), Durability.BUFFERED);
     }
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {

@@ -3,11 +3,10 @@ package dev.quoin.kv.storage.mmap;
 import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
 import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static dev.quoin.kv.storage.mmap.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.tck.fault.CrashableFiles;
@@ -55,9 +54,7 @@ class BackgroundSyncTest {
     files.fail(FileOperation.SYNC);
     assertThat(syncsWithin(Duration.ofHours(1))).isOne();
     assertThat(time.waiting()).isZero();
-    assertThatThrownBy(() -> write(engine))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR));
+    assertFails(ErrorCode.IO_ERROR, () -> write(engine));
   }
 
   private MmapEngine open(Duration interval) {

@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.Workers;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -26,7 +27,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,12 +144,12 @@ class CompactionTest {
   }
 
   @Test
-  void tablesCanBeDroppedDuringCompaction() throws Exception {
+  void tablesCanBeDroppedDuringCompaction() {
     MmapOptions options = MmapOptions.builder(dir).segmentBytes(16 << 10).build();
-    AtomicReference<Throwable> failure = new AtomicReference<>();
+    Workers workers = new Workers();
     AtomicBoolean done = new AtomicBoolean();
     try (MmapEngine engine = MmapEngine.open(options)) {
-      Thread compacting = thread(failure, () -> whileNot(done, engine::compact));
+      workers.start(() -> whileNot(done, engine::compact));
       for (int round = 0; round < 30; round++) {
         Table table = engine.table("t" + round);
         for (int i = 0; i < 300; i++) {
@@ -158,8 +158,7 @@ class CompactionTest {
         engine.dropTable(table);
       }
       done.set(true);
-      compacting.join();
-      assertThat(failure).hasValue(null);
+      workers.join();
       engine.compact();
       assertThat(engine.statistics().diskBytes()).isLessThan(16 << 10);
     }
@@ -185,32 +184,27 @@ class CompactionTest {
   }
 
   @Test
-  void snapshotsStayConsistentDuringConcurrentWritesAndCompaction() throws Exception {
+  void snapshotsStayConsistentDuringConcurrentWritesAndCompaction() {
     MmapOptions options =
         MmapOptions.builder(dir).segmentBytes(64 << 10).garbageRatio(0.05).build();
-    AtomicReference<Throwable> failure = new AtomicReference<>();
+    Workers workers = new Workers();
     AtomicBoolean done = new AtomicBoolean();
     try (MmapEngine engine = MmapEngine.open(options)) {
       Table table = engine.table("t");
-      Thread compacting = thread(failure, () -> whileNot(done, engine::compact));
-      Thread reading = thread(failure, () -> whileNot(done, () -> checkPairs(engine, table)));
-      Thread scanning =
-          thread(
-              failure,
-              () ->
-                  whileNot(
-                      done,
-                      () -> {
-                        try (Snapshot snapshot = engine.snapshot()) {
-                          checkSnapshot(snapshot, table);
-                        }
-                      }));
+      workers.start(() -> whileNot(done, engine::compact));
+      workers.start(() -> whileNot(done, () -> checkPairs(engine, table)));
+      workers.start(
+          () ->
+              whileNot(
+                  done,
+                  () -> {
+                    try (Snapshot snapshot = engine.snapshot()) {
+                      checkSnapshot(snapshot, table);
+                    }
+                  }));
       writePairs(engine, table);
       done.set(true);
-      compacting.join();
-      reading.join();
-      scanning.join();
-      assertThat(failure).hasValue(null);
+      workers.join();
       checkPairs(engine, table);
       engine.verify();
     }
@@ -265,13 +259,6 @@ class CompactionTest {
     while (!done.get()) {
       action.run();
     }
-  }
-
-  private static Thread thread(AtomicReference<Throwable> failure, Runnable body) {
-    Thread thread = new Thread(body);
-    thread.setUncaughtExceptionHandler((t, e) -> failure.compareAndSet(null, e));
-    thread.start();
-    return thread;
   }
 
   @Test

@@ -20,6 +20,7 @@ import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,9 @@ import org.junit.jupiter.api.Test;
  */
 class DamageTest {
   private static final int LENGTH = 16;
+
+  /** The distance between flipped bits: 1 with {@code -Pfull}, 5 in a default build. */
+  private static final int BIT_STRIDE = Math.max(1, 5 / Seeds.rounds(5));
 
   private final Map<Bytes, Bytes> newest = new TreeMap<>();
   private final Map<Bytes, List<Bytes>> history = new TreeMap<>();
@@ -89,7 +93,7 @@ class DamageTest {
 
   @Test
   void flippedBitNeverYieldsAWrongValueAfterACleanClose() throws IOException {
-    flipBits(writeStore(true, false), 1);
+    flipBits(writeStore(true, false), BIT_STRIDE);
   }
 
   @Test
@@ -99,7 +103,7 @@ class DamageTest {
 
   @Test
   void flippedBitNeverYieldsAWrongValueAfterAKill() throws IOException {
-    flipBits(writeStore(false, false), 1);
+    flipBits(writeStore(false, false), BIT_STRIDE);
   }
 
   private void flipBits(CrashableFiles disk, int stride) throws IOException {

@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
+import dev.quoin.kv.tck.Workers;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -318,7 +318,7 @@ class FailureTest {
   }
 
   @Test
-  void concurrentSyncWritesShareFileSyncs() throws Exception {
+  void concurrentSyncWritesShareFileSyncs() {
     AtomicLong syncs = new AtomicLong();
     StorageListener listener =
         new StorageListener() {
@@ -332,48 +332,40 @@ class FailureTest {
     int each = 20;
     try (MmapEngine engine = MmapEngine.open(options)) {
       Table table = engine.table("t");
-      CountDownLatch ready = new CountDownLatch(writers);
-      List<Thread> threads = new ArrayList<>();
+      Workers workers = new Workers();
       for (int w = 0; w < writers; w++) {
         int first = w * each;
-        Thread thread =
-            new Thread(
-                () -> {
-                  ready.countDown();
-                  for (int i = 0; i < each; i++) {
-                    engine.put(table, key(first + i), Bytes.EMPTY, Durability.SYNC);
-                  }
-                });
-        threads.add(thread);
-        thread.start();
+        workers.start(
+            () -> {
+              for (int i = 0; i < each; i++) {
+                engine.put(table, key(first + i), Bytes.EMPTY, Durability.SYNC);
+              }
+            });
       }
-      for (Thread thread : threads) {
-        thread.join();
-      }
+      workers.join();
       assertThat(contents(engine, table)).hasSize(writers * each);
       assertThat(syncs.get()).isBetween(1L, writers * (each / 3L));
     }
   }
 
   @Test
-  void anInterruptedWriterFinishesAndStaysInterrupted() throws Exception {
+  void anInterruptedWriterFinishesAndStaysInterrupted() {
     try (MmapEngine engine =
         MmapEngine.open(MmapOptions.builder(dir).segmentBytes(8 << 10).build())) {
       Table table = engine.table("t");
-      Thread writer =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 500; i++) {
-                  Thread.currentThread().interrupt();
-                  engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
-                  if (i % 50 == 0) {
-                    engine.sync();
-                  }
-                }
-                assertThat(Thread.currentThread().isInterrupted()).isTrue();
-              });
-      writer.start();
-      writer.join();
+      Workers workers = new Workers();
+      workers.start(
+          () -> {
+            for (int i = 0; i < 500; i++) {
+              Thread.currentThread().interrupt();
+              engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
+              if (i % 50 == 0) {
+                engine.sync();
+              }
+            }
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+          });
+      workers.join();
       assertThat(contents(engine, table)).hasSize(500);
       engine.verify();
     }

@@ -3,12 +3,12 @@ package dev.quoin.kv.storage.mmap;
 import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
 import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static dev.quoin.kv.storage.mmap.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.ForwardingFile;
@@ -137,9 +137,7 @@ class MappedWritesTest {
       long before = mapped(engine);
       write(engine, 300, Durability.BUFFERED);
       assertThat(mapped(engine)).isPositive().isEqualTo(before);
-      assertThatThrownBy(() -> write(engine, 3000, Durability.BUFFERED))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE));
+      assertFails(ErrorCode.NO_SPACE, () -> write(engine, 3000, Durability.BUFFERED));
       files.heal();
       write(engine, 1000, Durability.BUFFERED);
       assertThat(mapped(engine)).isGreaterThan(before);

@@ -1,12 +1,11 @@
 package dev.quoin.kv.storage.mmap;
 
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.inject.Guice;
 import com.google.inject.Stage;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -69,14 +68,13 @@ class MmapOptionsTest {
   })
   void invalidSettingIsRejectedWithItsNameAndExpectedValues(
       String name, String value, String expected) {
-    assertThatThrownBy(
-            () ->
-                new MmapEngineFactory()
-                    .open(dir, Platform.system(), StorageListener.NONE, Map.of(name, value)))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
-        .hasMessageContaining(name)
-        .hasMessageContaining(expected);
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        () ->
+            new MmapEngineFactory()
+                .open(dir, Platform.system(), StorageListener.NONE, Map.of(name, value)),
+        name,
+        expected);
   }
 
   @Test
@@ -84,10 +82,10 @@ class MmapOptionsTest {
     assertThat(MmapOptions.builder(dir).garbageRatio(0.7).build().busyGarbageRatio())
         .isEqualTo(0.7);
     MmapOptions.Builder less = MmapOptions.builder(dir).garbageRatio(0.3).busyGarbageRatio(0.2);
-    assertThatThrownBy(less::build)
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
-        .hasMessageContaining("busyGarbageRatio: 0.2 (expected: >= garbageRatio 0.3)");
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        less::build,
+        "busyGarbageRatio: 0.2 (expected: >= garbageRatio 0.3)");
   }
 
   @Test

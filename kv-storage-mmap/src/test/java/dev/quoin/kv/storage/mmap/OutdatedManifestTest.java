@@ -3,11 +3,10 @@ package dev.quoin.kv.storage.mmap;
 import static dev.quoin.kv.storage.mmap.EngineFixture.contents;
 import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static dev.quoin.kv.storage.mmap.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import java.io.IOException;
@@ -30,9 +29,7 @@ class OutdatedManifestTest {
     byte[] current = Files.readAllBytes(manifest);
     Files.write(manifest, outdated);
 
-    assertThatThrownBy(() -> MmapEngine.open(options))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+    assertFails(ErrorCode.DAMAGED, () -> MmapEngine.open(options));
 
     Files.write(manifest, current);
     try (MmapEngine engine = MmapEngine.open(options)) {

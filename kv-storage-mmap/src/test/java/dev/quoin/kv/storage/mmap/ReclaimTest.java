@@ -1,8 +1,8 @@
 package dev.quoin.kv.storage.mmap;
 
 import static dev.quoin.kv.storage.mmap.EngineFixture.value;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -63,9 +63,7 @@ class ReclaimTest {
     try (MmapEngine engine = open()) {
       fill(engine, 1_000);
       disk.allocated.put(Path.of("other"), disk.usableBytes(directory) - 10_000);
-      assertThatThrownBy(engine::compact)
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE));
+      assertFails(ErrorCode.NO_SPACE, engine::compact);
       disk.allocated.remove(Path.of("other"));
       engine.compact();
     }

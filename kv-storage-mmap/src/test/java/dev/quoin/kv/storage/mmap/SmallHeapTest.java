@@ -11,12 +11,13 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +29,9 @@ class SmallHeapTest {
 
   @TempDir Path directory;
 
+  /** {@link TombstonesTest} has a short test of recovery with little memory. */
   @Test
+  @Tag("campaign")
   void deletedKeysTakeNoMemoryDuringRecovery() throws Exception {
     run("drain");
     run("reopen");
@@ -45,22 +48,10 @@ class SmallHeapTest {
   }
 
   private void run(String scenario) throws Exception {
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx32m",
-                "-XX:MaxDirectMemorySize=8m",
-                "-XX:+DisableExplicitGC",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallHeapTest.class.getName(),
-                scenario,
-                directory.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(child.waitFor()).as(output).isZero();
+    List<String> flags =
+        List.of(
+            "-Xmx32m", "-XX:MaxDirectMemorySize=8m", "-XX:+DisableExplicitGC", "-XX:+UseSerialGC");
+    new TestJvm(flags, SmallHeapTest.class, scenario, directory).run(0);
   }
 
   public static void main(String[] arguments) {

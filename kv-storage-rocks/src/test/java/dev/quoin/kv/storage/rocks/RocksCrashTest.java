@@ -9,14 +9,12 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
-import java.io.BufferedReader;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,27 +57,11 @@ class RocksCrashTest {
    * acknowledgement.
    */
   private int killAfter(String mode, Durability durability, int enough) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Child.class.getName(), dir.toString(), mode, durability.name()));
-    Process child =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    int last = -1;
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(child.getInputStream(), StandardCharsets.US_ASCII))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        last = Integer.parseInt(line);
-        if (last >= enough) {
-          // By its handle: the process itself would close the stream that is being read.
-          child.toHandle().destroyForcibly();
-        }
-      }
-    }
-    assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    long last =
+        new TestJvm(List.of("-Xmx128m"), Child.class, dir, mode, durability)
+            .runUntilKilled(number -> number >= enough, TestJvm.KILLED);
     assertThat(last).as("acknowledged by the child").isGreaterThanOrEqualTo(enough);
-    return last;
+    return (int) last;
   }
 
   private static List<Bytes> keys(RocksEngine engine, Table table) {
@@ -130,7 +112,7 @@ class RocksCrashTest {
           engine.sync();
         }
         // Prints a number only after its write was acknowledged.
-        System.out.write((i + "\n").getBytes(StandardCharsets.US_ASCII));
+        System.out.write((i + ".\n").getBytes(StandardCharsets.US_ASCII));
         System.out.flush();
       }
     }

@@ -1,8 +1,8 @@
 package dev.quoin.kv.storage.rocks;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,9 +49,10 @@ class RocksDamageTest {
 
     try (RocksEngine engine = open()) {
       Table table = engine.table("t");
-      assertDamaged(engine::verify);
+      assertFails(ErrorCode.DAMAGED, engine::verify);
       assertThat(reported).anyMatch(place -> place.contains(".sst"));
-      assertDamaged(
+      assertFails(
+          ErrorCode.DAMAGED,
           () -> {
             try (Cursor cursor = engine.scan(table, ScanRange.all())) {
               while (cursor.next()) {
@@ -77,7 +78,7 @@ class RocksDamageTest {
     killedWriter();
     Path log = only(".log");
     flip(log, Files.size(log) / 2);
-    assertDamaged(this::open);
+    assertFails(ErrorCode.DAMAGED, this::open);
     assertThat(reported).isNotEmpty();
   }
 
@@ -102,7 +103,7 @@ class RocksDamageTest {
       fill(engine.table("t"), engine);
     }
     Files.delete(only(".sst"));
-    assertDamaged(this::open);
+    assertFails(ErrorCode.DAMAGED, this::open);
   }
 
   @Test
@@ -116,7 +117,7 @@ class RocksDamageTest {
             .findFirst()
             .orElseThrow();
     flip(manifest, Files.size(manifest) / 2);
-    assertDamaged(this::open);
+    assertFails(ErrorCode.DAMAGED, this::open);
   }
 
   private RocksEngine open() {
@@ -134,16 +135,7 @@ class RocksDamageTest {
 
   /** Leaves a write-ahead log by halting a child JVM. Returns the number of synced writes. */
   private int killedWriter() throws Exception {
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Child.class.getName(),
-                dir.toString())
-            .inheritIO()
-            .start();
-    assertThat(child.waitFor()).isEqualTo(Child.DIED);
+    new TestJvm(List.of(), Child.class, dir).run(Child.HALTED);
     return ENTRIES;
   }
 
@@ -182,15 +174,9 @@ class RocksDamageTest {
     return UnsafeBytes.wrap(value);
   }
 
-  private static void assertDamaged(ThrowingCallable call) {
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
-  }
-
   /** Writes and halts without closing the engine. */
   static final class Child {
-    static final int DIED = 7;
+    static final int HALTED = 7;
 
     private Child() {}
 
@@ -199,7 +185,7 @@ class RocksDamageTest {
       fill(engine.table("t"), engine);
       engine.sync();
       engine.put(engine.table("t"), utf8("last"), value(0), Durability.BUFFERED);
-      Runtime.getRuntime().halt(DIED);
+      Runtime.getRuntime().halt(HALTED);
     }
   }
 }

@@ -1,10 +1,9 @@
 package dev.quoin.kv.storage.rocks;
 
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,7 +63,6 @@ class RocksErrorsTest {
   }
 
   private void assertRefused(ErrorCode code) {
-    assertThatThrownBy(() -> open().close())
-        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code));
+    assertFails(code, () -> open().close());
   }
 }

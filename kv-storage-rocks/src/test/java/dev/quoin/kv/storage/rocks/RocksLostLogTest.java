@@ -1,11 +1,10 @@
 package dev.quoin.kv.storage.rocks;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
@@ -164,9 +163,7 @@ class RocksLostLogTest {
   private void assertDamagedAndUnchanged() throws IOException {
     List<Path> before = FILES.list(copy);
     RocksOptions options = RocksOptions.builder(copy).listener(StorageListener.NONE).build();
-    assertThatThrownBy(() -> RocksEngine.open(options).close())
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+    assertFails(ErrorCode.DAMAGED, () -> RocksEngine.open(options).close());
     assertThat(FILES.list(copy)).isEqualTo(before);
     openDamaged().close();
     assertThat(findings).map(Damage::effect).containsExactly(Damage.Effect.LOST);

@@ -1,90 +1,24 @@
 package dev.quoin.kv.storage.rocks;
 
-import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.runtime.FileStore;
-import dev.quoin.kv.spi.runtime.ForwardingFiles;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
-import dev.quoin.kv.tck.reference.VirtualTime;
-import java.io.IOException;
-import java.nio.file.Path;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.tck.internal.ReclaimSuite;
 import java.time.Duration;
-import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The engine sees a small disk, whose free space is its size minus the store's files. */
-@Timeout(120)
-class RocksReclaimTest {
-  @TempDir Path dir;
-  private final VirtualTime time = new VirtualTime(1);
-  private final Random random = new Random(1);
-  private volatile long diskBytes = 16 << 20;
-  private RocksEngine engine;
-  private Table table;
-  private int written;
-
-  @BeforeEach
-  void fillTheDisk() {
-    FileStore files =
-        new ForwardingFiles(Platform.system().files()) {
-          @Override
-          public long usableBytes(Path path) throws IOException {
-            return diskBytes - list(dir).stream().mapToLong(file -> file.toFile().length()).sum();
-          }
-        };
-    engine =
-        RocksEngine.open(
-            RocksOptions.builder(dir)
-                .platform(Platform.system().withFiles(files).withScheduler(time))
-                .build());
-    table = engine.table("t");
-    fill();
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
-
-  @Test
-  void writesResumeAfterEveryOtherKeyIsDeleted() {
-    int full = written;
-    deleteEveryOtherKey();
-    fill();
-    assertThat(written - full).isGreaterThan(full / 4);
-    for (int i = 0; i < written; i++) {
-      assertThat(engine.get(table, key(i)) == null).isEqualTo(i < full && i % 2 == 0);
-    }
-    engine.verify();
-  }
-
-  @Test
-  void aReplicaMayUseTheHeadroom() {
-    engine.markAsReplica();
-    for (int i = 0; i < 10; i++) {
-      assertThat(tryWrite()).isTrue();
-    }
+class RocksReclaimTest extends ReclaimSuite {
+  @Override
+  protected StorageEngineFactory factory() {
+    return new RocksEngineFactory();
   }
 
   @Test
   void compactFailsWhileTheDiskHasTooLittleFreeSpace() {
     diskBytes = engine.statistics().diskBytes() + (2 << 20);
-    assertThatThrownBy(engine::compact)
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE));
+    assertFails(ErrorCode.NO_SPACE, engine::compact);
     diskBytes = 16 << 20;
     engine.compact();
   }
@@ -97,47 +31,5 @@ class RocksReclaimTest {
     time.advance(Duration.ofSeconds(1));
     engine.compact();
     assertThat(engine.statistics().details().get("sst_files")).isLessThan(4);
-  }
-
-  private void deleteEveryOtherKey() {
-    for (int i = 0; i < written; ) {
-      try (WriteBatch batch = engine.newBatch()) {
-        for (; i < written && batch.count() < 200; i += 2) {
-          batch.delete(table, key(i));
-        }
-        engine.write(batch, Durability.BUFFERED);
-      }
-    }
-  }
-
-  /** Writes until background work no longer makes room. */
-  private void fill() {
-    for (int rejections = 0; rejections < 3; ) {
-      rejections = tryWrite() ? 0 : rejections + 1;
-      if (rejections > 0) {
-        time.advance(Duration.ofSeconds(2));
-      }
-    }
-  }
-
-  private boolean tryWrite() {
-    try (WriteBatch batch = engine.newBatch()) {
-      for (int i = 0; i < 200; i++) {
-        byte[] value = new byte[200];
-        random.nextBytes(value);
-        batch.put(table, key(written + i), Bytes.copyOf(value));
-      }
-      engine.write(batch, Durability.BUFFERED);
-      written += batch.count();
-      return true;
-    } catch (KvException e) {
-      assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE);
-      assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      return false;
-    }
-  }
-
-  private static Bytes key(int number) {
-    return utf8("key-" + (1_000_000 + number));
   }
 }

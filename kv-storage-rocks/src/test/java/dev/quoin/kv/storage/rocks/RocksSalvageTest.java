@@ -2,28 +2,20 @@ package dev.quoin.kv.storage.rocks;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.tck.internal.SalvageSuite;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -32,10 +24,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RocksSalvageTest {
-  @TempDir Path dir;
-  private final Map<Bytes, Bytes> written = new HashMap<>();
-  private final List<Damage> findings = new ArrayList<>();
+class RocksSalvageTest extends SalvageSuite {
+  @Override
+  protected StorageEngineFactory factory() {
+    return new RocksEngineFactory();
+  }
 
   /** Leaves two overlapping table files, and a log that only the background task has synced. */
   @BeforeEach
@@ -70,12 +63,6 @@ class RocksSalvageTest {
   @AfterEach
   void assertNoNativeObjectLeaks() {
     assertThat(NativeObjects.live()).isZero();
-  }
-
-  @Test
-  void anIntactStoreHasNoFindings() {
-    assertThat(salvage()).isEqualTo(written);
-    assertThat(findings).isEmpty();
   }
 
   @Test
@@ -130,46 +117,5 @@ class RocksSalvageTest {
         .filter(file -> file.getFileName().toString().contains(part))
         .max(Comparator.naturalOrder())
         .orElseThrow();
-  }
-
-  private Map<Bytes, Bytes> salvage() {
-    findings.clear();
-    Map<Bytes, Bytes> saved = new HashMap<>();
-    try (StorageEngine engine =
-        new RocksEngineFactory().openDamaged(dir, Platform.system(), Map.of(), findings::add)) {
-      for (String table : engine.tableNames()) {
-        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
-          while (cursor.next()) {
-            saved.put(cursor.key(), cursor.value());
-          }
-        }
-      }
-      engine.verify();
-    }
-    return saved;
-  }
-
-  private long missingFrom(Map<Bytes, Bytes> saved) {
-    return written.entrySet().stream()
-        .filter(entry -> !entry.getValue().equals(saved.get(entry.getKey())))
-        .count();
-  }
-
-  private void assertDoesNotOpen() {
-    assertThatThrownBy(
-            () ->
-                RocksEngine.open(RocksOptions.builder(dir).listener(StorageListener.NONE).build())
-                    .close())
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
-  }
-
-  private static void flip(Path file, long at) throws IOException {
-    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.seek(at);
-      int old = open.read();
-      open.seek(at);
-      open.write(old ^ 0x13);
-    }
   }
 }

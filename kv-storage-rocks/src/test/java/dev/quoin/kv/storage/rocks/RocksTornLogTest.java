@@ -1,12 +1,11 @@
 package dev.quoin.kv.storage.rocks;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -128,9 +127,7 @@ class RocksTornLogTest {
                 () -> engine.table("new"),
                 () -> engine.dropTable(table),
                 engine::compact)) {
-          assertThatThrownBy(write::run)
-              .isInstanceOfSatisfying(
-                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+          assertFails(ErrorCode.UNSUPPORTED, write::run);
         }
       }
       assertThat(contents(copy)).isEqualTo(before);
@@ -191,9 +188,7 @@ class RocksTornLogTest {
   }
 
   private static void assertDamaged(Path directory) {
-    assertThatThrownBy(() -> RocksEngine.open(RocksOptions.at(directory)).close())
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
+    assertFails(ErrorCode.DAMAGED, () -> RocksEngine.open(RocksOptions.at(directory)).close());
   }
 
   private Path copy() throws IOException {

@@ -11,10 +11,10 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -30,17 +30,11 @@ class RocksWriteFailureTest {
   @Test
   void failedWriteIsInDoubtAndRejectsLaterWritesUntilReopen() throws Exception {
     assumeTrue(Files.isExecutable(Child.PRLIMIT), "no prlimit to set a limit with");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Passes the coverage agent to the child.
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> flag.startsWith("-javaagent:"))
-        .forEach(command::add);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Child.class.getName()));
-    command.add(dir.resolve("data").toString());
-    Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
-    child.getInputStream().transferTo(System.out);
-    assertThat(child.waitFor()).isZero();
+    List<String> coverageAgent =
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(flag -> flag.startsWith("-javaagent:"))
+            .toList();
+    new TestJvm(coverageAgent, Child.class, dir.resolve("data")).run(0);
 
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir.resolve("data")))) {
       Table table = engine.table("t");

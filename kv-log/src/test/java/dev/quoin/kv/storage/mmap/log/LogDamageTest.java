@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class LogDamageTest {
   private static PhysicalLog open(CrashableFiles disk) {
     return MmapLog.open(
         MmapLogOptions.at(DIRECTORY)
-            .withPlatform(Platform.system().withFiles(disk).withScheduler(new NoBackground()))
+            .withPlatform(Platform.system().withFiles(disk).withScheduler(new ManualScheduler()))
             .withFileBytes(MmapLogOptions.LEAST_FILE_BYTES));
   }
 
@@ -164,16 +165,5 @@ class LogDamageTest {
       run = content[i] == content[at] && content[at + 1] == content[at];
     }
     return run ? 8 * 5 + 1 : 1;
-  }
-
-  /** A scheduler that never gets round to it. */
-  private static final class NoBackground implements dev.quoin.kv.spi.runtime.Scheduler {
-    @Override
-    public void execute(Runnable task) {}
-
-    @Override
-    public Cancellable schedule(Runnable task, java.time.Duration delay) {
-      return () -> {};
-    }
   }
 }

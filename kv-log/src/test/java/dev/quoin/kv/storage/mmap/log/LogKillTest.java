@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.spi.log.LogCursor;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.tck.Seeds;
-import java.io.BufferedReader;
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,9 +22,7 @@ class LogKillTest {
 
   @Test
   void acknowledgedAppendsSurviveAProcessKill() throws Exception {
-    Long given = Long.getLong("quoin.tck.seed");
-    long seed = given != null ? given : System.nanoTime();
-    System.out.println("acknowledgedAppendsSurviveAProcessKill: -Dquoin.tck.seed=" + seed);
+    long seed = Seeds.next("log kills");
     Random random = new Random(seed);
     long acknowledged = -1;
     for (int round = 0; round < KILLS; round++) {
@@ -41,35 +39,11 @@ class LogKillTest {
   /** Returns the last number that the child acknowledged. */
   private long runAndKill(int linesBeforeKill, long haltAt)
       throws IOException, InterruptedException {
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LogChild.class.getName(),
-                scratch.resolve("log").toString(),
-                Long.toString(haltAt))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    long last = -1;
-    int lines = 0;
-    try (BufferedReader output =
-        new BufferedReader(
-            new InputStreamReader(child.getInputStream(), StandardCharsets.US_ASCII))) {
-      for (String line = output.readLine(); line != null; line = output.readLine()) {
-        // The pipe may end in the middle of a line.
-        if (line.endsWith(".")) {
-          last = Long.parseLong(line.substring(0, line.length() - 1));
-        }
-        if (++lines == linesBeforeKill) {
-          child.toHandle().destroyForcibly();
-        }
-      }
-    }
-    assertThat(child.waitFor()).as("exit code").isIn(137, LogChild.HALTED);
-    return last;
+    AtomicInteger lines = new AtomicInteger();
+    List<String> flags = List.of("-Xmx64m", "-XX:TieredStopAtLevel=1");
+    return new TestJvm(flags, LogChild.class, scratch.resolve("log"), haltAt)
+        .runUntilKilled(
+            number -> lines.incrementAndGet() == linesBeforeKill, TestJvm.KILLED, LogChild.HALTED);
   }
 
   /** Reads the whole log, checks that no number is missing, and returns the last one. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.log;
 
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -141,10 +142,7 @@ class MmapLogFilesTest {
   }
 
   private void assertRefused(ErrorCode code, Path file) {
-    assertThatThrownBy(() -> MmapLog.open(options()))
-        .isInstanceOfSatisfying(
-            KvException.class, refusal -> assertThat(refusal.code()).isEqualTo(code))
-        .hasMessageContaining(file.getFileName().toString());
+    assertFails(code, () -> MmapLog.open(options()), file.getFileName().toString());
   }
 
   @Test
