@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A client in virtual time, before nodes that do what the test says. */
+/** A client in virtual time, connected to scripted nodes. */
 public final class ClientFixture {
   public static final String NODE = "one:7400";
   public static final Bytes KEY = Bytes.utf8("k");
@@ -29,13 +29,13 @@ public final class ClientFixture {
   public final VirtualTime time = new VirtualTime(42);
   public final ScriptedTransport transport = new ScriptedTransport(time);
   public final ScriptedNode node = transport.node(NODE);
-  public final Told told = new Told();
+  public final RecordingListener listener = new RecordingListener();
   public final KvClientBuilder builder =
       KvClient.builder()
           .transport(transport)
           .endpoints(NODE)
           .platform(time.platform())
-          .listener(told);
+          .listener(listener);
   private @Nullable KvClient client;
   private @Nullable AsyncKeyspace keyspace;
 
@@ -46,7 +46,7 @@ public final class ClientFixture {
     return client;
   }
 
-  /** The one whose futures end with the answer, not on threads for what is hung on them. */
+  /** Returns the keyspace whose futures complete directly, without the callback executor. */
   public AsyncKeyspace keyspace() {
     if (keyspace == null) {
       keyspace = BlockingCalls.of(client().keyspace("users"));
@@ -54,17 +54,16 @@ public final class ClientFixture {
     return keyspace;
   }
 
-  public AsyncKeyspace within(Duration timeout) {
+  public AsyncKeyspace withTimeout(Duration timeout) {
     return keyspace().withTimeout(timeout);
   }
 
-  /** Lets some milliseconds pass. */
-  public void pass(long millis) {
+  public void advanceMillis(long millis) {
     time.advance(Duration.ofMillis(millis));
   }
 
-  /** Has the node answer whatever comes. */
-  public void nodeAnswers() {
+  /** Makes the node answer every call successfully. */
+  public void answerAllCalls() {
     node.behaviour = ClientFixture::answer;
   }
 
@@ -92,8 +91,8 @@ public final class ClientFixture {
     assertThat(failure.outcome()).as("%s", failure).isEqualTo(outcome);
   }
 
-  /** For calls whose end is of no interest. */
-  public static void ignored(CompletableFuture<?> call) {
+  /** Marks a call whose result does not matter to the test. */
+  public static void ignore(CompletableFuture<?> call) {
     assertThat(call).isNotNull();
   }
 
@@ -102,8 +101,8 @@ public final class ClientFixture {
     future.join();
   }
 
-  /** What the client told its listener. */
-  public static final class Told implements ClientListener {
+  /** Records the events that the client reports to its listener. */
+  public static final class RecordingListener implements ClientListener {
     public final List<String> events = new ArrayList<>();
 
     @Override

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is there for those who look after a cluster, before nodes that say what they are told. */
+/** The administration API, against nodes with canned responses. */
 class ClusterAdminTest {
   private final LoopbackTransport network = LoopbackTransport.in(Platform.system());
   private final Map<String, Listener> listeners = new LinkedHashMap<>();
@@ -87,7 +87,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void eachNodeOfTheMapIsAsked() {
+  void adminQueriesEveryNodeInTheShardMap() {
     listeners.get("n2").close();
     assertThat(client.admin().map()).isEqualTo(map);
     assertThat(client.admin().replicas())
@@ -101,7 +101,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void aNodeThatCannotBeAskedIsAFailure() {
+  void describeFailsForAnUnknownNodeOrOneWithoutTheClientsTransport() {
     assertThatThrownBy(() -> client.admin().describe("n4"))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))
@@ -112,7 +112,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void changesAreSentAsTheyAre() {
+  void adminChangesAreSentUnchangedAndWithoutASession() {
     client.admin().createKeyspace("users", "", RouteRule.tag());
     client.admin().dropKeyspace("users");
     client.admin().changeNode("n2", Request.NodeChange.DRAIN, true);

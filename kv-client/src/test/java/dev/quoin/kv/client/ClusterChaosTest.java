@@ -27,9 +27,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counters in a cluster whose nodes die and come back, whose leaders change, and which loses
- * requests and answers: no increment is lost or happens twice, and a sequential read never goes
- * back behind what the client has seen.
+ * Increments counters in a cluster that restarts nodes, changes leaders, and loses requests and
+ * responses. No increment may be lost or applied twice, and no sequential read may return an older
+ * value than the client has seen.
  */
 class ClusterChaosTest {
   private static final int ROUNDS = Seeds.rounds(100);
@@ -38,15 +38,15 @@ class ClusterChaosTest {
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
 
   private SplittableRandom random = new SplittableRandom();
-  private ClusterFixture world = new ClusterFixture();
+  private ClusterFixture cluster = new ClusterFixture();
   private Map<Long, FakeGroup> groups = new TreeMap<>();
-  private boolean calm;
+  private boolean faultsStopped;
 
-  /** One who increments a counter of his own, and looks at it in between. */
+  /** Increments its own counter, and reads it after each increment. */
   private final class Counter {
-    final AsyncKeyspace keyspace = world.keyspace().withTimeout(Duration.ofMinutes(10));
+    final AsyncKeyspace keyspace = cluster.keyspace().withTimeout(Duration.ofMinutes(10));
     final Bytes key;
-    final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    final CompletableFuture<Boolean> done = new CompletableFuture<>();
     int value;
 
     Counter(int number) {
@@ -55,10 +55,10 @@ class ClusterChaosTest {
 
     void increment(Optional<Entry> found) {
       if (valueOf(found) != value) {
-        end.completeExceptionally(
+        done.completeExceptionally(
             new AssertionError(key + ": " + found + " (expected: " + value + ")"));
       } else if (value == INCREMENTS) {
-        end.complete(true);
+        done.complete(true);
       } else {
         Bytes next = Bytes.utf8(Integer.toString(value + 1));
         CompletableFuture<Optional<Version>> write =
@@ -70,7 +70,7 @@ class ClusterChaosTest {
     }
 
     private void written(Optional<Version> version) {
-      assertThat(version).as("nobody else writes %s", key).isPresent();
+      assertThat(version).as("the only writer of %s succeeds", key).isPresent();
       value++;
       boolean sequential = random.nextBoolean();
       then(sequential ? keyspace.get(key, SEQUENTIAL) : keyspace.get(key), this::increment);
@@ -81,7 +81,7 @@ class ClusterChaosTest {
           call.thenAccept(next)
               .exceptionally(
                   failure -> {
-                    end.completeExceptionally(failure);
+                    done.completeExceptionally(failure);
                     return null;
                   });
     }
@@ -91,24 +91,24 @@ class ClusterChaosTest {
     return entry.map(it -> Integer.parseInt(it.value().toUtf8())).orElse(0);
   }
 
-  private void misbehave(String name, ScriptedCall call) {
-    switch (calm ? 9 : random.nextInt(20)) {
+  private void handleWithFaults(String name, ScriptedCall call) {
+    switch (faultsStopped ? 9 : random.nextInt(20)) {
       case 0 -> {} // the request is lost
-      case 1 -> carryOut(name, call.context, call.request); // the answer is lost
+      case 1 -> execute(name, call.context, call.request); // the answer is lost
       case 2 -> {
-        carryOut(name, call.context, call.request);
-        world.node(name).breakConnections();
+        execute(name, call.context, call.request);
+        cluster.node(name).breakConnections();
       }
       case 3 -> call.fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
       case 4 ->
-          world.time.schedule(
+          cluster.time.schedule(
               () -> answer(name, call), Duration.ofMillis(random.nextInt(1, 1_000)));
       default -> answer(name, call);
     }
   }
 
   private void answer(String name, ScriptedCall call) {
-    Response answer = carryOut(name, call.context, call.request);
+    Response answer = execute(name, call.context, call.request);
     if (answer instanceof Response.Failed failed) {
       call.fail(failed.toException());
     } else {
@@ -116,29 +116,29 @@ class ClusterChaosTest {
     }
   }
 
-  private Response carryOut(String name, RequestContext context, Request request) {
+  private Response execute(String name, RequestContext context, Request request) {
     if (request instanceof Request.OpenSession) {
-      groups.values().forEach(group -> group.lead(context, request));
+      groups.values().forEach(group -> group.executeOnLeader(context, request));
       return Response.Done.INSTANCE;
     }
     return request instanceof Request.Many many
-        ? together(name, context, many)
-        : one(name, context, request);
+        ? executeMany(name, context, many)
+        : executeOne(name, context, request);
   }
 
-  private Response together(String name, RequestContext context, Request.Many many) {
+  private Response executeMany(String name, RequestContext context, Request.Many many) {
     List<Response> answers = new ArrayList<>();
     ReadToken seen = ReadToken.NOTHING;
     long sequence = context.sequence();
     for (Request part : many.requests()) {
-      RequestContext its =
+      RequestContext partContext =
           part.isWrite()
               ? context.withSession(context.session(), sequence++, context.acknowledged())
               : context;
-      Response answer = one(name, its, part);
-      if (answer instanceof Response.Seen with) {
-        seen = seen.merge(ReadToken.decode(with.token()));
-        answer = with.response();
+      Response answer = executeOne(name, partContext, part);
+      if (answer instanceof Response.Seen withToken) {
+        seen = seen.merge(ReadToken.decode(withToken.token()));
+        answer = withToken.response();
       }
       answers.add(answer);
     }
@@ -146,93 +146,93 @@ class ClusterChaosTest {
     return context.readToken() == null ? all : new Response.Seen(all, seen.encode());
   }
 
-  private Response one(String name, RequestContext context, Request request) {
+  private Response executeOne(String name, RequestContext context, Request request) {
     Bytes key = request instanceof Request.Put put ? put.key() : ((Request.Get) request).key();
-    long number = world.groupOf(key);
+    long number = cluster.groupOf(key);
     FakeGroup group = groups.get(number);
-    String leader = world.leaders.get(number);
+    String leader = cluster.leaders.get(number);
     if (request instanceof Request.Get get && get.options().equals(SEQUENTIAL)) {
-      return group.attach(context, get, random);
+      return group.readFromReplica(context, get, random);
     } else if (context.mapEpoch() > 0 && !name.equals(leader)) {
-      return new Response.Moved(number, leader, world.epoch);
+      return new Response.Moved(number, leader, cluster.epoch);
     }
     return leader == null
-        ? new Response.Failed(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "nobody leads")
-        : group.lead(context, request);
+        ? new Response.Failed(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "no leader")
+        : group.executeOnLeader(context, request);
   }
 
-  /** Something happens to the cluster, and after a while something else. */
-  private void happen() {
-    if (calm) {
+  /** Injects a random fault and schedules the next one. */
+  private void injectFault() {
+    if (faultsStopped) {
       return;
     }
-    String name = world.members.get(random.nextInt(world.members.size()));
+    String name = cluster.members.get(random.nextInt(cluster.members.size()));
     long group = random.nextLong(1, ClusterFixture.GROUPS + 1);
     switch (random.nextInt(4)) {
-      case 0 -> restart(name);
+      case 0 -> crashAndRestart(name);
       case 1 -> {
-        world.epoch++;
-        world.publish();
+        cluster.epoch++;
+        cluster.publish();
       }
       default -> {
-        world.leaders.put(group, name);
+        cluster.leaders.put(group, name);
         if (random.nextBoolean()) {
-          world.publish();
+          cluster.publish();
         }
       }
     }
-    world.time.schedule(this::happen, Duration.ofMillis(random.nextInt(50, 2_000)));
+    cluster.time.schedule(this::injectFault, Duration.ofMillis(random.nextInt(50, 2_000)));
   }
 
-  private void restart(String name) {
-    world.node(name).die();
-    world.leaders.values().removeIf(name::equals);
-    world.time.schedule(
+  private void crashAndRestart(String name) {
+    cluster.node(name).die();
+    cluster.leaders.values().removeIf(name::equals);
+    cluster.time.schedule(
         () -> {
-          world.node(name).comeBack();
+          cluster.node(name).restart();
           for (long group = 1; group <= ClusterFixture.GROUPS; group++) {
-            world.leaders.putIfAbsent(
-                group, world.members.get(random.nextInt(world.members.size())));
+            cluster.leaders.putIfAbsent(
+                group, cluster.members.get(random.nextInt(cluster.members.size())));
           }
-          world.publish();
+          cluster.publish();
         },
         Duration.ofMillis(random.nextInt(200, 1_500)));
   }
 
   private void round(long seed, boolean batching) {
     random = new SplittableRandom(seed);
-    world = new ClusterFixture();
+    cluster = new ClusterFixture();
     groups = new TreeMap<>();
-    calm = false;
+    faultsStopped = false;
     for (long group = 1; group <= ClusterFixture.GROUPS; group++) {
       groups.put(group, new FakeGroup(group));
     }
-    for (String name : world.members) {
-      world.node(name).opensSessions = false;
-      world.node(name).behaviour = call -> misbehave(name, call);
+    for (String name : cluster.members) {
+      cluster.node(name).opensSessions = false;
+      cluster.node(name).behaviour = call -> handleWithFaults(name, call);
     }
-    world.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
+    cluster.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
     if (batching) {
-      world.builder.batching(BatcherOptions.defaults());
+      cluster.builder.batching(BatcherOptions.defaults());
     }
     List<Counter> counters = new ArrayList<>();
     for (int i = 0; i < COUNTERS; i++) {
       counters.add(new Counter(i));
     }
     counters.forEach(counter -> counter.increment(Optional.empty()));
-    happen();
-    for (int i = 0; i < 600 && !counters.stream().allMatch(it -> it.end.isDone()); i++) {
-      world.pass(1_000);
+    injectFault();
+    for (int i = 0; i < 600 && !counters.stream().allMatch(it -> it.done.isDone()); i++) {
+      cluster.advanceMillis(1_000);
     }
-    calm = true;
-    world.pass(10_000);
-    assertThat(counters).allSatisfy(counter -> assertThat(counter.end.join()).isTrue());
+    faultsStopped = true;
+    cluster.advanceMillis(10_000);
+    assertThat(counters).allSatisfy(counter -> assertThat(counter.done.join()).isTrue());
   }
 
   private void rounds(boolean batching) {
-    Long given = Long.getLong("quoin.tck.seed");
-    for (int i = 0; i < (given == null ? ROUNDS : 1); i++) {
-      long seed = given == null ? ThreadLocalRandom.current().nextLong() : given;
+    Long fixedSeed = Long.getLong("quoin.tck.seed");
+    for (int i = 0; i < (fixedSeed == null ? ROUNDS : 1); i++) {
+      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
       try {
         round(seed, batching);
       } catch (AssertionError | RuntimeException e) {
@@ -242,18 +242,18 @@ class ClusterChaosTest {
   }
 
   @Test
-  void noIncrementIsLostOrDoubledAndNoReadGoesBack() {
+  void incrementsApplyOnceAndReadsAreMonotonicUnderClusterFaults() {
     rounds(false);
   }
 
   @Test
-  void alsoWhenCallsTravelTogether() {
+  void batchedIncrementsApplyOnceAndReadsAreMonotonicUnderClusterFaults() {
     rounds(true);
   }
 
-  /** Writes of two sessions travelled together behind a read, as those of one. */
+  /** Regression: writes of two sessions that followed a read were batched as one session. */
   @Test
-  void whatOnceFailed() {
+  void batchingKeepsWritesOfDifferentSessionsApart() {
     round(-7306405726471634529L, true);
     round(3421008014222220891L, true);
     round(7848872660330290082L, true);

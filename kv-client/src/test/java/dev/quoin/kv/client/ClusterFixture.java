@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client in virtual time before the nodes n1, n2 and n3 of a cluster. Group 1, 2 and 3 are led by
- * the node of that number, and each node has a replica of each. Nodes answer as those of a cluster
- * do, unless a test has them do something else.
+ * A client in virtual time, connected to the scripted cluster nodes n1, n2 and n3. Each node leads
+ * the group with its number and has a replica of every group. Nodes respond like real ones unless a
+ * test changes their behaviour.
  */
 public final class ClusterFixture {
   public static final Bytes VALUE = Bytes.utf8("v");
@@ -32,7 +32,7 @@ public final class ClusterFixture {
   final VirtualTime time = new VirtualTime(42);
   final ScriptedTransport transport = new ScriptedTransport(time);
 
-  /** The names of the nodes that lead, by group; without one, nobody leads. */
+  /** The leader of each group. A group without an entry has no leader. */
   public final Map<Long, String> leaders = new TreeMap<>(Map.of(1L, "n1", 2L, "n2", 3L, "n3"));
 
   public final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
@@ -69,23 +69,23 @@ public final class ClusterFixture {
     return client().keyspace("users").async();
   }
 
-  /** Has the client learn the map; all that nodes were sent until then is forgotten. */
+  /** Makes the client fetch the shard map, then clears the recorded calls. */
   public ClusterFixture started() {
-    ClientFixture.ignored(keyspace().get(key(1)));
-    pass(20);
-    forget();
+    ClientFixture.ignore(keyspace().get(key(1)));
+    advanceMillis(20);
+    clearCalls();
     return this;
   }
 
-  public void forget() {
+  public void clearCalls() {
     members.forEach(name -> node(name).calls.clear());
   }
 
-  public void pass(long millis) {
+  public void advanceMillis(long millis) {
     time.advance(Duration.ofMillis(millis));
   }
 
-  /** Has all nodes know what is so now. */
+  /** Gives every node the current shard map. */
   public void publish() {
     ShardMap map = map();
     members.forEach(name -> node(name).map = map);
@@ -125,18 +125,21 @@ public final class ClusterFixture {
     return map.shard(map.keyspace(keyspace), key).group();
   }
 
-  /** Answers as a node does that knows who leads. */
+  /** Responds like a node that knows the current leaders. */
   public void answer(String name, ScriptedCall call) {
     Response response = answerTo(name, call.context.mapEpoch(), call.request);
-    boolean tells = call.context.readToken() != null && !(response instanceof Response.Moved);
+    boolean returnsToken =
+        call.context.readToken() != null && !(response instanceof Response.Moved);
     call.answer(
-        tells ? new Response.Seen(response, new ReadToken(Map.of(1L, index)).encode()) : response);
+        returnsToken
+            ? new Response.Seen(response, new ReadToken(Map.of(1L, index)).encode())
+            : response);
   }
 
-  private Response answerTo(String name, long itsEpoch, Request request) {
+  private Response answerTo(String name, long clientEpoch, Request request) {
     if (request instanceof Request.Many many) {
       return new Response.Many(
-          many.requests().stream().map(part -> answerTo(name, itsEpoch, part)).toList());
+          many.requests().stream().map(part -> answerTo(name, clientEpoch, part)).toList());
     }
     Bytes key = request instanceof Request.Put put ? put.key() : null;
     if (key == null) {
@@ -144,13 +147,13 @@ public final class ClusterFixture {
     }
     long group = groupOf(key);
     String leader = leaders.get(group);
-    return itsEpoch == 0 || name.equals(leader)
+    return clientEpoch == 0 || name.equals(leader)
         ? new Response.Written(new Version(++index, 0))
         : new Response.Moved(group, leader, epoch);
   }
 
-  /** Returns the only call that a node was sent, which no other node was, and forgets it. */
-  public ScriptedCall only(String name) {
+  /** Asserts that the cluster received one call, at this node, then removes and returns it. */
+  public ScriptedCall onlyCallTo(String name) {
     for (String other : members) {
       assertThat(node(other).calls).as("calls to %s", other).hasSize(other.equals(name) ? 1 : 0);
     }

@@ -48,9 +48,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever callers, continuations and listeners do, every call ends by its deadline. The transport
- * has one thread, which brings all answers and keeps the time of all calls, as an event loop does.
- * On a JDK that has them, callers are virtual threads as well.
+ * Every call ends by its deadline, even if callers, continuations or listeners misbehave. Like an
+ * event loop, the transport has one thread that delivers all responses and runs all timers. Callers
+ * are also virtual threads if the JDK has them.
  */
 @Tag("second-jdk")
 class EveryCallEndsTest {
@@ -69,7 +69,7 @@ class EveryCallEndsTest {
   private final LoopbackTransport network =
       LoopbackTransport.in(Platform.system().withScheduler(new Loop(loop)));
   private final MemoryNode node = new MemoryNode();
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch testEnded = new CountDownLatch(1);
   private Listener listener;
   private KvClient client;
 
@@ -86,7 +86,7 @@ class EveryCallEndsTest {
     }
   }
 
-  private Keyspace open(RequestHandler handler, ClientListener watcher) {
+  private Keyspace open(RequestHandler handler, ClientListener clientListener) {
     listener = network.server().listen(ListenOptions.at(new Endpoint("localhost", 0)), handler);
     client =
         KvClient.builder()
@@ -94,14 +94,14 @@ class EveryCallEndsTest {
             .endpoints(listener.endpoint().toString())
             .timeout(TIMEOUT)
             .closePatience(Duration.ZERO)
-            .listener(watcher)
+            .listener(clientListener)
             .build();
     return client.keyspace("users");
   }
 
   @AfterEach
   void close() {
-    over.countDown();
+    testEnded.countDown();
     client.close();
     listener.close();
     loop.shutdown();
@@ -144,13 +144,14 @@ class EveryCallEndsTest {
     }
   }
 
-  private static <T> T ended(Future<T> call) throws Exception {
+  private static <T> T await(Future<T> call) throws Exception {
     return call.get(TIMEOUT.plus(SLACK).toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @ParameterizedTest
   @MethodSource("callers")
-  void interruptedCallersAreToldSoAndStayInterrupted(Callers callers) throws Exception {
+  void callsFromInterruptedThreadsAreCancelledAndKeepTheInterruptFlag(Callers callers)
+      throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     List<FutureTask<Integer>> all = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
@@ -158,22 +159,22 @@ class EveryCallEndsTest {
           callers.call(
               () -> {
                 Thread.currentThread().interrupt();
-                int told = 0;
+                int failures = 0;
                 for (int call = 0; call < CALLS; call++) {
                   KvException failure = failureOf(() -> keyspace.put(KEY, VALUE));
                   assertThat(failure.code()).isEqualTo(ErrorCode.CANCELLED);
                   assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
                   assertThat(failure).hasMessageContaining("interrupted");
                   assertThat(Thread.currentThread().isInterrupted()).isTrue();
-                  told++;
+                  failures++;
                 }
-                return told;
+                return failures;
               }));
     }
     for (FutureTask<Integer> caller : all) {
-      assertThat(ended(caller)).isEqualTo(CALLS);
+      assertThat(await(caller)).isEqualTo(CALLS);
     }
-    assertThat(keyspace.put(KEY, VALUE)).as("others go on").isNotNull();
+    assertThat(keyspace.put(KEY, VALUE)).as("a call from another thread").isNotNull();
   }
 
   private static KvException failureOf(Runnable call) {
@@ -182,12 +183,12 @@ class EveryCallEndsTest {
     } catch (KvException e) {
       return e;
     }
-    throw new AssertionError("the call has not failed");
+    throw new AssertionError("the call did not fail");
   }
 
   @ParameterizedTest
   @MethodSource("callers")
-  void callersThatAreInterruptedAgainAndAgainEnd(Callers callers) throws Exception {
+  void repeatedInterruptsCancelBlockedCalls(Callers callers) throws Exception {
     CountDownLatch arrived = new CountDownLatch(CALLERS);
     Keyspace keyspace =
         open(
@@ -214,13 +215,13 @@ class EveryCallEndsTest {
       threads.forEach(Thread::interrupt);
     }
     for (FutureTask<KvException> caller : all) {
-      assertThat(ended(caller).code()).isEqualTo(ErrorCode.CANCELLED);
+      assertThat(await(caller).code()).isEqualTo(ErrorCode.CANCELLED);
     }
   }
 
   @ParameterizedTest
   @MethodSource("callers")
-  void continuationsMayBlock(Callers callers) throws Exception {
+  void blockingContinuationsDoNotStallOtherCalls(Callers callers) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     keyspace.put(utf8("a"), utf8("b"));
     keyspace.put(utf8("b"), utf8("c"));
@@ -233,59 +234,60 @@ class EveryCallEndsTest {
               .thenApply(found -> keyspace.get(found.orElseThrow().value()).orElseThrow().value())
               .thenApply(value -> assertThat(value).isEqualTo(utf8("c"))));
       chained.add(async.get(utf8("a")).thenApply(found -> async.get(KEY).join()));
-      // From a thread of its own, which is the one that blocks if the answer is there already.
-      assertThat(callers.call(() -> async.get(utf8("a")).thenRun(this::waitForTheEnd).isDone()))
+      // Uses a separate thread, which runs the continuation if the call is already complete.
+      assertThat(
+              callers.call(() -> async.get(utf8("a")).thenRun(this::blockUntilTestEnds).isDone()))
           .isNotNull();
     }
     for (CompletableFuture<?> each : chained) {
-      ended(each);
+      await(each);
     }
-    assertThat(ended(callers.call(() -> keyspace.get(utf8("a"))))).isPresent();
-    assertThat(ended(async.get(utf8("a")))).isPresent();
+    assertThat(await(callers.call(() -> keyspace.get(utf8("a"))))).isPresent();
+    assertThat(await(async.get(utf8("a")))).isPresent();
   }
 
-  private void waitForTheEnd() {
+  private void blockUntilTestEnds() {
     try {
-      over.await();
+      testEnded.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** A listener of which every method does the same. */
-  private static ClientListener watcher(Runnable deed) {
+  /** Returns a listener that runs {@code action} for every event. */
+  private static ClientListener onEveryEvent(Runnable action) {
     return (ClientListener)
         Proxy.newProxyInstance(
             ClientListener.class.getClassLoader(),
             new Class<?>[] {ClientListener.class},
             (proxy, method, arguments) -> {
-              deed.run();
+              action.run();
               return false;
             });
   }
 
   @ParameterizedTest
   @MethodSource("callers")
-  void listenersMayThrow(Callers callers) throws Exception {
-    AtomicInteger told = new AtomicInteger();
+  void callsSucceedWhenTheClientListenerThrows(Callers callers) throws Exception {
+    AtomicInteger events = new AtomicInteger();
     Keyspace keyspace =
         open(
             node,
-            watcher(
+            onEveryEvent(
                 () -> {
-                  if (told.incrementAndGet() % 2 == 0) {
+                  if (events.incrementAndGet() % 2 == 0) {
                     throw new IllegalStateException("thrown by a listener");
                   }
                   throw new NoSuchMethodError("thrown by a listener");
                 }));
     for (int call = 0; call < CALLS; call++) {
-      assertThat(ended(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
-      assertThat(ended(keyspace.async().get(KEY))).isPresent();
+      assertThat(await(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
+      assertThat(await(keyspace.async().get(KEY))).isPresent();
     }
     node.expireSessions();
-    assertThat(ended(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
+    assertThat(await(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
     client.close();
-    assertThat(told).hasValueGreaterThan(2 * CALLS);
+    assertThat(events).hasValueGreaterThan(2 * CALLS);
   }
 
   @Test
@@ -309,7 +311,7 @@ class EveryCallEndsTest {
             });
     try {
       for (int call = 0; call < CALLS; call++) {
-        assertThat(ended(keyspace.async().put(KEY, VALUE))).isNotNull();
+        assertThat(await(keyspace.async().put(KEY, VALUE))).isNotNull();
       }
       assertThat(events).hasValueLessThanOrEqualTo(1);
     } finally {
@@ -328,7 +330,7 @@ class EveryCallEndsTest {
   void callsEndOnTimeWhileTheTransportThreadIsBlocked(boolean async) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     keyspace.withTimeout(SLACK).put(KEY, VALUE);
-    loop.execute(this::waitForTheEnd);
+    loop.execute(this::blockUntilTestEnds);
     Duration lateness = SLACK;
     for (int attempt = 0; attempt < 5 && lateness.compareTo(MAX_LATENESS) > 0; attempt++) {
       // Varies the deadline's position between the client's periodic checks.
@@ -337,7 +339,7 @@ class EveryCallEndsTest {
       long start = System.nanoTime();
       Throwable failure =
           async
-              ? catchThrowable(() -> ended(timed.async().get(KEY))).getCause()
+              ? catchThrowable(() -> await(timed.async().get(KEY))).getCause()
               : failureOf(() -> timed.get(KEY));
       lateness = Duration.ofNanos(System.nanoTime() - start).minus(timeout);
       assertThat(failure)
@@ -348,15 +350,15 @@ class EveryCallEndsTest {
   }
 
   @Test
-  void aListenerThatBlocksTakesNoCallBeyondItsTime() throws Exception {
-    Keyspace keyspace = open(node, watcher(() -> {}));
+  void blockedTransportThreadFailsWritesInDoubtAndReadsAtTheDeadline() throws Exception {
+    Keyspace keyspace = open(node, onEveryEvent(() -> {}));
     keyspace.put(KEY, VALUE);
-    loop.execute(this::waitForTheEnd);
+    loop.execute(this::blockUntilTestEnds);
     CompletableFuture<?> read = keyspace.async().get(KEY);
     KvException write = failureOf(() -> keyspace.put(KEY, VALUE));
     assertThat(write.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(write.outcome()).isEqualTo(Outcome.IN_DOUBT);
-    assertThatThrownBy(() -> ended(read))
+    assertThatThrownBy(() -> await(read))
         .isNotInstanceOf(TimeoutException.class)
         .hasRootCauseInstanceOf(KvException.class);
   }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** A shard whose replicas are all as old as a read lets them be. */
+/** A shard whose replicas may be as stale as a read's token allows. */
 final class FakeGroup {
   private final long number;
   private final MemoryNode state = new MemoryNode();
@@ -22,8 +22,8 @@ final class FakeGroup {
     this.number = number;
   }
 
-  /** Does what its leader does. */
-  Response lead(RequestContext context, Request request) {
+  /** Executes a request as the leader, and records the history of each key. */
+  Response executeOnLeader(RequestContext context, Request request) {
     Response response = state.execute(context, request);
     if (request instanceof Request.Put put && response instanceof Response.Written written) {
       latest = Math.max(latest, written.version().index());
@@ -31,14 +31,14 @@ final class FakeGroup {
           .computeIfAbsent(put.key(), key -> new TreeMap<>())
           .put(written.version().index(), new Entry(put.key(), put.value(), written.version()));
     }
-    boolean wantsToKnow = context.readToken() != null && !(response instanceof Response.Failed);
-    return wantsToKnow && latest > 0 ? seen(response, latest) : response;
+    boolean returnsToken = context.readToken() != null && !(response instanceof Response.Failed);
+    return returnsToken && latest > 0 ? seen(response, latest) : response;
   }
 
-  /** Reads as a replica that has seen what the token says and perhaps more. */
-  Response attach(RequestContext context, Request.Get get, SplittableRandom random) {
-    long least = ReadToken.decode(context.readToken()).index(number);
-    long index = random.nextLong(least, latest + 1);
+  /** Reads from a replica at a random index that is at least the token's. */
+  Response readFromReplica(RequestContext context, Request.Get get, SplittableRandom random) {
+    long minIndex = ReadToken.decode(context.readToken()).index(number);
+    long index = random.nextLong(minIndex, latest + 1);
     Map.Entry<Long, Entry> found =
         history.getOrDefault(get.key(), new TreeMap<>()).floorEntry(index);
     Response response =

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is there for those who use Micrometer or Guice. */
+/** The Micrometer and Guice integrations. */
 class IntegrationTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   private double gauge(String name, String... tags) {
@@ -38,14 +38,14 @@ class IntegrationTest {
   }
 
   @Test
-  void metersShowWhatTheClientDoes() {
-    world
+  void metersTrackCallsRetriesHedgesAndConnections() {
+    fixture
         .builder
         .listener(KvClientMetrics.in(registry))
         .pool(PoolOptions.defaults().connections(2, 2))
         .hedgeReadsAfter(Duration.ofMillis(50));
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10);
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10);
     assertThat(gauge("calls.active")).isEqualTo(1);
     assertThat(gauge("calls.waiting")).isZero();
     assertThat(gauge("pool.connections", "node", "one:7400")).isEqualTo(2);
@@ -53,40 +53,40 @@ class IntegrationTest {
     assertThat(gauge("pool.waiting", "node", "one:7400")).isZero();
     assertThat(gauge("breaker.state", "state", "closed")).isEqualTo(1);
     assertThat(gauge("breaker.state", "state", "open")).isZero();
-    world.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    world.pass(30);
-    world.pass(90);
+    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(30);
+    fixture.advanceMillis(90);
     assertThat(count("retries", "verb", "get", "cause", "overloaded")).isEqualTo(1);
     assertThat(count("hedges", "verb", "get")).isEqualTo(1);
     assertThat(gauge("overloads", "node", "one:7400")).isEqualTo(1);
-    ClientFixture.answer(world.node.calls.get(1));
+    ClientFixture.answer(fixture.node.calls.get(1));
     assertAnswered(read);
     assertThat(count("hedges.won", "verb", "get")).isEqualTo(1);
     assertThat(
             registry.get("quoin.client.calls").tags("verb", "get", "outcome", "ok").timer().count())
         .isEqualTo(1);
     assertThat(count("connects", "node", "one:7400")).isEqualTo(2);
-    world.node.die();
-    world.pass(1_000);
+    fixture.node.die();
+    fixture.advanceMillis(1_000);
     assertThat(count("disconnects")).isEqualTo(2);
     assertThat(count("connects.failed")).isGreaterThan(1);
-    world.node.comeBack();
-    world.pass(1_000);
+    fixture.node.restart();
+    fixture.advanceMillis(1_000);
     assertThat(count("reconnects", "node", "one:7400")).isEqualTo(2);
   }
 
-  /** Makes a client of a node of its own that has connected to it, with a listener. */
+  /** Returns a client with this listener, connected to its own node. */
   private static ClientFixture connected(ClientListener listener) {
-    ClientFixture world = new ClientFixture();
-    world.builder.listener(listener);
-    world.nodeAnswers();
-    ClientFixture.ignored(world.keyspace().get(KEY));
-    world.pass(10);
-    return world;
+    ClientFixture fixture = new ClientFixture();
+    fixture.builder.listener(listener);
+    fixture.answerAllCalls();
+    ClientFixture.ignore(fixture.keyspace().get(KEY));
+    fixture.advanceMillis(10);
+    return fixture;
   }
 
   @Test
-  void gaugesGoWithTheirClientAndComeWithTheNext() {
+  void gaugesAreRemovedOnCloseAndRegisteredAgainByTheNextClient() {
     KvClientMetrics metrics = KvClientMetrics.in(registry);
     for (ClientListener listener : List.of(metrics, metrics, KvClientMetrics.in(registry))) {
       ClientFixture client = connected(listener);
@@ -95,11 +95,11 @@ class IntegrationTest {
       assertThat(registry.find("quoin.client.pool.connections").gauge()).isNull();
       assertThat(registry.find("quoin.client.calls.active").gauge()).isNull();
     }
-    assertThat(count("connects")).as("counters stay").isEqualTo(3);
+    assertThat(count("connects")).as("counters outlive their clients").isEqualTo(3);
   }
 
   @Test
-  void aClientThatIsClosedLateLeavesTheGaugesOfTheNextOneAlone() {
+  void closingAnOldClientKeepsTheGaugesOfANewerOne() {
     ClientFixture first = connected(KvClientMetrics.in(registry));
     ClientFixture second = connected(KvClientMetrics.in(registry));
     first.client().close();
@@ -110,12 +110,12 @@ class IntegrationTest {
 
   @Test
   void expiredSessionsAndFailuresAreCounted() {
-    world.builder.listener(KvClientMetrics.in(registry));
-    CompletableFuture<?> write = world.keyspace().put(KEY, VALUE);
-    world.pass(10);
+    fixture.builder.listener(KvClientMetrics.in(registry));
+    CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
+    fixture.advanceMillis(10);
     for (int session = 0; session < 2; session++) {
-      world.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-      world.pass(10);
+      fixture.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
+      fixture.advanceMillis(10);
     }
     assertThat(write).isCompletedExceptionally();
     assertThat(count("sessions.expired")).isEqualTo(2);
@@ -129,7 +129,7 @@ class IntegrationTest {
   }
 
   @Test
-  void aVerbHasItsName() {
+  void requestTypesMapToTheirVerbs() {
     assertThat(Verbs.of(new Request.Ping())).isEqualTo(Verb.PING);
     assertThat(Verbs.of(new Request.OpenSession(1))).isEqualTo(Verb.OPEN_SESSION);
     assertThat(Verbs.of(new Request.Many(List.of()))).isEqualTo(Verb.MANY);
@@ -139,9 +139,9 @@ class IntegrationTest {
   @EnumSource(
       value = Stage.class,
       names = {"DEVELOPMENT", "PRODUCTION"})
-  void guiceHandsOutOneClientAndMakesItWhenItIsAskedFor(Stage stage) {
+  void guiceModuleCreatesOneClientLazily(Stage stage) {
     AtomicInteger opened = new AtomicInteger();
-    world.builder.listener(
+    fixture.builder.listener(
         new ClientListener() {
           @Override
           public void opened(KvClient client) {
@@ -154,7 +154,7 @@ class IntegrationTest {
             binder -> {
               binder.requireExplicitBindings();
               binder.disableCircularProxies();
-              binder.install(new KvClientModule(world.builder));
+              binder.install(new KvClientModule(fixture.builder));
             });
     assertThat(opened).hasValue(0);
     Kv kv = injector.getInstance(Kv.class);
@@ -164,8 +164,8 @@ class IntegrationTest {
   }
 
   @Test
-  void aClientWithoutATransportTakesTheOneOfTheInjector() {
-    AtomicInteger made = new AtomicInteger();
+  void guiceModuleUsesTheBoundTransportWhenTheBuilderHasNone() {
+    AtomicInteger created = new AtomicInteger();
     Injector injector =
         Guice.createInjector(
             Stage.PRODUCTION,
@@ -175,12 +175,12 @@ class IntegrationTest {
                     .bind(ClientTransport.class)
                     .toProvider(
                         () -> {
-                          made.incrementAndGet();
-                          return world.transport;
+                          created.incrementAndGet();
+                          return fixture.transport;
                         }));
-    assertThat(made).hasValue(0);
+    assertThat(created).hasValue(0);
     injector.getInstance(Kv.class).close();
-    assertThat(made).hasValue(1);
-    assertThat(world.transport.closed).isTrue();
+    assertThat(created).hasValue(1);
+    assertThat(fixture.transport.closed).isTrue();
   }
 }

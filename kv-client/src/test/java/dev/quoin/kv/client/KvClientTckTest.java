@@ -10,7 +10,7 @@ import dev.quoin.kv.tck.reference.LoopbackTransport;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
 
-/** A client, as it is and with everything that is optional, passes what an embedded store does. */
+/** Runs the API conformance kit on a client, with default and with optional settings. */
 class KvClientTckTest {
   private static KvClientBuilder toNewNode() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
@@ -20,7 +20,7 @@ class KvClientTckTest {
   }
 
   @Nested
-  class Usual extends KvTck {
+  class Defaults extends KvTck {
     @Override
     protected Kv open() {
       return toNewNode().build();

@@ -12,7 +12,7 @@ import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 
-/** A call that a {@link ScriptedNode} was sent, for a test to answer or not. */
+/** A call to a {@link ScriptedNode}, which the test completes. */
 public final class ScriptedCall implements Call {
   public final ScriptedConnection connection;
   public final RequestContext context;
@@ -37,7 +37,7 @@ public final class ScriptedCall implements Call {
     VirtualTime time = connection.node.time;
     timer =
         time.schedule(
-            () -> end(ErrorCode.DEADLINE_EXCEEDED, "no answer within the call's time", true),
+            () -> end(ErrorCode.DEADLINE_EXCEEDED, "no response before the deadline", true),
             Duration.ofNanos(Math.max(0, context.remainingNanos(time.nanos()))));
   }
 
@@ -47,7 +47,7 @@ public final class ScriptedCall implements Call {
   }
 
   public void answer(Response response) {
-    if (leave()) {
+    if (markEnded()) {
       listener.answered(response, true);
     }
   }
@@ -57,18 +57,18 @@ public final class ScriptedCall implements Call {
   }
 
   public void fail(KvException failure) {
-    if (leave()) {
+    if (markEnded()) {
       listener.failed(failure);
     }
   }
 
-  /** Ends it as a transport does. */
+  /** Fails the call with the outcome that a transport would report. */
   void end(ErrorCode code, String message, boolean sent) {
     Outcome outcome = sent && request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
     fail(new KvException(code, outcome, message));
   }
 
-  private boolean leave() {
+  private boolean markEnded() {
     boolean first = !ended;
     ended = true;
     timer.cancel();
@@ -78,12 +78,12 @@ public final class ScriptedCall implements Call {
 
   @Override
   public void request(int answers) {
-    // one answer is all there is
+    // Scripted calls have only one response.
   }
 
   @Override
   public void cancel() {
     cancelled = true;
-    end(ErrorCode.CANCELLED, "given up", true);
+    end(ErrorCode.CANCELLED, "cancelled", true);
   }
 }

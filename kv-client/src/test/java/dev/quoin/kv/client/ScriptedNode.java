@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link ScriptedTransport}. Pings, the opening of sessions and the question for the
- * map are answered by itself unless the test takes them too; everything else is kept in {@link
- * #calls} and handed to {@link #behaviour}, a millisecond after it was sent.
+ * A node of a {@link ScriptedTransport}. By default it answers pings, session registrations and
+ * shard map requests itself. It adds every other call to {@link #calls} and passes it to {@link
+ * #behaviour}, a millisecond after the client sent it.
  */
 public final class ScriptedNode {
   final VirtualTime time;
   public final Endpoint endpoint;
 
-  /** The calls that arrived and that the test is to answer, oldest first. */
+  /** The received calls that the test handles, oldest first. */
   public final List<ScriptedCall> calls = new ArrayList<>();
 
   public final List<ScriptedConnection> connections = new ArrayList<>();
@@ -34,12 +34,12 @@ public final class ScriptedNode {
   public boolean answersPings = true;
   public boolean opensSessions = true;
 
-  /** The map that the node has; a node without one is its own store. */
+  /** The node's shard map, or null for a standalone node. */
   public @Nullable ShardMap map;
 
-  public int mapsAsked;
-  public KvException refusal;
-  public boolean mute;
+  public int mapRequests;
+  public KvException connectFailure;
+  public boolean ignoresConnects;
   public int connects;
   public int pings;
 
@@ -49,9 +49,9 @@ public final class ScriptedNode {
   }
 
   void connect(CompletableFuture<Connection> result) {
-    if (refusal != null) {
-      result.completeExceptionally(refusal);
-    } else if (!mute) {
+    if (connectFailure != null) {
+      result.completeExceptionally(connectFailure);
+    } else if (!ignoresConnects) {
       ScriptedConnection connection = new ScriptedConnection(this);
       connections.add(connection);
       result.complete(connection);
@@ -76,7 +76,7 @@ public final class ScriptedNode {
       sessions.add(open.session());
       call.answer(Response.Done.INSTANCE);
     } else if (call.request instanceof Request.GetShardMap) {
-      mapsAsked++;
+      mapRequests++;
       answerMap(call);
     } else {
       calls.add(call);
@@ -92,14 +92,15 @@ public final class ScriptedNode {
     }
   }
 
-  /** Is not there any more: connections break, and none can be made. */
+  /** Breaks all connections and refuses new ones. */
   public void die() {
-    refusal = KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + ": connection refused");
+    connectFailure =
+        KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + ": connection refused");
     breakConnections();
   }
 
-  public void comeBack() {
-    refusal = null;
+  public void restart() {
+    connectFailure = null;
   }
 
   public void breakConnections() {
@@ -108,14 +109,14 @@ public final class ScriptedNode {
     all.forEach(ScriptedConnection::breakNow);
   }
 
-  /** Tells its clients to make no more calls; those under way may still be answered. */
+  /** Closes the connections for new calls. In-flight calls can still be answered. */
   public void drain() {
     List<ScriptedConnection> all = List.copyOf(connections);
     connections.clear();
     all.forEach(ScriptedConnection::drain);
   }
 
-  /** Returns the only call that arrived, and forgets it. */
+  /** Removes and returns the oldest received call. */
   public ScriptedCall take() {
     return calls.remove(0);
   }

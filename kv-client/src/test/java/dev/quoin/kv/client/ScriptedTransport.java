@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A wire to nodes that do what a test says, in virtual time. For the test's thread. */
+/** A transport to {@link ScriptedNode}s, in virtual time. Not thread-safe. */
 public final class ScriptedTransport implements ClientTransport {
   final VirtualTime time;
   private final Map<String, ScriptedNode> nodes = new TreeMap<>();
@@ -21,7 +21,7 @@ public final class ScriptedTransport implements ClientTransport {
     this.time = time;
   }
 
-  /** Returns the node at an endpoint, which is up and answers nothing unless told. */
+  /** Returns the node at an endpoint. A new node accepts connections and leaves calls pending. */
   public ScriptedNode node(String endpoint) {
     return nodes.computeIfAbsent(endpoint, name -> new ScriptedNode(time, Endpoint.parse(name)));
   }

@@ -17,7 +17,7 @@ class UpgradeStatusTest {
   private static final ReplicaStatus FOLLOWING = replica(Role.FOLLOWER, "a", 4_990, false);
 
   @Test
-  void aHealthyClusterMayTakeEitherStep() {
+  void healthyClusterCanStopANodeOrFinishTheUpgrade() {
     UpgradeStatus status = status(FOLLOWING, facts(ALL_NEW), ALL_NEW);
     assertThat(status.canStop()).isTrue();
     assertThat(status.canFinish()).isTrue();
@@ -25,14 +25,14 @@ class UpgradeStatusTest {
   }
 
   @Test
-  void aSilentNodePreventsBoth() {
+  void unresponsiveNodeBlocksStoppingANodeAndFinishingTheUpgrade() {
     UpgradeStatus status = status(FOLLOWING, Map.of(), ALL_NEW);
     assertThat(status.stopObstacles()).containsExactly("node c does not answer");
     assertThat(status.finishObstacles()).containsExactly("node c does not answer");
   }
 
   @Test
-  void aReplicaThatIsBehindPreventsAStop() {
+  void laggingReplicaBlocksStoppingANode() {
     for (ReplicaStatus behind :
         List.of(
             replica(Role.FOLLOWER, "a", 10, false),
@@ -45,7 +45,7 @@ class UpgradeStatusTest {
   }
 
   @Test
-  void aMoveThatHasNotEndedPreventsAStop() {
+  void unfinishedReplicaMoveBlocksStoppingANode() {
     Map<String, String> moving = new HashMap<>(facts(ALL_NEW));
     moving.put("move_1", "removing from c#1");
     assertThat(status(FOLLOWING, moving, ALL_NEW).stopObstacles())
@@ -53,7 +53,7 @@ class UpgradeStatusTest {
   }
 
   @Test
-  void anOlderNodePreventsTheFinishWhateverTheCatalogSays() {
+  void olderNodeBlocksFinishingTheUpgradeRegardlessOfTheCatalog() {
     for (String registered : List.of("a=2,b=2,c=1", ALL_NEW)) {
       UpgradeStatus status = status(FOLLOWING, Map.of("version", "1.0"), registered);
       assertThat(status.canStop()).isTrue();
@@ -62,7 +62,7 @@ class UpgradeStatusTest {
   }
 
   @Test
-  void theFinishWaitsForTheCatalog() {
+  void upgradeCannotFinishUntilEveryNodeRegistersTheNewFeatureLevel() {
     String registered = "a=2,b=2,c=1,d=1";
     assertThat(status(FOLLOWING, facts(registered), registered).finishObstacles())
         .containsExactly(

@@ -27,31 +27,31 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BatcherTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
   private final List<CompletableFuture<?>> calls = new ArrayList<>();
 
   @BeforeEach
   void oneSendAtATime() {
-    world.builder.batching(BatcherOptions.defaults().sends(1));
+    fixture.builder.batching(BatcherOptions.defaults().sends(1));
   }
 
   private void puts(int count) {
     for (int i = 0; i < count; i++) {
-      calls.add(world.keyspace().put(KEY, VALUE));
+      calls.add(fixture.keyspace().put(KEY, VALUE));
     }
   }
 
   private void gets(int count) {
     for (int i = 0; i < count; i++) {
-      calls.add(world.keyspace().get(KEY));
+      calls.add(fixture.keyspace().get(KEY));
     }
   }
 
-  /** Opens the session and has one call under way. */
+  /** Opens the session and leaves one call in flight. */
   private ScriptedCall oneInFlight() {
     puts(1);
-    world.pass(10);
-    return world.node.take();
+    fixture.advanceMillis(10);
+    return fixture.node.take();
   }
 
   private static List<Request> parts(ScriptedCall call) {
@@ -59,88 +59,88 @@ class BatcherTest {
   }
 
   @Test
-  void aCallThatIsAloneIsSentAsItIs() {
+  void singleCallIsSentUnbatched() {
     gets(1);
-    world.pass(10);
-    assertThat(world.node.calls.get(0).request).isInstanceOf(Request.Get.class);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls.get(0).request).isInstanceOf(Request.Get.class);
     gets(1);
-    world.pass(10);
-    assertThat(world.node.calls).as("the next waits for it").hasSize(1);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).as("the second call waits for the first").hasSize(1);
   }
 
   @Test
-  void callsThatComeWhileOneIsUnderWayTravelTogether() {
+  void callsQueuedBehindAnInFlightCallAreSentAsOneBatch() {
     ScriptedCall first = oneInFlight();
     puts(3);
     gets(2);
     puts(1);
-    world.pass(10);
-    assertThat(world.node.calls).isEmpty();
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).isEmpty();
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall together = world.node.take();
-    assertThat(parts(together)).hasSize(6);
-    assertThat(together.context.session()).isEqualTo(first.context.session());
-    assertThat(together.context.sequence()).isEqualTo(2);
-    assertThat(together.context.acknowledged()).isEqualTo(0);
-    ClientFixture.answer(together);
+    fixture.advanceMillis(10);
+    ScriptedCall batch = fixture.node.take();
+    assertThat(parts(batch)).hasSize(6);
+    assertThat(batch.context.session()).isEqualTo(first.context.session());
+    assertThat(batch.context.sequence()).isEqualTo(2);
+    assertThat(batch.context.acknowledged()).isEqualTo(0);
+    ClientFixture.answer(batch);
     calls.forEach(ClientFixture::assertAnswered);
   }
 
   @Test
-  void eachHasItsOwnAnswerAndIsRepeatedForItself() {
+  void batchedCallsCompleteAndRetryIndividually() {
     ScriptedCall first = oneInFlight();
     puts(3);
     first.answer(WRITTEN);
-    world.pass(10);
-    world
+    fixture.advanceMillis(10);
+    fixture
         .node
         .take()
         .answer(
             new Response.Many(
                 List.of(
                     WRITTEN,
-                    new Response.Failed(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED, "too much"),
+                    new Response.Failed(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED, "overloaded"),
                     new Response.Failed(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, "full"))));
     assertAnswered(calls.get(1));
     assertThat(calls.get(2)).isNotDone();
     assertFailed(calls.get(3), ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
-    world.pass(100);
-    ScriptedCall again = world.node.take();
-    assertThat(again.request).isInstanceOf(Request.Put.class);
-    assertThat(again.context.sequence()).isEqualTo(3);
-    again.answer(WRITTEN);
+    fixture.advanceMillis(100);
+    ScriptedCall retry = fixture.node.take();
+    assertThat(retry.request).isInstanceOf(Request.Put.class);
+    assertThat(retry.context.sequence()).isEqualTo(3);
+    retry.answer(WRITTEN);
     assertAnswered(calls.get(2));
   }
 
   @Test
-  void whenAllFailTogetherEachKnowsItsOutcome() {
-    world.builder.retry(RetryOptions.never());
+  void failedBatchLeavesWritesInDoubtAndReadsNotApplied() {
+    fixture.builder.retry(RetryOptions.never());
     ScriptedCall first = oneInFlight();
     puts(2);
     gets(1);
     first.answer(WRITTEN);
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     assertFailed(calls.get(1), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     assertFailed(calls.get(2), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     assertFailed(calls.get(3), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
   }
 
   @Test
-  void writesInDoubtAreSentAgainWithTheirSequences() {
+  void inDoubtBatchedWritesAreRetriedWithTheirSequenceNumbers() {
     ScriptedCall first = oneInFlight();
     puts(3);
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall together = world.node.take();
-    world.nodeAnswers();
-    together.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(1_000);
+    fixture.advanceMillis(10);
+    ScriptedCall batch = fixture.node.take();
+    fixture.answerAllCalls();
+    batch.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(1_000);
     assertThat(calls).allMatch(CompletableFuture::isDone);
     calls.forEach(ClientFixture::assertAnswered);
     List<Long> sequences = new ArrayList<>();
-    for (ScriptedCall call : world.node.calls) {
+    for (ScriptedCall call : fixture.node.calls) {
       int parts = call.request instanceof Request.Many many ? many.requests().size() : 1;
       for (int i = 0; i < parts; i++) {
         sequences.add(call.context.sequence() + i);
@@ -150,129 +150,129 @@ class BatcherTest {
   }
 
   @Test
-  void whatIsTooLargeTogetherGoesOneByOne() {
+  void tooLargeBatchIsResentAsSingleCalls() {
     ScriptedCall first = oneInFlight();
     gets(3);
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall together = world.node.take();
-    world.nodeAnswers();
-    together.fail(ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
-    world.pass(10);
+    fixture.advanceMillis(10);
+    ScriptedCall batch = fixture.node.take();
+    fixture.answerAllCalls();
+    batch.fail(ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(10);
     calls.forEach(ClientFixture::assertAnswered);
-    assertThat(world.node.calls).hasSize(3);
+    assertThat(fixture.node.calls).hasSize(3);
   }
 
   @Test
-  void whatIsInDoubtTogetherStaysSoIfTheSessionHasExpiredWhenItGoesAlone() {
+  void splitBatchStaysInDoubtWhenItsSessionExpires() {
     ScriptedCall first = oneInFlight();
     puts(2);
     first.answer(WRITTEN);
-    world.pass(10);
-    world.node.take().fail(ErrorCode.TOO_LARGE, Outcome.IN_DOUBT);
-    world.pass(10);
-    while (!world.node.calls.isEmpty()) {
-      world.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-      world.pass(100);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.TOO_LARGE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(10);
+    while (!fixture.node.calls.isEmpty()) {
+      fixture.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
+      fixture.advanceMillis(100);
     }
     for (CompletableFuture<?> call : calls.subList(calls.size() - 2, calls.size())) {
       ClientFixture.assertFailed(call, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
     }
-    assertThat(world.node.sessions).hasSize(1);
+    assertThat(fixture.node.sessions).hasSize(1);
   }
 
   @Test
-  void sequencesWithAGapTravelApart() {
+  void writesWithNonConsecutiveSequenceNumbersAreNotBatched() {
     ScriptedCall first = oneInFlight();
     puts(1);
-    calls.add(world.keyspace().count(KeyRange.all()));
+    calls.add(fixture.keyspace().count(KeyRange.all()));
     Bytes large = UnsafeBytes.wrap(new byte[300 << 10]);
-    calls.add(world.keyspace().put(KEY, large));
+    calls.add(fixture.keyspace().put(KEY, large));
     puts(1);
-    world.pass(10);
-    assertThat(world.node.calls).hasSize(2);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).hasSize(2);
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall second = world.node.calls.get(2);
+    fixture.advanceMillis(10);
+    ScriptedCall second = fixture.node.calls.get(2);
     assertThat(second.request).isInstanceOf(Request.Put.class);
     assertThat(second.context.sequence()).isEqualTo(2);
     second.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall third = world.node.calls.get(3);
+    fixture.advanceMillis(10);
+    ScriptedCall third = fixture.node.calls.get(3);
     assertThat(third.context.sequence()).isEqualTo(4);
   }
 
   @Test
-  void givingOneUpLeavesTheOthersAlone() {
+  void cancellingOneBatchedCallDoesNotAffectTheOthers() {
     ScriptedCall first = oneInFlight();
     puts(3);
     ((CallFuture<?>) calls.get(1)).abort();
     assertFailed(calls.get(1), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall together = world.node.take();
-    assertThat(parts(together)).hasSize(2);
-    assertThat(together.context.sequence()).isEqualTo(3);
+    fixture.advanceMillis(10);
+    ScriptedCall batch = fixture.node.take();
+    assertThat(parts(batch)).hasSize(2);
+    assertThat(batch.context.sequence()).isEqualTo(3);
     ((CallFuture<?>) calls.get(2)).abort();
     assertFailed(calls.get(2), ErrorCode.CANCELLED, Outcome.IN_DOUBT);
-    ClientFixture.answer(together);
+    ClientFixture.answer(batch);
     assertAnswered(calls.get(3));
   }
 
   @Test
-  void callsWithMuchLessTimeTravelApart() {
+  void callWithAMuchShorterTimeoutIsNotBatchedWithOthers() {
     ScriptedCall first = oneInFlight();
     gets(2);
-    CompletableFuture<?> urgent = world.within(Duration.ofMillis(100)).get(KEY);
+    CompletableFuture<?> shortTimeout = fixture.withTimeout(Duration.ofMillis(100)).get(KEY);
     first.answer(WRITTEN);
-    world.pass(10);
-    ScriptedCall patient = world.node.take();
-    assertThat(parts(patient)).hasSize(2);
-    ClientFixture.answer(patient);
-    world.pass(10);
-    world.node.take().answer(Response.Found.NOTHING);
-    assertAnswered(urgent);
+    fixture.advanceMillis(10);
+    ScriptedCall longTimeout = fixture.node.take();
+    assertThat(parts(longTimeout)).hasSize(2);
+    ClientFixture.answer(longTimeout);
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(Response.Found.NOTHING);
+    assertAnswered(shortTimeout);
   }
 
   @Test
-  void callsThatWaitFailAtTheirDeadlines() {
+  void callsQueuedForABatchFailAtTheirDeadlines() {
     ScriptedCall first = oneInFlight();
     List<CompletableFuture<?>> reads = new ArrayList<>();
     for (int millis = 500; millis >= 100; millis -= 100) {
-      reads.add(0, world.within(Duration.ofMillis(millis)).get(KEY));
+      reads.add(0, fixture.withTimeout(Duration.ofMillis(millis)).get(KEY));
     }
     for (int i = 0; i < reads.size(); i++) {
       assertThat(reads.get(i)).isNotDone();
-      world.pass(100);
+      fixture.advanceMillis(100);
       assertFailed(reads.get(i), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
     first.answer(WRITTEN);
-    world.pass(10);
-    assertThat(world.node.calls).isEmpty();
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).isEmpty();
   }
 
   @Test
-  void callsMayLingerForCompany() {
-    world.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
+  void callsWithinTheLingerTimeAreSentAsOneBatch() {
+    fixture.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
     gets(1);
-    world.pass(3);
+    fixture.advanceMillis(3);
     gets(2);
-    assertThat(world.node.calls).isEmpty();
-    world.nodeAnswers();
-    world.pass(10);
+    assertThat(fixture.node.calls).isEmpty();
+    fixture.answerAllCalls();
+    fixture.advanceMillis(10);
     calls.forEach(ClientFixture::assertAnswered);
-    assertThat(world.node.calls).hasSize(1);
-    assertThat(parts(world.node.calls.get(0))).hasSize(3);
+    assertThat(fixture.node.calls).hasSize(1);
+    assertThat(parts(fixture.node.calls.get(0))).hasSize(3);
   }
 
   @Test
-  void aNodeThatAnswersTooFewIsToldApart() {
+  void batchResponseWithTooFewPartsFailsEveryCallAsInternal() {
     ScriptedCall first = oneInFlight();
     puts(1);
     gets(1);
     first.answer(WRITTEN);
-    world.pass(10);
-    world.node.take().answer(new Response.Many(List.of(WRITTEN)));
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(new Response.Many(List.of(WRITTEN)));
     assertFailed(calls.get(1), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
     assertFailed(calls.get(2), ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
   }

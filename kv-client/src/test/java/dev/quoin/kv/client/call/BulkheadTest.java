@@ -20,37 +20,37 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class BulkheadTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
 
   private List<CompletableFuture<?>> gets(int count) {
     List<CompletableFuture<?>> reads = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      reads.add(world.keyspace().get(KEY));
+      reads.add(fixture.keyspace().get(KEY));
     }
-    world.pass(10);
+    fixture.advanceMillis(10);
     return reads;
   }
 
   /** Covers every position of a deadline between the periodic checks, in virtual time. */
   @Test
   void everyCallEndsAtMost200MillisecondsLateIfTheTransportIsBlocked() {
-    world.node.behaviour = ScriptedCall::neverTimeOut;
+    fixture.node.behaviour = ScriptedCall::neverTimeOut;
     List<CompletableFuture<Duration>> lateness = new ArrayList<>();
     for (int millis = 50; millis < 550; millis++) {
       Duration timeout = Duration.ofMillis(millis);
-      long deadline = world.time.nanos() + timeout.toNanos();
+      long deadline = fixture.time.nanos() + timeout.toNanos();
       lateness.add(
-          world
-              .within(timeout)
+          fixture
+              .withTimeout(timeout)
               .get(KEY)
               .handle(
                   (found, failure) -> {
                     assertThat(failure)
                         .hasMessageContaining("the transport did not time out the call");
-                    return Duration.ofNanos(world.time.nanos() - deadline);
+                    return Duration.ofNanos(fixture.time.nanos() - deadline);
                   }));
     }
-    world.pass(2_000);
+    fixture.advanceMillis(2_000);
     for (CompletableFuture<Duration> each : lateness) {
       assertThat(each).isCompleted();
       assertThat(each.join()).isBetween(Duration.ZERO, Duration.ofMillis(200));
@@ -58,57 +58,57 @@ class BulkheadTest {
   }
 
   @Test
-  void whatIsTooMuchIsRefusedAtOnce() {
-    world.builder.bulkhead(new BulkheadOptions(3, 0));
+  void fullBulkheadRejectsCallsImmediately() {
+    fixture.builder.bulkhead(new BulkheadOptions(3, 0));
     List<CompletableFuture<?>> reads = gets(3);
-    CompletableFuture<?> fourth = world.keyspace().get(KEY);
+    CompletableFuture<?> fourth = fixture.keyspace().get(KEY);
     assertFailed(fourth, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     assertThat(failure(fourth))
         .hasMessage(
             "too many calls: 3 in flight (limit 3) and 0 waiting (limit 0); see BulkheadOptions");
-    world.node.take().answer(Response.Found.NOTHING);
+    fixture.node.take().answer(Response.Found.NOTHING);
     assertAnswered(reads.get(0));
-    assertThat(world.keyspace().get(KEY)).isNotDone();
-    assertThat(world.client().status().callsUnderWay()).isEqualTo(3);
+    assertThat(fixture.keyspace().get(KEY)).isNotDone();
+    assertThat(fixture.client().status().callsUnderWay()).isEqualTo(3);
   }
 
   @Test
-  void someWaitWithinTheirDeadlineIfThatIsAskedFor() {
-    world.builder.bulkhead(new BulkheadOptions(2, 2));
+  void bulkheadQueuesCallsUntilASlotIsFreeOrTheirDeadlinePasses() {
+    fixture.builder.bulkhead(new BulkheadOptions(2, 2));
     List<CompletableFuture<?>> reads = gets(3);
-    CompletableFuture<?> impatient = world.within(Duration.ofMillis(100)).get(KEY);
-    CompletableFuture<?> fifth = world.keyspace().get(KEY);
+    CompletableFuture<?> shortTimeout = fixture.withTimeout(Duration.ofMillis(100)).get(KEY);
+    CompletableFuture<?> fifth = fixture.keyspace().get(KEY);
     assertFailed(fifth, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    assertThat(world.client().status().callsWaiting()).isEqualTo(2);
-    world.pass(100);
-    assertFailed(impatient, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    assertThat(world.node.calls).hasSize(2);
-    world.node.take().answer(Response.Found.NOTHING);
-    world.pass(10);
-    assertThat(world.node.calls).hasSize(2);
-    world.node.take().answer(Response.Found.NOTHING);
-    world.node.take().answer(Response.Found.NOTHING);
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(2);
+    fixture.advanceMillis(100);
+    assertFailed(shortTimeout, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertThat(fixture.node.calls).hasSize(2);
+    fixture.node.take().answer(Response.Found.NOTHING);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).hasSize(2);
+    fixture.node.take().answer(Response.Found.NOTHING);
+    fixture.node.take().answer(Response.Found.NOTHING);
     reads.forEach(ClientFixture::assertAnswered);
   }
 
   @Test
-  void aCallThatIsGivenUpWhileItWaitsMakesRoom() {
-    world.builder.bulkhead(new BulkheadOptions(1, 1));
+  void cancellingAQueuedCallFreesItsBulkheadSlot() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, 1));
     gets(1);
-    CompletableFuture<?> waits = world.keyspace().get(KEY);
-    ((CallFuture<?>) waits).abort();
-    assertFailed(waits, ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
-    assertThat(world.keyspace().get(KEY)).isNotDone();
+    CompletableFuture<?> queued = fixture.keyspace().get(KEY);
+    ((CallFuture<?>) queued).abort();
+    assertFailed(queued, ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    assertThat(fixture.keyspace().get(KEY)).isNotDone();
   }
 
   @Test
-  void manyThatWaitAndFailAtOnceDoNotPileUpOnTheStack() {
-    world.builder.bulkhead(new BulkheadOptions(1, 100_000)).retry(RetryOptions.never());
+  void failingManyQueuedCallsDoesNotOverflowTheStack() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, 100_000)).retry(RetryOptions.never());
     List<CompletableFuture<?>> reads = gets(50_000);
-    world.node.behaviour = call -> call.fail(ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
-    world.node.die();
-    world.pass(1_000);
+    fixture.node.behaviour = call -> call.fail(ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
+    fixture.node.die();
+    fixture.advanceMillis(1_000);
     assertThat(reads).allMatch(CompletableFuture::isCompletedExceptionally);
-    assertThat(world.client().status().callsUnderWay()).isZero();
+    assertThat(fixture.client().status().callsUnderWay()).isZero();
   }
 }

@@ -5,7 +5,7 @@ import static dev.quoin.kv.client.ClientFixture.VALUE;
 import static dev.quoin.kv.client.ClientFixture.WRITTEN;
 import static dev.quoin.kv.client.ClientFixture.assertAnswered;
 import static dev.quoin.kv.client.ClientFixture.assertFailed;
-import static dev.quoin.kv.client.ClientFixture.ignored;
+import static dev.quoin.kv.client.ClientFixture.ignore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TracesTest {
-  private final ClientFixture world = new ClientFixture();
-  private final List<String> told = new ArrayList<>();
+  private final ClientFixture fixture = new ClientFixture();
+  private final List<String> events = new ArrayList<>();
 
   TracesTest() {
-    world.builder.tracer(
+    fixture.builder.tracer(
         (kind, name, parent) -> {
-          told.add(name);
-          return new Told();
+          events.add(name);
+          return new RecordingSpan();
         });
   }
 
-  private final class Told implements Span {
+  private final class RecordingSpan implements Span {
     @Override
     public String context() {
       return "00-a-b-01";
@@ -44,7 +44,7 @@ class TracesTest {
     @Override
     public Span set(String attribute, String value) {
       if (!attribute.startsWith("db.system") && !attribute.startsWith("db.operation")) {
-        told.add(attribute + " " + value);
+        events.add(attribute + " " + value);
       }
       return this;
     }
@@ -55,65 +55,65 @@ class TracesTest {
     }
 
     @Override
-    public void failedAttempt(ErrorCode why) {
-      told.add("retry " + why);
+    public void failedAttempt(ErrorCode code) {
+      events.add("retry " + code);
     }
 
     @Override
     public void end(@Nullable ErrorCode failure) {
-      told.add("end " + failure);
+      events.add("end " + failure);
     }
   }
 
   @Test
-  void aCallIsOneSpanWithAllItsAttempts() {
-    CompletableFuture<?> write = world.keyspace().put(KEY, VALUE);
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(1_000);
-    ScriptedCall second = world.node.take();
+  void retriedCallIsRecordedAsOneSpan() {
+    CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(1_000);
+    ScriptedCall second = fixture.node.take();
     assertThat(second.context.trace()).isEqualTo("00-a-b-01");
     second.answer(WRITTEN);
     assertAnswered(write);
-    assertThat(told)
+    assertThat(events)
         .containsExactly("put users", "db.namespace users", "retry UNAVAILABLE", "end null");
   }
 
   @Test
-  void aFailureEndsItAndAConditionThatDidNotHoldIsNone() {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10);
-    world.node.take().fail(ErrorCode.DAMAGED, Outcome.NOT_APPLIED);
+  void spanRecordsAnErrorForAFailureButNotForAFailedCondition() {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.DAMAGED, Outcome.NOT_APPLIED);
     assertFailed(read, ErrorCode.DAMAGED, Outcome.NOT_APPLIED);
-    ignored(world.keyspace().putIfAbsent(KEY, VALUE));
-    world.pass(10);
-    world.node.take().answer(new Response.ConditionFailed(null));
-    assertThat(told)
+    ignore(fixture.keyspace().putIfAbsent(KEY, VALUE));
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(new Response.ConditionFailed(null));
+    assertThat(events)
         .containsSubsequence("end DAMAGED", "db.response.status_code CONDITION_FAILED", "end null");
   }
 
   @Test
-  void theStepsOfARemovalAreOneCall() {
-    CompletableFuture<Long> removal = world.keyspace().deleteRange(KeyRange.all());
+  void multiStepRangeDeletionIsRecordedAsOneSpan() {
+    CompletableFuture<Long> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     for (boolean more : new boolean[] {true, true, false}) {
-      world.pass(10);
-      ScriptedCall step = world.node.take();
+      fixture.advanceMillis(10);
+      ScriptedCall step = fixture.node.take();
       assertThat(step.context.trace()).isEqualTo("00-a-b-01");
       step.answer(new Response.Removed(5, more));
     }
-    assertThat(removal).isCompletedWithValue(15L);
-    assertThat(told).containsExactly("delete_range users", "db.namespace users", "end null");
+    assertThat(deletion).isCompletedWithValue(15L);
+    assertThat(events).containsExactly("delete_range users", "db.namespace users", "end null");
   }
 
   @Test
-  void whatIsPartOfATraceTravelsAlone() {
-    world.builder.batching(BatcherOptions.defaults());
+  void tracedCallsAreNotBatched() {
+    fixture.builder.batching(BatcherOptions.defaults());
     for (int i = 0; i < 5; i++) {
-      ignored(world.keyspace().get(KEY));
+      ignore(fixture.keyspace().get(KEY));
     }
-    world.pass(10);
+    fixture.advanceMillis(10);
     for (int i = 0; i < 5; i++) {
-      assertThat(world.node.take().request).isInstanceOf(Request.Get.class);
+      assertThat(fixture.node.take().request).isInstanceOf(Request.Get.class);
     }
   }
 }

@@ -64,14 +64,15 @@ class InterruptTest {
     listener.close();
   }
 
-  private KvException interrupted(Consumer<Keyspace> verb) throws Exception {
+  private KvException interrupted(Consumer<Keyspace> operation) throws Exception {
     Keyspace keyspace = client.keyspace("users");
     AtomicReference<KvException> failure = new AtomicReference<>();
     AtomicReference<Boolean> flag = new AtomicReference<>();
     Thread caller =
         new Thread(
             () -> {
-              failure.set(catchThrowableOfType(KvException.class, () -> verb.accept(keyspace)));
+              failure.set(
+                  catchThrowableOfType(KvException.class, () -> operation.accept(keyspace)));
               flag.set(Thread.currentThread().isInterrupted());
             });
     caller.start();
@@ -85,16 +86,16 @@ class InterruptTest {
   }
 
   @Test
-  void aReadThatIsInterruptedChangedNothing() throws Exception {
+  void interruptedReadIsCancelledAsNotApplied() throws Exception {
     assertThat(interrupted(keyspace -> keyspace.get(KEY)).outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }
 
   @Test
-  void aWriteThatIsInterruptedIsInDoubt() throws Exception {
+  void interruptedWriteIsCancelledAsInDoubt() throws Exception {
     KvException failure = interrupted(keyspace -> keyspace.put(KEY, VALUE));
     assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
     assertThat(failure.getStackTrace())
-        .as("the stack is that of who called")
+        .as("the stack trace is the caller's")
         .anyMatch(frame -> frame.getClassName().equals(ClientKeyspace.class.getName()));
   }
 }

@@ -57,11 +57,11 @@ class SharedWatchesTest {
           },
           time.platform());
 
-  private CompletableFuture<List<Long>> ask(long position) {
-    return ask(position, KeyRange.all(), 5_000);
+  private CompletableFuture<List<Long>> poll(long position) {
+    return poll(position, KeyRange.all(), 5_000);
   }
 
-  private CompletableFuture<List<Long>> ask(long position, KeyRange range, int waitMillis) {
+  private CompletableFuture<List<Long>> poll(long position, KeyRange range, int waitMillis) {
     Bytes token = new WatchToken(1, new ReadToken(Map.of(GROUP, position))).encode();
     RequestContext context = RequestContext.until(time.nanos() + (waitMillis + 1_000L) * 1_000_000);
     return new CallFuture<>(
@@ -76,40 +76,40 @@ class SharedWatchesTest {
   }
 
   @Test
-  void oneAnswerGivesEachWatchWhatItHasNotSeen() {
-    var first = ask(10);
-    var same = ask(10);
-    var ahead = ask(11);
+  void sharedResponseGivesEachWatchOnlyItsUnseenChanges() {
+    var first = poll(10);
+    var same = poll(10);
+    var ahead = poll(11);
     sent.remove(0).answer(20, 11, 12);
     assertThat(first).isCompletedWithValue(List.of(11L, 12L));
     assertThat(same).isCompletedWithValue(List.of(11L, 12L));
     assertThat(ahead).isCompletedWithValue(List.of(12L));
 
-    var next = List.of(ask(20), ask(20, KeyRange.all(), 100));
-    assertThat(sent).as("they are gathered").isEmpty();
+    var next = List.of(poll(20), poll(20, KeyRange.all(), 100));
+    assertThat(sent).as("the next polls are delayed so that they can share a request").isEmpty();
     time.advance(Duration.ofMillis(1));
     assertThat(sent.get(0).request().waitMillis()).isEqualTo(100);
     sent.remove(0).answer(30, 21);
     assertThat(next).allSatisfy(each -> assertThat(each).isCompletedWithValue(List.of(21L)));
     time.advance(Duration.ofSeconds(1));
-    assertThat(sent).as("nobody has asked again").isEmpty();
+    assertThat(sent).as("no watch has polled again").isEmpty();
   }
 
   @Test
-  void anEarlierTokenAnotherRangeOrAShorterWaitAsksForItself() {
+  void watchWithAnEarlierTokenOtherRangeOrShorterWaitPollsSeparately() {
     var all =
         List.of(
-            ask(10),
-            ask(9),
-            ask(10, KeyRange.prefix(utf8("a")), 5_000),
-            ask(10, KeyRange.all(), 100));
+            poll(10),
+            poll(9),
+            poll(10, KeyRange.prefix(utf8("a")), 5_000),
+            poll(10, KeyRange.all(), 100));
     assertThat(sent).hasSameSizeAs(all);
   }
 
   @Test
-  void aWatchThatCatchesUpDoesNotHoldBackTheOthers() {
-    var slow = ask(10);
-    var fast = ask(500);
+  void laggingWatchDoesNotDelayOtherWatches() {
+    var slow = poll(10);
+    var fast = poll(500);
     sent.remove(0).answer(12, 11, 12);
     assertThat(slow).isCompletedWithValue(List.of(11L, 12L));
     assertThat(fast).isNotDone();
@@ -117,9 +117,9 @@ class SharedWatchesTest {
   }
 
   @Test
-  void lostHistoryEndsOnlyTheWatchesThatNeedIt() {
-    var slow = ask(10);
-    var fast = ask(500);
+  void historyGoneFailsOnlyTheWatchesThatNeedThatHistory() {
+    var slow = poll(10);
+    var fast = poll(500);
     sent.remove(0).reply().failed(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
     sent.remove(0).answer(510, 501);
     ClientFixture.assertFailed(slow, ErrorCode.HISTORY_GONE, Outcome.NOT_APPLIED);
@@ -127,15 +127,15 @@ class SharedWatchesTest {
   }
 
   @Test
-  void theRequestIsCancelledWithItsLastWatch() {
-    var first = ask(10);
-    var second = ask(10);
+  void sharedWatchRequestIsCancelledWithItsLastWatch() {
+    var first = poll(10);
+    var second = poll(10);
     first.cancel(true);
     assertThat(cancelled).isZero();
     assertThat(second).isNotDone();
     second.cancel(true);
     assertThat(cancelled).isOne();
-    assertThat(ask(10)).isNotDone();
+    assertThat(poll(10)).isNotDone();
     assertThat(sent).hasSize(2);
   }
 }

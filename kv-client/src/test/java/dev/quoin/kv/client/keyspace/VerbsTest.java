@@ -27,65 +27,66 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the kit of the API does not ask for: answers that come apart, and what only clients have.
+ * Cases that the API conformance kit does not cover: multi-step calls, malformed responses, and
+ * client-only operations.
  */
 class VerbsTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void aRemovalThatFailsBetweenItsStepsIsPartial() {
-    world.builder.retry(RetryOptions.never());
-    CompletableFuture<?> removal = world.keyspace().deleteRange(KeyRange.all());
-    world.pass(10);
-    world.node.take().answer(new Response.Removed(4_000, true));
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-    assertFailed(removal, ErrorCode.UNAVAILABLE, Outcome.PARTIAL);
-    assertThat(failure(removal))
+  void rangeDeletionThatFailsAfterItsFirstStepIsPartial() {
+    fixture.builder.retry(RetryOptions.never());
+    CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(new Response.Removed(4_000, true));
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    assertFailed(deletion, ErrorCode.UNAVAILABLE, Outcome.PARTIAL);
+    assertThat(failure(deletion))
         .hasMessage(
             "range deletion in keyspace users failed after removing at least 4000 entries: the node says"
                 + " UNAVAILABLE");
   }
 
   @Test
-  void aRemovalWhoseFirstStepFailsIsAsItsStep() {
-    world.builder.retry(RetryOptions.never());
-    CompletableFuture<?> removal = world.keyspace().deleteRange(KeyRange.all());
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    assertFailed(removal, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+  void rangeDeletionThatFailsInItsFirstStepHasThatStepsOutcome() {
+    fixture.builder.retry(RetryOptions.never());
+    CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    assertFailed(deletion, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
   }
 
   @Test
-  void aRemovalThatIsGivenUpBetweenItsStepsIsPartial() {
-    CompletableFuture<?> removal = world.keyspace().deleteRange(KeyRange.all());
-    world.pass(10);
-    world.node.take().answer(new Response.Removed(7, true));
-    ((CallFuture<?>) removal).abort();
-    assertFailed(removal, ErrorCode.CANCELLED, Outcome.PARTIAL);
+  void rangeDeletionCancelledBetweenStepsIsPartial() {
+    CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(new Response.Removed(7, true));
+    ((CallFuture<?>) deletion).abort();
+    assertFailed(deletion, ErrorCode.CANCELLED, Outcome.PARTIAL);
   }
 
   @Test
-  void anAnswerOfTheWrongKindIsADefect() {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    CompletableFuture<?> write = world.keyspace().put(KEY, VALUE);
-    world.node.behaviour = call -> call.answer(Response.Done.INSTANCE);
-    world.pass(10);
+  void responseOfTheWrongTypeFailsTheCallAsInternal() {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
+    fixture.node.behaviour = call -> call.answer(Response.Done.INSTANCE);
+    fixture.advanceMillis(10);
     assertFailed(read, ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
     assertFailed(write, ErrorCode.INTERNAL, Outcome.IN_DOUBT);
     assertThat(failure(read)).hasMessage("the node responded to Get with Done instead of Found");
   }
 
   @Test
-  void scansAskForOnePageAtATime() {
-    CompletableFuture<?> scan = world.keyspace().scan(Scan.all());
-    world.pass(10);
-    assertThat(((Request.Scan) world.node.take().request).pages()).isEqualTo(1);
+  void scanRequestsOnePageAtATime() {
+    CompletableFuture<?> scan = fixture.keyspace().scan(Scan.all());
+    fixture.advanceMillis(10);
+    assertThat(((Request.Scan) fixture.node.take().request).pages()).isEqualTo(1);
     assertThat(scan).isNotDone();
   }
 
   @Test
-  void aNodeSaysThatItIsThereAndWhatItIs() {
+  void pingDescribeAndStatusReportAHealthyNode() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
     try (Listener listener =
             network

@@ -4,7 +4,7 @@ import static dev.quoin.kv.client.ClientFixture.KEY;
 import static dev.quoin.kv.client.ClientFixture.assertAnswered;
 import static dev.quoin.kv.client.ClientFixture.assertFailed;
 import static dev.quoin.kv.client.ClientFixture.failure;
-import static dev.quoin.kv.client.ClientFixture.ignored;
+import static dev.quoin.kv.client.ClientFixture.ignore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -31,68 +31,68 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class BreakerTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
 
   @BeforeEach
   void oneAttemptPerCall() {
-    world
+    fixture
         .builder
         .retry(RetryOptions.never())
         .breaker(BreakerOptions.defaults().calls(20, 10).recovery(Duration.ofMillis(500), 2));
   }
 
   private BreakerState state() {
-    return world.client().status().nodes().get(0).breaker();
+    return fixture.client().status().nodes().get(0).breaker();
   }
 
   private CompletableFuture<?> get() {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(5);
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(5);
     return read;
   }
 
   private void nodeFails(ErrorCode code) {
-    world.node.behaviour = call -> call.fail(code, Outcome.NOT_APPLIED);
+    fixture.node.behaviour = call -> call.fail(code, Outcome.NOT_APPLIED);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED"})
-  void anIllNodeIsLeftAlone(ErrorCode code) {
+  void repeatedFailuresOpenTheBreakerWhichThenRejectsCalls(ErrorCode code) {
     nodeFails(code);
     for (int i = 0; i < 10; i++) {
       assertThat(state()).isEqualTo(BreakerState.CLOSED);
       assertFailed(get(), code, Outcome.NOT_APPLIED);
     }
     assertThat(state()).isEqualTo(BreakerState.OPEN);
-    int sent = world.node.calls.size();
-    CompletableFuture<?> refused = get();
-    assertFailed(refused, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-    assertThat(failure(refused))
+    int sent = fixture.node.calls.size();
+    CompletableFuture<?> rejected = get();
+    assertFailed(rejected, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    assertThat(failure(rejected))
         .hasMessageContaining("the circuit breaker for one:7400 is open after repeated failures");
-    assertThat(failure(refused).getCause())
-        .as("what it failed with")
+    assertThat(failure(rejected).getCause())
+        .as("the failure that opened the breaker")
         .hasMessage("the node says " + code);
-    assertThat(world.node.calls).hasSize(sent);
-    assertThat(world.told.count("breaker OPEN")).isEqualTo(1);
+    assertThat(fixture.node.calls).hasSize(sent);
+    assertThat(fixture.listener.count("breaker OPEN")).isEqualTo(1);
   }
 
   @Test
-  void aFewCallsShowWhetherItHasRecovered() {
+  void halfOpenBreakerReopensOnFailedProbesAndClosesOnSuccessfulOnes() {
     nodeFails(ErrorCode.UNAVAILABLE);
     for (int i = 0; i < 10; i++) {
-      ignored(get());
+      ignore(get());
     }
-    world.pass(501);
+    fixture.advanceMillis(501);
     assertThat(get()).isCompletedExceptionally();
     assertThat(state()).isEqualTo(BreakerState.HALF_OPEN);
     assertThat(get()).isCompletedExceptionally();
-    assertThat(state()).as("it has not").isEqualTo(BreakerState.OPEN);
-    world.nodeAnswers();
-    world.pass(501);
+    assertThat(state()).as("the probes failed").isEqualTo(BreakerState.OPEN);
+    fixture.answerAllCalls();
+    fixture.advanceMillis(501);
     assertAnswered(get());
     assertAnswered(get());
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
-    assertThat(world.told.events)
+    assertThat(fixture.listener.events)
         .containsExactly(
             "breaker OPEN",
             "breaker HALF_OPEN",
@@ -101,12 +101,12 @@ class BreakerTest {
             "breaker CLOSED");
   }
 
-  /** Enters so many calls that have left for the node, and returns those that were let in. */
+  /** Tries to send this many calls through the breaker, and returns the admitted ones. */
   private static List<Reply> enter(NodeBreaker breaker, int calls) {
     List<Reply> entered = new ArrayList<>();
     for (int i = 0; i < calls; i++) {
       if (breaker.tryEnter()) {
-        Reply call = breaker.recording(new Unheard());
+        Reply call = breaker.recording(new IgnoredReply());
         call.sent();
         entered.add(call);
       }
@@ -116,7 +116,7 @@ class BreakerTest {
 
   private NodeBreaker breaker(BreakerOptions options) {
     return new NodeBreaker(
-        Endpoint.parse(ClientFixture.NODE), options, world.time, ClientListener.NONE);
+        Endpoint.parse(ClientFixture.NODE), options, fixture.time, ClientListener.NONE);
   }
 
   private static void fail(List<Reply> calls, ErrorCode code) {
@@ -124,7 +124,7 @@ class BreakerTest {
   }
 
   @Test
-  void callsFromBeforeItOpenedSayNothingOfItsProbes() {
+  void halfOpenBreakerIgnoresCallsThatStartedBeforeItOpened() {
     BreakerOptions options = BreakerOptions.defaults().recovery(Duration.ofMillis(100), 2);
     for (ErrorCode late : List.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CANCELLED)) {
       NodeBreaker breaker = breaker(options);
@@ -132,7 +132,7 @@ class BreakerTest {
       Consumer<KvException> connecting = breaker.failureRecorder();
       fail(enter(breaker, 50), ErrorCode.UNAVAILABLE);
       assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-      world.pass(101);
+      fixture.advanceMillis(101);
       List<Reply> probes = enter(breaker, 1);
       fail(early, late);
       connecting.accept(KvException.notApplied(ErrorCode.UNAVAILABLE, "refused"));
@@ -145,24 +145,24 @@ class BreakerTest {
   }
 
   @Test
-  void probesOfOneTrialSayNothingOfTheNext() {
+  void halfOpenBreakerIgnoresProbesOfAnEarlierRecoveryAttempt() {
     NodeBreaker breaker = breaker(BreakerOptions.defaults().recovery(Duration.ofMillis(100), 2));
     fail(enter(breaker, 50), ErrorCode.UNAVAILABLE);
-    world.pass(101);
+    fixture.advanceMillis(101);
     List<Reply> first = enter(breaker, 2);
     Consumer<KvException> connecting = breaker.failureRecorder();
     for (int i = 0; i < 2; i++) {
       connecting.accept(KvException.notApplied(ErrorCode.UNAVAILABLE, "refused"));
     }
     assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-    world.pass(101);
+    fixture.advanceMillis(101);
     assertThat(enter(breaker, 10)).hasSize(2);
     fail(first, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(breaker.state()).isEqualTo(BreakerState.HALF_OPEN);
   }
 
   @Test
-  void oneCallMayDecide() {
+  void breakerWithAWindowOfOneOpensAndClosesOnASingleCall() {
     NodeBreaker breaker =
         breaker(BreakerOptions.defaults().calls(1, 1).recovery(Duration.ofNanos(1), 1));
     for (int i = 0; i < 5; i++) {
@@ -171,12 +171,12 @@ class BreakerTest {
     }
     fail(enter(breaker, 1), ErrorCode.UNAVAILABLE);
     assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-    world.pass(2);
+    fixture.advanceMillis(2);
     enter(breaker, 1).get(0).answered(Response.Found.NOTHING);
     assertThat(breaker.state()).isEqualTo(BreakerState.CLOSED);
   }
 
-  private static final class Unheard implements Reply {
+  private static final class IgnoredReply implements Reply {
     @Override
     public void answered(Response response) {}
 
@@ -197,7 +197,7 @@ class BreakerTest {
         "DAMAGED",
         "INTERNAL"
       })
-  void aNodeThatRefusesIsWell(ErrorCode code) {
+  void errorResponsesFromAReachableNodeDoNotOpenTheBreaker(ErrorCode code) {
     nodeFails(code);
     for (int i = 0; i < 50; i++) {
       assertFailed(get(), code, Outcome.NOT_APPLIED);
@@ -206,70 +206,70 @@ class BreakerTest {
   }
 
   @Test
-  void failedConditionsAreAnswers() {
-    world.node.behaviour = call -> call.answer(new Response.ConditionFailed(new Version(9, 0)));
+  void failedConditionsDoNotOpenTheBreaker() {
+    fixture.node.behaviour = call -> call.answer(new Response.ConditionFailed(new Version(9, 0)));
     for (int i = 0; i < 50; i++) {
-      CompletableFuture<?> write = world.keyspace().putIfAbsent(KEY, KEY);
-      world.pass(5);
+      CompletableFuture<?> write = fixture.keyspace().putIfAbsent(KEY, KEY);
+      fixture.advanceMillis(5);
       assertAnswered(write);
     }
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
   }
 
   @Test
-  void overloadIsCountedApart() {
+  void overloadsAreCountedButDoNotOpenTheBreaker() {
     nodeFails(ErrorCode.OVERLOADED);
     for (int i = 0; i < 50; i++) {
       assertFailed(get(), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     }
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
-    assertThat(world.client().status().nodes().get(0).overloads()).isEqualTo(50);
+    assertThat(fixture.client().status().nodes().get(0).overloads()).isEqualTo(50);
   }
 
   @Test
-  void connectionsThatCannotBeMadeCount() {
-    world.node.die();
-    ignored(get());
-    world.pass(10_000);
+  void connectFailuresOpenTheBreaker() {
+    fixture.node.die();
+    ignore(get());
+    fixture.advanceMillis(10_000);
     assertThat(state()).isEqualTo(BreakerState.OPEN);
   }
 
   @Test
-  void callsGoToTheNodesThatAreWell() {
-    ScriptedNode two = world.transport.node("two:7400");
-    ScriptedNode three = world.transport.node("three:7400");
-    world.builder.endpoints("two:7400", "three:7400").retry(RetryOptions.defaults());
-    world.node.die();
+  void callsAvoidADeadNodeUntilItRecovers() {
+    ScriptedNode two = fixture.transport.node("two:7400");
+    ScriptedNode three = fixture.transport.node("three:7400");
+    fixture.builder.endpoints("two:7400", "three:7400").retry(RetryOptions.defaults());
+    fixture.node.die();
     two.behaviour = ClientFixture::answer;
     three.behaviour = ClientFixture::answer;
     for (int i = 0; i < 60; i++) {
       CompletableFuture<?> read = get();
-      world.pass(50);
+      fixture.advanceMillis(50);
       assertAnswered(read);
     }
-    assertThat(world.node.calls).isEmpty();
+    assertThat(fixture.node.calls).isEmpty();
     assertThat(two.calls).hasSizeGreaterThan(10);
     assertThat(three.calls).hasSizeGreaterThan(10);
-    world.node.comeBack();
-    world.nodeAnswers();
-    world.pass(2_000);
+    fixture.node.restart();
+    fixture.answerAllCalls();
+    fixture.advanceMillis(2_000);
     for (int i = 0; i < 60; i++) {
-      ignored(get());
+      ignore(get());
     }
-    assertThat(world.node.calls).as("and to the one that is well again").isNotEmpty();
+    assertThat(fixture.node.calls).as("calls to the recovered node").isNotEmpty();
   }
 
   @Test
-  void aNodeThatIsOverloadedIsAskedLast() {
-    ScriptedNode two = world.transport.node("two:7400");
-    world.builder.endpoints("two:7400").retry(RetryOptions.defaults());
+  void callsPreferANodeThatIsNotOverloaded() {
+    ScriptedNode two = fixture.transport.node("two:7400");
+    fixture.builder.endpoints("two:7400").retry(RetryOptions.defaults());
     nodeFails(ErrorCode.OVERLOADED);
     two.behaviour = ClientFixture::answer;
     for (int i = 0; i < 20; i++) {
       CompletableFuture<?> read = get();
-      world.pass(20);
+      fixture.advanceMillis(20);
       assertAnswered(read);
     }
-    assertThat(world.node.calls).hasSizeLessThan(6);
+    assertThat(fixture.node.calls).hasSizeLessThan(6);
   }
 }

@@ -24,7 +24,7 @@ class RenewalTest {
 
   private CompletableFuture<?> get() {
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
-    fixture.pass(20);
+    fixture.advanceMillis(20);
     return read;
   }
 
@@ -33,60 +33,60 @@ class RenewalTest {
   }
 
   @Test
-  void rejectedCallsMoveToNewConnectionsWithoutRetriesOrBreakerFailures() {
+  void unauthenticatedCallsMoveToNewConnectionsWithoutCountingAsFailures() {
     fixture.builder.pool(PoolOptions.defaults().connections(4, 4));
     List<CompletableFuture<?>> reads = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       reads.add(get());
     }
-    fixture.nodeAnswers();
+    fixture.answerAllCalls();
     List.copyOf(fixture.node.calls).forEach(RenewalTest::reject);
-    fixture.pass(20);
+    fixture.advanceMillis(20);
     reads.forEach(ClientFixture::assertAnswered);
     assertThat(fixture.node.connects).isEqualTo(8);
-    assertThat(fixture.told.events).isEmpty();
+    assertThat(fixture.listener.events).isEmpty();
   }
 
   @Test
-  void aCallFailsIfTheNewConnectionRejectsItToo() {
+  void unauthenticatedCallFailsIfTheNewConnectionRejectsItToo() {
     fixture.node.behaviour = RenewalTest::reject;
     assertFailed(get(), ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED);
     assertThat(fixture.node.connects).isEqualTo(2);
   }
 
   @Test
-  void renewalDoesNotWaitForASlowCallOnTheOldConnection() {
+  void connectionRenewalDoesNotWaitForASlowCallOnTheOldConnection() {
     fixture.builder.pool(PoolOptions.defaults().connections(1, 1));
     CompletableFuture<?> slow = get();
     CompletableFuture<?> rejected = get();
-    fixture.nodeAnswers();
+    fixture.answerAllCalls();
     reject(fixture.node.calls.get(1));
-    fixture.pass(20);
+    fixture.advanceMillis(20);
     ClientFixture.assertAnswered(rejected);
     assertThat(slow).isNotDone();
   }
 
   @Test
-  void aWriteInDoubtIsNotMoved() {
+  void inDoubtWriteIsNotMovedToARenewedConnection() {
     fixture.node.behaviour = call -> call.fail(ErrorCode.UNAUTHENTICATED, Outcome.IN_DOUBT);
     CompletableFuture<?> write = fixture.keyspace().put(KEY, KEY);
-    fixture.pass(20);
+    fixture.advanceMillis(20);
     assertFailed(write, ErrorCode.UNAUTHENTICATED, Outcome.IN_DOUBT);
     assertThat(fixture.node.connects).isOne();
   }
 
   @Test
-  void aMovedCallCanBeCancelled() {
+  void callMovedToARenewedConnectionCanBeCancelled() {
     CompletableFuture<?> read = get();
     reject(fixture.node.take());
-    fixture.pass(20);
+    fixture.advanceMillis(20);
     ScriptedCall moved = fixture.node.take();
     read.cancel(true);
     assertThat(moved.cancelled).isTrue();
   }
 
   @Test
-  void aThrowingSupplierFailsOneAttemptWithItsCause() {
+  void throwingCredentialsSupplierFailsOneAttemptWithItsCause() {
     Error thrown = new NoClassDefFoundError("Vault");
     AtomicInteger calls = new AtomicInteger();
     fixture
@@ -99,9 +99,9 @@ class RenewalTest {
               }
               return Credentials.NONE;
             });
-    fixture.nodeAnswers();
+    fixture.answerAllCalls();
     assertThat(failure(get())).hasMessageContaining("credentials supplier").hasRootCause(thrown);
-    fixture.pass(1_000);
+    fixture.advanceMillis(1_000);
     assertAnswered(get());
   }
 
@@ -111,7 +111,7 @@ class RenewalTest {
         (kind, name, parent) -> {
           throw new IllegalStateException("no exporter");
         });
-    fixture.nodeAnswers();
+    fixture.answerAllCalls();
     assertAnswered(get());
   }
 }

@@ -36,21 +36,21 @@ class EventualCallsTest {
   }
 
   private ScriptedCall next() {
-    cluster.pass(5);
-    return cluster.only("n1");
+    cluster.advanceMillis(5);
+    return cluster.onlyCallTo("n1");
   }
 
   @Test
-  void aWriteIsStampedAboveWhatTheClientHasRead() {
-    ClientFixture.ignored(cluster.keyspace().get(cluster.key(1)));
+  void writeTimestampExceedsEveryVersionTheClientHasRead() {
+    ClientFixture.ignore(cluster.keyspace().get(cluster.key(1)));
     next().answer(new Response.Found(new Entry(cluster.key(1), VALUE, new Version(LATER, 0)), 0));
 
-    ClientFixture.ignored(cluster.keyspace().put(cluster.key(1), VALUE));
+    ClientFixture.ignore(cluster.keyspace().put(cluster.key(1), VALUE));
     assertThat(next().context.stamp()).isGreaterThan(LATER);
   }
 
   @Test
-  void aBatchThatFailsAfterItsSecondStampIsInDoubt() {
+  void restampedBatchThatFailsIsInDoubt() {
     CompletableFuture<?> batch =
         cluster.keyspace().batch(Batch.builder().put(cluster.key(1), VALUE).build());
     next().answer(new Response.ConditionFailed(new Version(LATER, 0)));
@@ -58,12 +58,12 @@ class EventualCallsTest {
     ScriptedCall second = next();
     assertThat(second.context.stamp()).isGreaterThan(LATER);
     second.fail(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED);
-    cluster.pass(5);
+    cluster.advanceMillis(5);
     ClientFixture.assertFailed(batch, ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT);
   }
 
   @Test
-  void aKeyspaceThatOnlyTheNodeKnowsGetsNoWriteWithoutAnIdentity() {
+  void writeToAnEventualKeyspaceMissingFromTheMapIsAcceptedOnlyWithATimestamp() {
     List<Long> accepted = new ArrayList<>();
     Consumer<ScriptedCall> eventual =
         call -> {
@@ -80,7 +80,7 @@ class EventualCallsTest {
     cluster.members.forEach(name -> cluster.node(name).behaviour = eventual);
 
     CompletableFuture<?> put = cluster.client().keyspace("carts").async().put(VALUE, VALUE);
-    cluster.pass(200);
+    cluster.advanceMillis(200);
     ClientFixture.assertAnswered(put);
     assertThat(accepted).hasSize(1).allMatch(stamp -> stamp >= NOW);
   }

@@ -25,46 +25,46 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RetryTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
 
   private CompletableFuture<?> put() {
-    return world.keyspace().put(KEY, VALUE);
+    return fixture.keyspace().put(KEY, VALUE);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "OVERLOADED", "DEADLINE_EXCEEDED"})
-  void readsAreRepeatedUntilTheyAreAnswered(ErrorCode code) {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
+  void readIsRetriedAfterRetryableErrorsUntilItSucceeds(ErrorCode code) {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
     for (int i = 0; i < 3; i++) {
-      world.pass(1_000);
-      world.node.take().fail(code, Outcome.NOT_APPLIED);
+      fixture.advanceMillis(1_000);
+      fixture.node.take().fail(code, Outcome.NOT_APPLIED);
       assertThat(read).isNotDone();
     }
-    world.pass(1_000);
-    world.node.take().answer(Response.Found.NOTHING);
+    fixture.advanceMillis(1_000);
+    fixture.node.take().answer(Response.Found.NOTHING);
     assertAnswered(read);
-    assertThat(world.told.count("retried GET " + code)).isEqualTo(3);
+    assertThat(fixture.listener.count("retried GET " + code)).isEqualTo(3);
   }
 
   @ParameterizedTest
   @EnumSource(
       names = {"INVALID_ARGUMENT", "TOO_LARGE", "NOT_FOUND", "NO_SPACE", "DAMAGED", "INTERNAL"})
-  void whatCannotHelpIsNotRepeated(ErrorCode code) {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10);
-    world.node.take().fail(code, Outcome.NOT_APPLIED);
+  void nonRetryableErrorsAreNotRetried(ErrorCode code) {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(code, Outcome.NOT_APPLIED);
     assertFailed(read, code, Outcome.NOT_APPLIED);
     assertThat(failure(read)).hasMessage("the node says " + code);
   }
 
   @Test
-  void aWriteInDoubtIsRepeatedWithItsSequence() {
+  void inDoubtWriteIsRetriedWithItsSequenceNumber() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    ScriptedCall first = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall first = fixture.node.take();
     first.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(1_000);
-    ScriptedCall second = world.node.take();
+    fixture.advanceMillis(1_000);
+    ScriptedCall second = fixture.node.take();
     assertThat(second.request).isEqualTo(first.request);
     assertThat(second.context.session()).isNotZero().isEqualTo(first.context.session());
     assertThat(second.context.sequence()).isEqualTo(1).isEqualTo(first.context.sequence());
@@ -74,47 +74,47 @@ class RetryTest {
   }
 
   @Test
-  void withoutASessionAWriteInDoubtIsNotRepeated() {
-    world.builder.sessions(false);
+  void inDoubtWriteWithoutASessionIsNotRetried() {
+    fixture.builder.sessions(false);
     CompletableFuture<?> write = put();
-    world.pass(10);
-    ScriptedCall call = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall call = fixture.node.take();
     assertThat(call.context.session()).isZero();
     call.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     assertFailed(write, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
   }
 
   @Test
-  void withoutASessionAWriteThatWasNotAppliedIsRepeated() {
-    world.builder.sessions(false);
+  void notAppliedWriteWithoutASessionIsRetried() {
+    fixture.builder.sessions(false);
     CompletableFuture<?> write = put();
-    world.pass(10);
-    world.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    world.pass(1_000);
-    world.node.take().answer(WRITTEN);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(1_000);
+    fixture.node.take().answer(WRITTEN);
     assertAnswered(write);
   }
 
   @Test
-  void aWriteThatWasInDoubtOnceStaysSo() {
+  void inDoubtWriteStaysInDoubtWhenItsRetryIsRejected() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(1_000);
-    world.node.take().fail(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(1_000);
+    fixture.node.take().fail(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED);
     assertFailed(write, ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT);
     assertThat(failure(write)).hasMessageContaining("attempt 2 of this call");
   }
 
   @Test
-  void nothingIsRepeatedBeyondTheDeadline() {
-    world.node.die();
-    long began = world.time.nanos();
-    CompletableFuture<?> write = world.within(Duration.ofSeconds(2)).put(KEY, VALUE);
+  void retriesStopAtTheDeadline() {
+    fixture.node.die();
+    long began = fixture.time.nanos();
+    CompletableFuture<?> write = fixture.withTimeout(Duration.ofSeconds(2)).put(KEY, VALUE);
     long[] ended = new long[1];
     CompletableFuture<?> seen =
-        write.whenComplete((answer, thrown) -> ended[0] = world.time.nanos());
-    world.pass(5_000);
+        write.whenComplete((answer, thrown) -> ended[0] = fixture.time.nanos());
+    fixture.advanceMillis(5_000);
     assertFailed(write, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertThat(seen).isDone();
     assertThat(Duration.ofNanos(ended[0] - began)).isLessThanOrEqualTo(Duration.ofSeconds(2));
@@ -122,53 +122,53 @@ class RetryTest {
   }
 
   @Test
-  void attemptsAreBounded() {
-    world.builder.retry(RetryOptions.defaults().attempts(3));
-    CompletableFuture<?> read = world.keyspace().get(KEY);
+  void retriesStopAtTheAttemptLimit() {
+    fixture.builder.retry(RetryOptions.defaults().attempts(3));
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
     for (int i = 0; i < 3; i++) {
-      world.pass(1_000);
-      world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+      fixture.advanceMillis(1_000);
+      fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     }
     assertFailed(read, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
   }
 
   @Test
-  void silenceIsFollowedByAnotherAttemptIfThatIsAskedFor() {
-    world.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(100)));
+  void writeIsRetriedAfterTheAttemptTimeout() {
+    fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(100)));
     CompletableFuture<?> write = put();
-    world.pass(10);
-    long sequence = world.node.take().context.sequence();
-    world.pass(120);
-    ScriptedCall second = world.node.take();
+    fixture.advanceMillis(10);
+    long sequence = fixture.node.take().context.sequence();
+    fixture.advanceMillis(120);
+    ScriptedCall second = fixture.node.take();
     assertThat(second.context.sequence()).isEqualTo(sequence);
     second.answer(WRITTEN);
     assertAnswered(write);
   }
 
   @Test
-  void withoutASessionSilenceOfAWriteLastsUntilItsDeadline() {
-    world
+  void writeWithoutASessionIgnoresTheAttemptTimeout() {
+    fixture
         .builder
         .sessions(false)
         .retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(100)));
     CompletableFuture<?> write = put();
-    world.pass(9_000);
+    fixture.advanceMillis(9_000);
     assertThat(write).isNotDone();
-    world.pass(1_000);
+    fixture.advanceMillis(1_000);
     assertFailed(write, ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
-    assertThat(world.node.calls).hasSize(1);
+    assertThat(fixture.node.calls).hasSize(1);
   }
 
   @Test
-  void pausesGrowAndAreNotTheSame() {
+  void retryBackoffGrowsUpToTheMaximum() {
     List<Long> times = new ArrayList<>();
-    world.node.behaviour =
+    fixture.node.behaviour =
         call -> {
-          times.add(world.time.nanos() / 1_000_000);
+          times.add(fixture.time.nanos() / 1_000_000);
           call.fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
         };
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10_000);
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10_000);
     assertFailed(read, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     long first = times.get(1) - times.get(0);
     long sixth = times.get(6) - times.get(5);
@@ -180,24 +180,24 @@ class RetryTest {
   }
 
   @Test
-  void aCallGivenUpInAPauseEnds() {
+  void cancellingACallDuringBackoffStopsItsRetries() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    world.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     ((CallFuture<?>) write).abort();
     assertFailed(write, ErrorCode.CANCELLED, Outcome.IN_DOUBT);
-    world.pass(10_000);
-    assertThat(world.node.calls).isEmpty();
+    fixture.advanceMillis(10_000);
+    assertThat(fixture.node.calls).isEmpty();
   }
 
   @Test
-  void aCallGivenUpUnderWayIsToldToTheNode() {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10);
-    ScriptedCall call = world.node.take();
+  void cancellingAnInFlightCallCancelsItOnTheTransport() {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10);
+    ScriptedCall call = fixture.node.take();
     assertThat(read.cancel(false)).isTrue();
     assertThat(call.cancelled).isTrue();
     assertThat(call.request).isInstanceOf(Request.Get.class);
-    assertThat(world.client().status().callsUnderWay()).isZero();
+    assertThat(fixture.client().status().callsUnderWay()).isZero();
   }
 }

@@ -26,329 +26,330 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Where calls go in a cluster. */
+/** Routing of calls in a cluster. */
 class RouterTest {
-  private final ClusterFixture world = new ClusterFixture();
+  private final ClusterFixture cluster = new ClusterFixture();
 
   private CompletableFuture<?> put(long group) {
-    return world.keyspace().put(world.key(group), VALUE);
+    return cluster.keyspace().put(cluster.key(group), VALUE);
   }
 
-  private int mapsAsked() {
-    return world.members.stream().mapToInt(name -> world.node(name).mapsAsked).sum();
+  private int mapRequests() {
+    return cluster.members.stream().mapToInt(name -> cluster.node(name).mapRequests).sum();
   }
 
   @Test
-  void writesAndReadsGoToTheLeaderAtOnce() {
-    world.started();
+  void writesAndReadsGoDirectlyToTheShardLeader() {
+    cluster.started();
     for (long group = 1; group <= ClusterFixture.GROUPS; group++) {
       String leader = "n" + group;
       assertThat(put(group)).isNotDone();
-      world.pass(10);
-      assertThat(world.only(leader).context.mapEpoch()).isEqualTo(7);
-      CompletableFuture<?> read = world.keyspace().get(world.key(group));
-      world.pass(10);
+      cluster.advanceMillis(10);
+      assertThat(cluster.onlyCallTo(leader).context.mapEpoch()).isEqualTo(7);
+      CompletableFuture<?> read = cluster.keyspace().get(cluster.key(group));
+      cluster.advanceMillis(10);
       assertAnswered(read);
-      assertThat(world.only(leader).context.mapEpoch()).isEqualTo(7);
+      assertThat(cluster.onlyCallTo(leader).context.mapEpoch()).isEqualTo(7);
     }
-    assertThat(mapsAsked()).isEqualTo(1);
+    assertThat(mapRequests()).isEqualTo(1);
   }
 
   @Test
-  void theFirstReadDoesNotWaitForTheMap() {
-    CompletableFuture<?> read = world.keyspace().get(world.key(3));
-    world.pass(4);
+  void firstReadDoesNotWaitForTheShardMap() {
+    CompletableFuture<?> read = cluster.keyspace().get(cluster.key(3));
+    cluster.advanceMillis(4);
     assertAnswered(read);
-    assertThat(world.only("n1").context.mapEpoch()).isZero();
+    assertThat(cluster.onlyCallTo("n1").context.mapEpoch()).isZero();
   }
 
   @Test
-  void theFirstWriteWaitsForTheMapWhichSaysWhetherToStampIt() {
+  void firstWriteWaitsForTheShardMap() {
     CompletableFuture<?> write = put(3);
-    world.pass(10);
+    cluster.advanceMillis(10);
     assertAnswered(write);
-    assertThat(world.only("n3").context.mapEpoch()).isEqualTo(7);
+    assertThat(cluster.onlyCallTo("n3").context.mapEpoch()).isEqualTo(7);
   }
 
   @Test
-  void aNodeThatIsItsOwnStoreIsAskedForAMapOnce() {
-    world.node("n1").map = null;
+  void standaloneNodeIsAskedForAShardMapOnlyOnce() {
+    cluster.node("n1").map = null;
     for (int i = 0; i < 3; i++) {
       CompletableFuture<?> write = put(3);
-      world.pass(20);
+      cluster.advanceMillis(20);
       assertAnswered(write);
     }
-    assertThat(mapsAsked()).isEqualTo(1);
-    assertThat(world.node("n1").calls.get(2).context.readToken()).isNull();
+    assertThat(mapRequests()).isEqualTo(1);
+    assertThat(cluster.node("n1").calls.get(2).context.readToken()).isNull();
   }
 
   @Test
-  void aNodeThatWasItsOwnStoreMayBecomeACluster() {
-    ShardMap later = world.node("n1").map;
-    world.node("n1").map = null;
-    ClientFixture.ignored(put(3));
-    world.pass(20);
-    world.node("n1").map = later;
-    world.pass(ShardMaps.RECHECK.toMillis());
-    ClientFixture.ignored(put(3));
-    world.pass(20);
-    assertThat(world.node("n3").calls).isEmpty();
-    CompletableFuture<?> read = world.keyspace().get(world.key(3));
-    world.pass(20);
+  void clientStartsRoutingWhenAStandaloneNodeBecomesACluster() {
+    ShardMap later = cluster.node("n1").map;
+    cluster.node("n1").map = null;
+    ClientFixture.ignore(put(3));
+    cluster.advanceMillis(20);
+    cluster.node("n1").map = later;
+    cluster.advanceMillis(ShardMaps.RECHECK.toMillis());
+    ClientFixture.ignore(put(3));
+    cluster.advanceMillis(20);
+    assertThat(cluster.node("n3").calls).isEmpty();
+    CompletableFuture<?> read = cluster.keyspace().get(cluster.key(3));
+    cluster.advanceMillis(20);
     assertAnswered(read);
-    assertThat(world.node("n3").calls).hasSize(1);
+    assertThat(cluster.node("n3").calls).hasSize(1);
   }
 
   @Test
-  void whoeverDoesNotLeadAnyMoreSaysWhoDoes() {
-    world.started();
-    world.leaders.put(1L, "n2");
+  void clientFollowsAndRemembersALeaderRedirect() {
+    cluster.started();
+    cluster.leaders.put(1L, "n2");
     CompletableFuture<?> write = put(1);
-    world.pass(5);
+    cluster.advanceMillis(5);
     assertAnswered(write);
-    ScriptedCall first = world.node("n1").take();
-    ScriptedCall second = world.only("n2");
+    ScriptedCall first = cluster.node("n1").take();
+    ScriptedCall second = cluster.onlyCallTo("n2");
     assertThat(second.context.sequence()).isEqualTo(first.context.sequence());
     CompletableFuture<?> next = put(1);
-    world.pass(5);
+    cluster.advanceMillis(5);
     assertAnswered(next);
-    assertThat(world.only("n2").context.mapEpoch()).isEqualTo(7);
-    assertThat(mapsAsked()).isEqualTo(1);
+    assertThat(cluster.onlyCallTo("n2").context.mapEpoch()).isEqualTo(7);
+    assertThat(mapRequests()).isEqualTo(1);
   }
 
   @Test
-  void aLaterMapIsAskedForOnceAndBringsAndTakesNodes() {
-    world.started();
-    world.members.remove("n1");
-    world.members.add("n4");
-    world.node("n4").behaviour = call -> world.answer("n4", call);
-    world.leaders.putAll(java.util.Map.of(1L, "n4", 2L, "n4"));
-    world.epoch = 8;
-    world.publish();
+  void newerShardMapIsFetchedOnceAndAddsAndRemovesNodes() {
+    cluster.started();
+    cluster.members.remove("n1");
+    cluster.members.add("n4");
+    cluster.node("n4").behaviour = call -> cluster.answer("n4", call);
+    cluster.leaders.putAll(java.util.Map.of(1L, "n4", 2L, "n4"));
+    cluster.epoch = 8;
+    cluster.publish();
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       writes.add(put(1 + i % 3));
     }
-    world.pass(50);
+    cluster.advanceMillis(50);
     writes.forEach(ClientFixture::assertAnswered);
-    assertThat(mapsAsked()).isEqualTo(1);
-    world.forget();
-    ClientFixture.ignored(put(1));
-    world.pass(10);
-    assertThat(world.only("n4").context.mapEpoch()).isEqualTo(8);
-    assertThat(world.client().status().nodes())
+    assertThat(mapRequests()).isEqualTo(1);
+    cluster.clearCalls();
+    ClientFixture.ignore(put(1));
+    cluster.advanceMillis(10);
+    assertThat(cluster.onlyCallTo("n4").context.mapEpoch()).isEqualTo(8);
+    assertThat(cluster.client().status().nodes())
         .extracting(node -> node.endpoint().host())
-        .as("n1 was named by the user")
+        .as("n1 stays because it is a configured endpoint")
         .containsExactlyInAnyOrder("n1", "n2", "n3", "n4");
-    world.members.remove("n2");
-    world.epoch = 9;
-    world.publish();
-    world.leaders.put(1L, "n3");
-    ClientFixture.ignored(put(1));
-    world.pass(50);
-    assertThat(world.client().status().nodes())
+    cluster.members.remove("n2");
+    cluster.epoch = 9;
+    cluster.publish();
+    cluster.leaders.put(1L, "n3");
+    ClientFixture.ignore(put(1));
+    cluster.advanceMillis(50);
+    assertThat(cluster.client().status().nodes())
         .extracting(node -> node.endpoint().host())
         .containsExactlyInAnyOrder("n1", "n3", "n4");
-    assertThat(world.node("n2").connections).allMatch(connection -> connection.closedByClient);
+    assertThat(cluster.node("n2").connections).allMatch(connection -> connection.closedByClient);
   }
 
   @Test
-  void callsWaitForAnotherLeaderWhenOneHasDied() {
-    world.started();
-    world.node("n1").behaviour = call -> {};
+  void writesWaitForANewLeaderAfterTheLeaderDies() {
+    cluster.started();
+    cluster.node("n1").behaviour = call -> {};
     CompletableFuture<?> inFlight = put(1);
-    world.pass(10);
-    long sequence = world.node("n1").take().context.sequence();
-    world.node("n1").die();
-    world.pass(20);
+    cluster.advanceMillis(10);
+    long sequence = cluster.node("n1").take().context.sequence();
+    cluster.node("n1").die();
+    cluster.advanceMillis(20);
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       writes.add(put(1));
     }
-    world.pass(400);
+    cluster.advanceMillis(400);
     assertThat(writes).noneMatch(CompletableFuture::isDone);
-    assertThat(world.node("n2").calls).as("nobody is bothered with them").isEmpty();
-    assertThat(mapsAsked()).isBetween(3, 15);
-    world.leaders.put(1L, "n2");
-    world.publish();
-    world.pass(150);
+    assertThat(cluster.node("n2").calls).as("no write goes to a follower").isEmpty();
+    assertThat(mapRequests()).isBetween(3, 15);
+    cluster.leaders.put(1L, "n2");
+    cluster.publish();
+    cluster.advanceMillis(150);
     writes.forEach(ClientFixture::assertAnswered);
     assertAnswered(inFlight);
-    assertThat(world.node("n2").calls)
-        .as("the write in doubt has its old place in the session")
+    assertThat(cluster.node("n2").calls)
+        .as("the in-doubt write keeps its sequence number")
         .anyMatch(call -> call.context.sequence() == sequence);
-    int asked = mapsAsked();
-    world.pass(1_000);
-    assertThat(mapsAsked()).as("nobody waits any more").isEqualTo(asked);
+    int requestsBefore = mapRequests();
+    cluster.advanceMillis(1_000);
+    assertThat(mapRequests()).as("map polling has stopped").isEqualTo(requestsBefore);
   }
 
   @Test
-  void aNodeThatHasLostItsLeadWithoutKnowingToWhomIsNotAskedAgainAndAgain() {
-    world.started();
-    world.node("n1").behaviour = call -> call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-    world.leaders.remove(1L);
-    world.publish();
+  void writeIsNotResentToADeposedLeaderWhileTheShardHasNoLeader() {
+    cluster.started();
+    cluster.node("n1").behaviour = call -> call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    cluster.leaders.remove(1L);
+    cluster.publish();
     CompletableFuture<?> write = put(1);
-    world.pass(1_000);
-    assertThat(world.node("n1").calls).hasSize(1);
-    world.leaders.put(1L, "n2");
-    world.publish();
-    world.pass(110);
+    cluster.advanceMillis(1_000);
+    assertThat(cluster.node("n1").calls).hasSize(1);
+    cluster.leaders.put(1L, "n2");
+    cluster.publish();
+    cluster.advanceMillis(110);
     assertAnswered(write);
   }
 
   @Test
-  void aShardThatNobodyLeadsHoldsUpNoOther() {
-    ClientFixture.ignored(put(1));
-    ClientFixture.ignored(put(2));
-    world.started();
-    world.node("n1").die();
-    world.pass(20);
+  void leaderlessShardDoesNotBlockWritesToOtherShards() {
+    ClientFixture.ignore(put(1));
+    ClientFixture.ignore(put(2));
+    cluster.started();
+    cluster.node("n1").die();
+    cluster.advanceMillis(20);
     for (int i = 0; i < SequenceWindow.SIZE + 100; i++) {
-      ClientFixture.ignored(put(1));
+      ClientFixture.ignore(put(1));
     }
     CompletableFuture<?> other = put(2);
-    world.pass(10);
+    cluster.advanceMillis(10);
     assertAnswered(other);
   }
 
   @Test
-  void aCallForWhichNobodyComesToLeadWasNotApplied() {
-    world.started();
-    world.node("n1").die();
-    world.members.forEach(name -> world.node(name).behaviour = call -> {});
-    world.pass(20);
+  void writeThatTimesOutWaitingForALeaderIsNotApplied() {
+    cluster.started();
+    cluster.node("n1").die();
+    cluster.members.forEach(name -> cluster.node(name).behaviour = call -> {});
+    cluster.advanceMillis(20);
     CompletableFuture<?> write =
-        world.keyspace().withTimeout(Duration.ofMillis(400)).put(world.key(1), VALUE);
-    world.pass(401);
+        cluster.keyspace().withTimeout(Duration.ofMillis(400)).put(cluster.key(1), VALUE);
+    cluster.advanceMillis(401);
     assertFailed(write, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     assertThat(failure(write)).hasMessageContaining("waiting for a leader of group 1");
   }
 
   @Test
-  void aLeaderThatOnlyThisClientCannotReachIsReachedThroughOthers() {
-    world.started();
-    world.node("n1").die();
-    world.pass(20);
+  void writesToAnUnreachableLeaderAreForwardedThroughOtherNodes() {
+    cluster.started();
+    cluster.node("n1").die();
+    cluster.advanceMillis(20);
     CompletableFuture<?> write = put(1);
-    world.pass(400);
+    cluster.advanceMillis(400);
     assertThat(write).isNotDone();
-    world.pass(300);
+    cluster.advanceMillis(300);
     assertAnswered(write);
-    world.forget();
+    cluster.clearCalls();
     CompletableFuture<?> next = put(1);
-    world.pass(5);
+    cluster.advanceMillis(5);
     assertAnswered(next);
-    assertThat(world.node("n2").calls.size() + world.node("n3").calls.size()).isEqualTo(1);
-    world.node("n1").comeBack();
-    world.pass(2_000);
-    world.forget();
-    ClientFixture.ignored(put(1));
-    world.pass(5);
-    assertThat(world.only("n1").context.mapEpoch()).isEqualTo(7);
+    assertThat(cluster.node("n2").calls.size() + cluster.node("n3").calls.size()).isEqualTo(1);
+    cluster.node("n1").restart();
+    cluster.advanceMillis(2_000);
+    cluster.clearCalls();
+    ClientFixture.ignore(put(1));
+    cluster.advanceMillis(5);
+    assertThat(cluster.onlyCallTo("n1").context.mapEpoch()).isEqualTo(7);
   }
 
   @Test
-  void nodesThatSendToEachOtherAreNotFollowedForEver() {
-    world.started();
-    world.node("n1").behaviour = call -> call.answer(new Response.Moved(1, "n2", 7));
-    world.node("n2").behaviour = call -> call.answer(new Response.Moved(1, "n1", 7));
+  void redirectLoopBetweenTwoNodesIsThrottled() {
+    cluster.started();
+    cluster.node("n1").behaviour = call -> call.answer(new Response.Moved(1, "n2", 7));
+    cluster.node("n2").behaviour = call -> call.answer(new Response.Moved(1, "n1", 7));
     CompletableFuture<?> write = put(1);
-    world.pass(1_000);
+    cluster.advanceMillis(1_000);
     assertThat(write).isNotDone();
-    assertThat(world.node("n1").calls.size() + world.node("n2").calls.size()).isLessThan(400);
-    world.node("n1").behaviour = call -> world.answer("n1", call);
-    world.pass(200);
+    assertThat(cluster.node("n1").calls.size() + cluster.node("n2").calls.size()).isLessThan(400);
+    cluster.node("n1").behaviour = call -> cluster.answer("n1", call);
+    cluster.advanceMillis(200);
     assertAnswered(write);
   }
 
   @Test
-  void whatIsForSeveralGroupsGoesToAnyNodeThatIsWell() {
-    world.started();
-    world.node("n1").die();
-    world.pass(20);
-    ClientFixture.ignored(world.keyspace().scan(Scan.all()));
-    ClientFixture.ignored(world.keyspace().count(KeyRange.all()));
-    ClientFixture.ignored(world.keyspace().deleteRange(KeyRange.all()));
-    ClientFixture.ignored(world.keyspace().getAll(List.of(world.key(1), world.key(2))));
-    world.pass(10);
-    List<ScriptedCall> calls = new ArrayList<>(world.node("n2").calls);
-    calls.addAll(world.node("n3").calls);
+  void multiShardRequestsGoToAnyHealthyNode() {
+    cluster.started();
+    cluster.node("n1").die();
+    cluster.advanceMillis(20);
+    ClientFixture.ignore(cluster.keyspace().scan(Scan.all()));
+    ClientFixture.ignore(cluster.keyspace().count(KeyRange.all()));
+    ClientFixture.ignore(cluster.keyspace().deleteRange(KeyRange.all()));
+    ClientFixture.ignore(cluster.keyspace().getAll(List.of(cluster.key(1), cluster.key(2))));
+    cluster.advanceMillis(10);
+    List<ScriptedCall> calls = new ArrayList<>(cluster.node("n2").calls);
+    calls.addAll(cluster.node("n3").calls);
     assertThat(calls).hasSize(4).allMatch(call -> call.context.mapEpoch() == 0);
   }
 
   @Test
-  void keysOfOneGroupAreReadAtItsLeader() {
-    world.started();
-    ClientFixture.ignored(world.keyspace().getAll(List.of(world.key(2), world.key(2))));
-    world.pass(5);
-    assertThat(world.only("n2").context.mapEpoch()).isEqualTo(7);
+  void getAllWithinOneShardGoesToItsLeader() {
+    cluster.started();
+    ClientFixture.ignore(cluster.keyspace().getAll(List.of(cluster.key(2), cluster.key(2))));
+    cluster.advanceMillis(5);
+    assertThat(cluster.onlyCallTo("n2").context.mapEpoch()).isEqualTo(7);
   }
 
   @Test
-  void readsThatMayBeOldAreSpreadOverReplicas() {
-    world.started();
+  void eventualReadsAreSpreadEvenlyOverReplicas() {
+    cluster.started();
     for (int i = 0; i < 30; i++) {
-      ClientFixture.ignored(
-          world.keyspace().get(world.key(1), ReadOptions.of(Consistency.EVENTUAL)));
+      ClientFixture.ignore(
+          cluster.keyspace().get(cluster.key(1), ReadOptions.of(Consistency.EVENTUAL)));
     }
-    world.pass(5);
-    for (String name : world.members) {
-      assertThat(world.node(name).calls).hasSize(10);
+    cluster.advanceMillis(5);
+    for (String name : cluster.members) {
+      assertThat(cluster.node(name).calls).hasSize(10);
     }
   }
 
   @Test
-  void aKeyspaceThatIsNewerThanTheMapHasItAskedForAgain() {
-    world.started();
-    CompletableFuture<?> write = world.client().keyspace("new").async().put(world.key(1), VALUE);
-    world.pass(30);
+  void unknownKeyspaceTriggersAShardMapRefresh() {
+    cluster.started();
+    CompletableFuture<?> write =
+        cluster.client().keyspace("new").async().put(cluster.key(1), VALUE);
+    cluster.advanceMillis(30);
     assertAnswered(write);
-    assertThat(mapsAsked()).isEqualTo(2);
+    assertThat(mapRequests()).isEqualTo(2);
   }
 
   @Test
-  void callsThatTravelTogetherGoToWhoeverLeadsThem() {
-    world.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
-    world.started();
-    world.leaders.put(2L, "n3");
+  void batchedWritesAreGroupedByLeaderAndFollowRedirects() {
+    cluster.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
+    cluster.started();
+    cluster.leaders.put(2L, "n3");
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       writes.add(put(1 + i % 3));
     }
-    world.pass(40);
+    cluster.advanceMillis(40);
     writes.forEach(ClientFixture::assertAnswered);
-    assertThat(world.node("n1").calls).hasSize(1);
-    assertThat(world.node("n2").calls).as("it says that n3 leads now").hasSize(1);
-    assertThat(world.node("n3").calls)
+    assertThat(cluster.node("n1").calls).hasSize(1);
+    assertThat(cluster.node("n2").calls).as("n2 redirects to n3").hasSize(1);
+    assertThat(cluster.node("n3").calls)
         .hasSize(2)
         .allMatch(call -> ((Request.Many) call.request).requests().size() == 10)
         .allMatch(call -> call.context.mapEpoch() == 7);
   }
 
   @Test
-  void aSlowReadIsAskedOfAnotherReplica() {
-    world.builder.hedgeReadsAfter(Duration.ofMillis(50));
-    world.started();
-    world.node("n1").behaviour = call -> {};
-    CompletableFuture<?> read = world.keyspace().get(world.key(1));
-    world.pass(60);
+  void slowReadIsHedgedOnAnotherReplica() {
+    cluster.builder.hedgeReadsAfter(Duration.ofMillis(50));
+    cluster.started();
+    cluster.node("n1").behaviour = call -> {};
+    CompletableFuture<?> read = cluster.keyspace().get(cluster.key(1));
+    cluster.advanceMillis(60);
     assertAnswered(read);
-    List<ScriptedCall> others = new ArrayList<>(world.node("n2").calls);
-    others.addAll(world.node("n3").calls);
+    List<ScriptedCall> others = new ArrayList<>(cluster.node("n2").calls);
+    others.addAll(cluster.node("n3").calls);
     assertThat(others).hasSize(1).allMatch(call -> call.context.mapEpoch() == 0);
   }
 
   @Test
   void aRangeDeletionAcrossShardsStaysInDoubtIfTheNodeReportsThat() {
-    world.started();
-    world.members.forEach(
+    cluster.started();
+    cluster.members.forEach(
         name ->
-            world.node(name).behaviour =
+            cluster.node(name).behaviour =
                 call -> call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT));
 
-    CompletableFuture<?> deletion = world.keyspace().deleteRange(KeyRange.all());
-    world.pass(100);
+    CompletableFuture<?> deletion = cluster.keyspace().deleteRange(KeyRange.all());
+    cluster.advanceMillis(100);
 
     ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
   }

@@ -27,9 +27,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counters are incremented by compare-and-set before a node that loses requests and answers, breaks
- * connections, turns calls away and carries some out late. With sessions no increment is lost and
- * none happens twice; without them every one of unknown fate is told as such.
+ * Increments counters by compare-and-set on a node that loses requests and responses, breaks
+ * connections, rejects calls and executes some late. With sessions, no increment is lost or applied
+ * twice. Without them, every increment with an unknown outcome is reported as in doubt.
  */
 class ExactlyOnceTest {
   private static final int ROUNDS = Seeds.rounds(5);
@@ -37,25 +37,25 @@ class ExactlyOnceTest {
   private static final int INCREMENTS = 25;
 
   private SplittableRandom random = new SplittableRandom();
-  private ClientFixture world = new ClientFixture();
+  private ClientFixture fixture = new ClientFixture();
   private MemoryNode node = new MemoryNode();
 
-  /** One who increments a counter of his own, again and again. */
+  /** Increments its own counter repeatedly. */
   private final class Worker {
     final AsyncKeyspace keyspace;
     final Bytes key;
-    final CompletableFuture<Boolean> end = new CompletableFuture<>();
-    int sure;
+    final CompletableFuture<Boolean> done = new CompletableFuture<>();
+    int confirmed;
     int inDoubt;
 
     Worker(int number, Duration timeout) {
-      this.keyspace = world.within(timeout);
+      this.keyspace = fixture.withTimeout(timeout);
       this.key = Bytes.utf8("counter-" + number);
     }
 
     void increment(int left) {
       if (left == 0) {
-        end.complete(true);
+        done.complete(true);
         return;
       }
       CompletableFuture<?> unused =
@@ -84,30 +84,30 @@ class ExactlyOnceTest {
                 if (failure instanceof KvException e && e.outcome() == Outcome.IN_DOUBT) {
                   inDoubt++;
                 } else if (failure == null && version.isPresent()) {
-                  sure++;
+                  confirmed++;
                 }
                 increment(left - 1);
               });
     }
   }
 
-  private void misbehave(ScriptedCall call) {
+  private void handleWithFaults(ScriptedCall call) {
     switch (random.nextInt(12)) {
       case 0 -> {} // the request is lost
       case 1 -> node.execute(call.context, call.request); // the answer is lost
       case 2 -> {
         node.execute(call.context, call.request);
-        world.node.breakConnections();
+        fixture.node.breakConnections();
       }
-      case 3 -> world.node.breakConnections();
+      case 3 -> fixture.node.breakConnections();
       case 4 -> call.fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
       case 5 ->
-          world.time.schedule(() -> carryOut(call), Duration.ofMillis(random.nextInt(1, 3_000)));
-      default -> carryOut(call);
+          fixture.time.schedule(() -> execute(call), Duration.ofMillis(random.nextInt(1, 3_000)));
+      default -> execute(call);
     }
   }
 
-  private void carryOut(ScriptedCall call) {
+  private void execute(ScriptedCall call) {
     Response answer = node.execute(call.context, call.request);
     if (answer instanceof Response.Failed failed) {
       call.fail(failed.toException());
@@ -119,38 +119,38 @@ class ExactlyOnceTest {
   private List<Worker> run(long seed, KvClientBuilder options, Duration timeout) {
     random = new SplittableRandom(seed);
     node = new MemoryNode();
-    world.node.opensSessions = false;
-    world.node.behaviour = this::misbehave;
-    assertThat(options).isSameAs(world.builder);
+    fixture.node.opensSessions = false;
+    fixture.node.behaviour = this::handleWithFaults;
+    assertThat(options).isSameAs(fixture.builder);
     List<Worker> workers = new ArrayList<>();
     for (int i = 0; i < WORKERS; i++) {
       workers.add(new Worker(i, timeout));
     }
     workers.forEach(worker -> worker.increment(INCREMENTS));
-    for (int i = 0; i < 10_000 && !workers.stream().allMatch(w -> w.end.isDone()); i++) {
-      world.pass(1_000);
+    for (int i = 0; i < 10_000 && !workers.stream().allMatch(w -> w.done.isDone()); i++) {
+      fixture.advanceMillis(1_000);
     }
-    assertThat(workers).allMatch(worker -> worker.end.isDone());
-    world.pass(10_000);
-    world.node.behaviour = this::carryOut;
+    assertThat(workers).allMatch(worker -> worker.done.isDone());
+    fixture.advanceMillis(10_000);
+    fixture.node.behaviour = this::execute;
     return workers;
   }
 
-  private int counted(Worker worker) {
+  private int storedCount(Worker worker) {
     CompletableFuture<Optional<Entry>> read = worker.keyspace.get(worker.key);
-    world.pass(5_000);
+    fixture.advanceMillis(5_000);
     return read.join().map(entry -> Integer.parseInt(entry.value().toUtf8())).orElse(0);
   }
 
-  private void rounds(String what, RoundOfSeed round) {
-    Long given = Long.getLong("quoin.tck.seed");
-    for (int i = 0; i < (given == null ? ROUNDS : 1); i++) {
-      long seed = given == null ? ThreadLocalRandom.current().nextLong() : given;
-      world = new ClientFixture();
+  private void rounds(String label, RoundOfSeed round) {
+    Long fixedSeed = Long.getLong("quoin.tck.seed");
+    for (int i = 0; i < (fixedSeed == null ? ROUNDS : 1); i++) {
+      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
+      fixture = new ClientFixture();
       try {
         round.run(seed);
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError(what + ": repeat with -Dquoin.tck.seed=" + seed, e);
+        throw new AssertionError(label + ": repeat with -Dquoin.tck.seed=" + seed, e);
       }
     }
   }
@@ -160,69 +160,71 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void withSessionsNoIncrementIsLostOrDoubled() {
+  void incrementsInASessionApplyExactlyOnceUnderFaults() {
     rounds(
         "sessions",
         seed -> {
           KvClientBuilder options =
-              world.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
+              fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
           for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
             assertThat(worker.inDoubt).isZero();
-            assertThat(worker.sure)
-                .as("no write is refused for its own sake")
+            assertThat(worker.confirmed)
+                .as("no retry conflicts with its own earlier attempt")
                 .isEqualTo(INCREMENTS);
-            assertThat(counted(worker)).isEqualTo(worker.sure);
+            assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
           }
         });
   }
 
   @Test
-  void alsoWhenCallsTravelTogetherAndReadsAreHedged() {
+  void incrementsApplyExactlyOnceWithBatchingAndHedgedReads() {
     rounds(
         "batching",
         seed -> {
           KvClientBuilder options =
-              world
+              fixture
                   .builder
                   .batching(BatcherOptions.defaults())
                   .hedgeReadsAfter(Duration.ofMillis(100))
                   .retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
           for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
             assertThat(worker.inDoubt).isZero();
-            assertThat(counted(worker)).isEqualTo(worker.sure);
+            assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
           }
           assertThat(node.largestMany()).isGreaterThan(1);
         });
   }
 
   @Test
-  void withLittleTimeEveryIncrementThatMayHaveHappenedIsToldAsSuch() {
+  void possiblyAppliedIncrementsAreReportedInDoubtWithShortDeadlines() {
     rounds(
         "short deadlines",
         seed -> {
           KvClientBuilder options =
-              world.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(200)));
-          int doubts = 0;
+              fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(200)));
+          int totalInDoubt = 0;
           for (Worker worker : run(seed, options, Duration.ofMillis(500))) {
-            doubts += worker.inDoubt;
-            assertThat(counted(worker)).isBetween(worker.sure, worker.sure + worker.inDoubt);
+            totalInDoubt += worker.inDoubt;
+            assertThat(storedCount(worker))
+                .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
           }
-          assertThat(doubts).isPositive();
+          assertThat(totalInDoubt).isPositive();
         });
   }
 
   @Test
-  void withoutSessionsEveryIncrementThatMayHaveHappenedIsToldAsSuch() {
+  void possiblyAppliedIncrementsAreReportedInDoubtWithoutSessions() {
     rounds(
         "no sessions",
         seed -> {
-          KvClientBuilder options = world.builder.sessions(false);
-          int doubts = 0;
+          KvClientBuilder options = fixture.builder.sessions(false);
+          int totalInDoubt = 0;
           for (Worker worker : run(seed, options, Duration.ofSeconds(2))) {
-            doubts += worker.inDoubt;
-            assertThat(counted(worker)).isBetween(worker.sure, worker.sure + worker.inDoubt);
+            totalInDoubt += worker.inDoubt;
+            assertThat(storedCount(worker))
+                .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
           }
-          assertThat(doubts).isPositive();
+          assertThat(totalInDoubt).isPositive();
         });
   }
 }

@@ -25,17 +25,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client's sequential reads see what it wrote and read before, whichever replica answers. */
+/** Sequential reads on any replica see the client's earlier writes and reads. */
 class ReadTokensTest {
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
 
-  private final ClusterFixture world = new ClusterFixture().started();
+  private final ClusterFixture cluster = new ClusterFixture().started();
   private ScriptedCall last;
 
-  /** Has whichever node is asked next answer this. */
+  /** Makes every node return this response. */
   private void nodesAnswer(Response response) {
-    for (String name : world.members) {
-      world.node(name).behaviour =
+    for (String name : cluster.members) {
+      cluster.node(name).behaviour =
           call -> {
             last = call;
             call.answer(response);
@@ -47,69 +47,71 @@ class ReadTokensTest {
     return new Response.Seen(response, new ReadToken(Map.of(group, index)).encode());
   }
 
-  private Map<Long, Long> sent() {
+  private Map<Long, Long> sentToken() {
     return ReadToken.decode(Objects.requireNonNull(last.context.readToken())).seen();
   }
 
   private void read(long group) {
     nodesAnswer(Response.Found.NOTHING);
-    CompletableFuture<?> read = world.keyspace().get(world.key(group), SEQUENTIAL);
-    world.pass(5);
+    CompletableFuture<?> read = cluster.keyspace().get(cluster.key(group), SEQUENTIAL);
+    cluster.advanceMillis(5);
     assertAnswered(read);
   }
 
   @Test
-  void theVersionOfAWriteSaysHowFarItSaw() {
+  void versionOfAPutAdvancesTheReadToken() {
     nodesAnswer(new Response.Written(new Version(500, 3)));
-    CompletableFuture<?> write = world.keyspace().put(world.key(2), VALUE);
-    world.pass(5);
+    CompletableFuture<?> write = cluster.keyspace().put(cluster.key(2), VALUE);
+    cluster.advanceMillis(5);
     assertAnswered(write);
-    assertThat(last.context.readToken()).as("it need not ask").isNull();
+    assertThat(last.context.readToken()).as("a put needs no token in its response").isNull();
     read(2);
-    assertThat(sent()).containsExactly(Map.entry(2L, 500L));
+    assertThat(sentToken()).containsExactly(Map.entry(2L, 500L));
   }
 
   @Test
-  void otherAnswersAreAskedHowFarTheySaw() {
+  void responseTokensAdvanceTheReadTokenMonotonically() {
     nodesAnswer(seen(new Response.Counted(1), 3, 600));
-    CompletableFuture<Boolean> removal = world.keyspace().delete(world.key(3));
-    world.pass(5);
-    assertThat(removal.join()).isTrue();
-    assertThat(sent()).isEmpty();
+    CompletableFuture<Boolean> deletion = cluster.keyspace().delete(cluster.key(3));
+    cluster.advanceMillis(5);
+    assertThat(deletion.join()).isTrue();
+    assertThat(sentToken()).isEmpty();
     read(3);
-    assertThat(sent()).containsExactly(Map.entry(3L, 600L));
+    assertThat(sentToken()).containsExactly(Map.entry(3L, 600L));
     nodesAnswer(seen(Response.Found.NOTHING, 3, 550));
-    ClientFixture.ignored(world.keyspace().get(world.key(3)));
-    world.pass(5);
+    ClientFixture.ignore(cluster.keyspace().get(cluster.key(3)));
+    cluster.advanceMillis(5);
     read(3);
-    assertThat(sent()).as("it never goes back").containsExactly(Map.entry(3L, 600L));
+    assertThat(sentToken())
+        .as("the token never moves backwards")
+        .containsExactly(Map.entry(3L, 600L));
   }
 
   @Test
-  void aReadOfSeveralGroupsSaysWhatWasSeenOfAll() {
+  void multiShardScanSendsTheReadTokenOfEveryShard() {
     nodesAnswer(seen(new Response.Counted(1), 3, 600));
-    ClientFixture.ignored(world.keyspace().delete(world.key(3)));
-    world.pass(5);
+    ClientFixture.ignore(cluster.keyspace().delete(cluster.key(3)));
+    cluster.advanceMillis(5);
     nodesAnswer(new Response.Written(new Version(500, 3)));
-    ClientFixture.ignored(world.keyspace().put(world.key(2), VALUE));
-    world.pass(5);
+    ClientFixture.ignore(cluster.keyspace().put(cluster.key(2), VALUE));
+    cluster.advanceMillis(5);
     nodesAnswer(new Response.Page(java.util.List.of(), false));
-    CompletableFuture<?> page = world.keyspace().scan(Scan.all().with(SEQUENTIAL));
-    world.pass(5);
+    CompletableFuture<?> page = cluster.keyspace().scan(Scan.all().with(SEQUENTIAL));
+    cluster.advanceMillis(5);
     assertAnswered(page);
-    assertThat(sent()).containsEntry(2L, 500L).containsEntry(3L, 600L);
+    assertThat(sentToken()).containsEntry(2L, 500L).containsEntry(3L, 600L);
   }
 
   @Test
-  void aTokenThatIsNoneIsADefectOfTheNode() {
+  void malformedResponseTokenFailsTheCallAsInternal() {
     nodesAnswer(new Response.Seen(new Response.Counted(1), Bytes.utf8("?")));
-    CompletableFuture<?> removal = world.keyspace().delete(world.key(3));
-    world.pass(5);
-    assertFailed(removal, ErrorCode.INTERNAL, Outcome.IN_DOUBT);
+    CompletableFuture<?> deletion = cluster.keyspace().delete(cluster.key(3));
+    cluster.advanceMillis(5);
+    assertFailed(deletion, ErrorCode.INTERNAL, Outcome.IN_DOUBT);
   }
 
   @Test
-  void requestsThatTravelTogetherShareAToken() {
+  void joinedReadTokensKeepTheHighestIndexOfEachShard() {
     Bytes one = new ReadToken(Map.of(1L, 5L)).encode();
     Bytes other = new ReadToken(Map.of(1L, 3L, 2L, 9L)).encode();
     assertThat(ReadTokens.join(null, null)).isNull();
@@ -122,7 +124,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void aSequentialReadNamesLaterGroupsThatTheMapLacks() {
+  void readTokenIncludesNewerShardsThatAreMissingFromTheMap() {
     ReadTokens known = new ReadTokens();
     List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(group, 10 * group));
     Request read = new Request.Get("k", Bytes.utf8("a"), ReadOptions.of(Consistency.SEQUENTIAL));

@@ -5,7 +5,7 @@ import static dev.quoin.kv.client.ClientFixture.VALUE;
 import static dev.quoin.kv.client.ClientFixture.WRITTEN;
 import static dev.quoin.kv.client.ClientFixture.assertAnswered;
 import static dev.quoin.kv.client.ClientFixture.assertFailed;
-import static dev.quoin.kv.client.ClientFixture.ignored;
+import static dev.quoin.kv.client.ClientFixture.ignore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -27,10 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
-  private final ClientFixture world = new ClientFixture();
+  private final ClientFixture fixture = new ClientFixture();
 
   private CompletableFuture<?> put() {
-    return world.keyspace().put(KEY, VALUE);
+    return fixture.keyspace().put(KEY, VALUE);
   }
 
   private List<CompletableFuture<?>> puts(int count) {
@@ -42,250 +42,252 @@ class SessionsTest {
   }
 
   @Test
-  void readsNeedNoSession() {
-    CompletableFuture<?> read = world.keyspace().get(KEY);
-    world.pass(10);
-    ScriptedCall call = world.node.take();
+  void readsDoNotOpenASession() {
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(10);
+    ScriptedCall call = fixture.node.take();
     assertThat(call.context.session()).isZero();
     assertThat(call.context.sequence()).isZero();
     call.answer(Response.Found.NOTHING);
     assertAnswered(read);
-    assertThat(world.node.sessions).isEmpty();
+    assertThat(fixture.node.sessions).isEmpty();
   }
 
   @Test
   void aSessionIsOpenedOnceBeforeTheFirstWrites() {
     puts(5);
-    world.pass(10);
-    assertThat(world.node.sessions).hasSize(1).doesNotContain(0L);
-    assertThat(world.node.calls)
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.sessions).hasSize(1).doesNotContain(0L);
+    assertThat(fixture.node.calls)
         .extracting(call -> call.context.sequence())
         .containsExactly(1L, 2L, 3L, 4L, 5L);
-    assertThat(world.node.calls)
-        .allMatch(call -> call.context.session() == world.node.sessions.get(0));
+    assertThat(fixture.node.calls)
+        .allMatch(call -> call.context.session() == fixture.node.sessions.get(0));
   }
 
   @Test
-  void stepsOfARemovalHaveSequencesOfTheirOwn() {
-    CompletableFuture<Long> removal = world.keyspace().deleteRange(KeyRange.all());
-    world.pass(10);
-    ScriptedCall first = world.node.take();
+  void eachStepOfARangeDeletionHasItsOwnSequenceNumber() {
+    CompletableFuture<Long> deletion = fixture.keyspace().deleteRange(KeyRange.all());
+    fixture.advanceMillis(10);
+    ScriptedCall first = fixture.node.take();
     first.answer(new Response.Removed(7, true));
-    world.pass(10);
-    ScriptedCall second = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall second = fixture.node.take();
     assertThat(second.context.sequence()).isEqualTo(first.context.sequence() + 1);
     assertThat(second.context.deadlineNanos()).isEqualTo(first.context.deadlineNanos());
     second.answer(new Response.Removed(2, false));
-    assertThat(removal).isCompletedWithValue(9L);
+    assertThat(deletion).isCompletedWithValue(9L);
   }
 
   @Test
-  void whatWasAnsweredWithoutAGapIsAcknowledged() {
+  void clientAcknowledgesOnlyTheContiguousPrefixOfCompletedWrites() {
     List<CompletableFuture<?>> writes = puts(4);
-    world.pass(10);
-    List<ScriptedCall> calls = new ArrayList<>(world.node.calls);
-    world.node.calls.clear();
+    fixture.advanceMillis(10);
+    List<ScriptedCall> calls = new ArrayList<>(fixture.node.calls);
+    fixture.node.calls.clear();
     calls.get(0).answer(WRITTEN);
     calls.get(1).answer(WRITTEN);
     calls.get(3).answer(WRITTEN);
-    ignored(put());
-    world.pass(10);
-    assertThat(world.node.take().context.acknowledged()).isEqualTo(2);
+    ignore(put());
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.take().context.acknowledged()).isEqualTo(2);
     calls.get(2).fail(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED);
-    ignored(put());
-    world.pass(10);
-    assertThat(world.node.take().context.acknowledged()).isEqualTo(4);
+    ignore(put());
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.take().context.acknowledged()).isEqualTo(4);
     assertThat(writes).allMatch(CompletableFuture::isDone);
   }
 
   @Test
-  void noMoreWritesAreOpenThanANodeRemembers() {
-    world.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
+  void unacknowledgedWritesAreLimitedToTheSessionWindow() {
+    fixture.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
     List<CompletableFuture<?>> writes = puts(SequenceWindow.SIZE + 10);
-    CompletableFuture<?> impatient = world.within(Duration.ofMillis(500)).put(KEY, VALUE);
-    world.pass(10);
-    assertThat(world.node.calls).hasSize(SequenceWindow.SIZE);
-    ScriptedCall second = world.node.calls.get(1);
+    CompletableFuture<?> shortTimeout = fixture.withTimeout(Duration.ofMillis(500)).put(KEY, VALUE);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).hasSize(SequenceWindow.SIZE);
+    ScriptedCall second = fixture.node.calls.get(1);
     second.answer(WRITTEN);
-    world.pass(10);
-    assertThat(world.node.calls).as("the first is still open").hasSize(SequenceWindow.SIZE);
-    world.node.calls.get(0).answer(WRITTEN);
-    world.pass(10);
-    assertThat(world.node.calls).hasSize(SequenceWindow.SIZE + 2);
-    world.pass(500);
-    assertFailed(impatient, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    world.nodeAnswers();
-    List.copyOf(world.node.calls).forEach(call -> call.answer(WRITTEN));
-    world.pass(10);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls)
+        .as("the first write is still unacknowledged")
+        .hasSize(SequenceWindow.SIZE);
+    fixture.node.calls.get(0).answer(WRITTEN);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).hasSize(SequenceWindow.SIZE + 2);
+    fixture.advanceMillis(500);
+    assertFailed(shortTimeout, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    fixture.answerAllCalls();
+    List.copyOf(fixture.node.calls).forEach(call -> call.answer(WRITTEN));
+    fixture.advanceMillis(10);
     assertThat(writes).allMatch(write -> write.isDone() && !write.isCompletedExceptionally());
   }
 
   @Test
-  void aWriteThatIsGivenUpDoesNotHoldUpTheOthers() {
-    CompletableFuture<?> lost = world.within(Duration.ofSeconds(1)).put(KEY, VALUE);
-    world.pass(10);
-    world.pass(1_000);
+  void timedOutWriteIsAcknowledgedByTheNextWrite() {
+    CompletableFuture<?> lost = fixture.withTimeout(Duration.ofSeconds(1)).put(KEY, VALUE);
+    fixture.advanceMillis(10);
+    fixture.advanceMillis(1_000);
     assertFailed(lost, ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
-    ignored(put());
-    world.pass(10);
-    ScriptedCall next = world.node.calls.get(1);
+    ignore(put());
+    fixture.advanceMillis(10);
+    ScriptedCall next = fixture.node.calls.get(1);
     assertThat(next.context.sequence()).isEqualTo(2);
     assertThat(next.context.acknowledged()).isEqualTo(1);
   }
 
   private void expire(ScriptedCall call) {
     call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-    world.pass(10);
+    fixture.advanceMillis(10);
   }
 
   @Test
-  void writesThatWereSentOnceOnlyGoToTheNextSessionWhenTheirsHasExpired() {
+  void firstAttemptWritesMoveToANewSessionWhenTheSessionExpires() {
     List<CompletableFuture<?>> writes = puts(2);
-    world.pass(10);
-    long session = world.node.calls.get(0).context.session();
-    expire(world.node.take());
-    expire(world.node.take());
+    fixture.advanceMillis(10);
+    long session = fixture.node.calls.get(0).context.session();
+    expire(fixture.node.take());
+    expire(fixture.node.take());
     assertThat(writes).noneMatch(CompletableFuture::isDone);
-    assertThat(world.node.calls).hasSize(2);
+    assertThat(fixture.node.calls).hasSize(2);
     for (int i = 0; i < 2; i++) {
-      ScriptedCall again = world.node.take();
+      ScriptedCall again = fixture.node.take();
       assertThat(again.context.session()).isNotZero().isNotEqualTo(session);
       assertThat(again.context.sequence()).isEqualTo(i + 1);
       again.answer(WRITTEN);
       assertAnswered(writes.get(i));
     }
-    assertThat(world.told.count("session expired")).isEqualTo(1);
+    assertThat(fixture.listener.count("session expired")).isEqualTo(1);
   }
 
   @Test
-  void aWriteThatWasSentBeforeIsInDoubtWhenItsSessionHasExpired() {
+  void retriedWriteFailsInDoubtWhenItsSessionExpires() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    ScriptedCall first = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall first = fixture.node.take();
     first.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(100);
-    expire(world.node.take());
+    fixture.advanceMillis(100);
+    expire(fixture.node.take());
     assertFailed(write, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
     CompletableFuture<?> later = put();
-    world.pass(10);
-    ScriptedCall next = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall next = fixture.node.take();
     assertThat(next.context.session()).isNotZero().isNotEqualTo(first.context.session());
     next.answer(WRITTEN);
     assertAnswered(later);
-    assertThat(world.node.calls).as("the one in doubt is not sent again").isEmpty();
+    assertThat(fixture.node.calls).as("the in-doubt write is not resent").isEmpty();
   }
 
   @Test
-  void anAttemptThatChangedNothingForCertainLeavesNoDoubt() {
+  void notAppliedWriteMovesToANewSessionWhenTheSessionExpires() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    world.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    world.pass(300);
-    expire(world.node.take());
-    world.node.take().answer(WRITTEN);
+    fixture.advanceMillis(10);
+    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(300);
+    expire(fixture.node.take());
+    fixture.node.take().answer(WRITTEN);
     assertAnswered(write);
   }
 
   @Test
-  void aNodeThatKeepsNoSessionIsNotAskedForEver() {
+  void writeFailsWhenItsSecondSessionAlsoExpires() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    expire(world.node.take());
-    expire(world.node.take());
+    fixture.advanceMillis(10);
+    expire(fixture.node.take());
+    expire(fixture.node.take());
     assertFailed(write, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
-    assertThat(world.node.sessions).hasSize(2);
-    assertThat(world.node.calls).isEmpty();
+    assertThat(fixture.node.sessions).hasSize(2);
+    assertThat(fixture.node.calls).isEmpty();
   }
 
   @Test
-  void aWriteMayBeGivenUpInItsSecondSessionToo() {
+  void writeCanBeCancelledAfterMovingToANewSession() {
     CompletableFuture<?> write = put();
-    world.pass(10);
-    expire(world.node.take());
+    fixture.advanceMillis(10);
+    expire(fixture.node.take());
     ((CallFuture<?>) write).abort();
-    world.pass(10);
+    fixture.advanceMillis(10);
     assertFailed(write, ErrorCode.CANCELLED, Outcome.IN_DOUBT);
   }
 
   @Test
-  void writesThatWaitedInAnExpiredSessionGoToTheNext() {
-    world.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
+  void queuedWritesMoveToANewSessionWhenTheSessionExpires() {
+    fixture.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
     puts(SequenceWindow.SIZE);
-    CompletableFuture<?> waited = put();
-    world.pass(10);
-    expire(world.node.calls.get(0));
-    assertThat(world.node.sessions).hasSize(2);
+    CompletableFuture<?> queued = put();
+    fixture.advanceMillis(10);
+    expire(fixture.node.calls.get(0));
+    assertThat(fixture.node.sessions).hasSize(2);
     List<ScriptedCall> next =
-        world.node.calls.subList(SequenceWindow.SIZE, SequenceWindow.SIZE + 2);
+        fixture.node.calls.subList(SequenceWindow.SIZE, SequenceWindow.SIZE + 2);
     assertThat(next)
-        .as("the one that waited, and the one that was refused")
-        .allMatch(call -> call.context.session() == world.node.sessions.get(1));
+        .as("the queued write and the rejected write")
+        .allMatch(call -> call.context.session() == fixture.node.sessions.get(1));
     List.copyOf(next).forEach(call -> call.answer(WRITTEN));
-    assertAnswered(waited);
+    assertAnswered(queued);
   }
 
   @Test
-  void anIdleSessionIsNotTrusted() {
-    world.nodeAnswers();
+  void clientReplacesASessionAfterTheMaximumIdleTime() {
+    fixture.answerAllCalls();
     assertThat(put()).isNotDone();
-    world.pass(10);
-    world.pass(Sessions.MAX_IDLE.toMillis() - 1_000);
-    ignored(put());
-    world.pass(10);
-    assertThat(world.node.sessions).hasSize(1);
-    world.pass(Sessions.MAX_IDLE.toMillis());
+    fixture.advanceMillis(10);
+    fixture.advanceMillis(Sessions.MAX_IDLE.toMillis() - 1_000);
+    ignore(put());
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.sessions).hasSize(1);
+    fixture.advanceMillis(Sessions.MAX_IDLE.toMillis());
     CompletableFuture<?> late = put();
-    world.pass(10);
+    fixture.advanceMillis(10);
     assertAnswered(late);
-    assertThat(world.node.sessions).hasSize(2).doesNotHaveDuplicates();
+    assertThat(fixture.node.sessions).hasSize(2).doesNotHaveDuplicates();
   }
 
   @Test
-  void aSessionThatCannotBeOpenedFailsItsWrites() {
-    world.node.opensSessions = false;
+  void failureToOpenASessionFailsTheWaitingWrites() {
+    fixture.node.opensSessions = false;
     List<CompletableFuture<?>> writes = puts(2);
-    world.pass(10);
-    ScriptedCall opening = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall opening = fixture.node.take();
     assertThat(opening.request).isInstanceOf(Request.OpenSession.class);
     opening.fail(ErrorCode.UNSUPPORTED, Outcome.NOT_APPLIED);
     for (CompletableFuture<?> write : writes) {
       assertFailed(write, ErrorCode.UNSUPPORTED, Outcome.NOT_APPLIED);
     }
-    world.node.opensSessions = true;
+    fixture.node.opensSessions = true;
     CompletableFuture<?> later = put();
-    world.pass(10);
-    world.node.take().answer(WRITTEN);
+    fixture.advanceMillis(10);
+    fixture.node.take().answer(WRITTEN);
     assertAnswered(later);
   }
 
   @Test
-  void aRetriedRegistrationUsesANewNumber() {
-    world.node.opensSessions = false;
+  void retriedSessionRegistrationUsesANewSessionId() {
+    fixture.node.opensSessions = false;
     CompletableFuture<?> write = put();
-    world.pass(10);
-    ScriptedCall first = world.node.take();
+    fixture.advanceMillis(10);
+    ScriptedCall first = fixture.node.take();
     first.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    world.pass(100);
-    ScriptedCall second = world.node.take();
+    fixture.advanceMillis(100);
+    ScriptedCall second = fixture.node.take();
     assertThat(second.request).isNotEqualTo(first.request);
     second.answer(Response.Done.INSTANCE);
-    world.pass(10);
+    fixture.advanceMillis(10);
     assertThat(second.request)
-        .isEqualTo(new Request.OpenSession(world.node.calls.get(0).context.session()));
-    world.node.take().answer(WRITTEN);
+        .isEqualTo(new Request.OpenSession(fixture.node.calls.get(0).context.session()));
+    fixture.node.take().answer(WRITTEN);
     assertAnswered(write);
   }
 
   @Test
-  void aWriteThatIsGivenUpWhileItWaitsIsNeverSent() {
-    world.node.opensSessions = false;
+  void writeCancelledWhileItsSessionOpensIsNeverSent() {
+    fixture.node.opensSessions = false;
     CompletableFuture<?> write = put();
-    world.pass(10);
+    fixture.advanceMillis(10);
     ((CallFuture<?>) write).abort();
     assertFailed(write, ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
-    world.node.take().answer(Response.Done.INSTANCE);
-    world.pass(10);
-    assertThat(world.node.calls).isEmpty();
+    fixture.node.take().answer(Response.Done.INSTANCE);
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).isEmpty();
   }
 
   /** What a node reports for one attempt, and whether that attempt may have been applied. */
@@ -301,7 +303,7 @@ class SessionsTest {
           new Attempt(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, false));
 
   @Test
-  void noShortSequenceOfFailuresRenumbersOrDeniesAWriteThatMayHaveApplied() {
+  void possiblyAppliedWriteIsNeverRenumberedOrReportedAsNotApplied() {
     for (Attempt first : ATTEMPTS) {
       for (Attempt second : ATTEMPTS) {
         for (Attempt third : ATTEMPTS) {
@@ -316,13 +318,13 @@ class SessionsTest {
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
     Set<List<Long>> numbersInDoubt = new HashSet<>();
     for (int i = 0; !write.isDone(); i++) {
-      fixture.pass(500);
+      fixture.advanceMillis(500);
       ScriptedCall call = fixture.node.take();
       if (attempts.get(i).mayApply() || !numbersInDoubt.isEmpty()) {
         numbersInDoubt.add(List.of(call.context.session(), call.context.sequence()));
       }
       call.fail(attempts.get(i).code(), attempts.get(i).outcome());
-      fixture.pass(1);
+      fixture.advanceMillis(1);
     }
     assertThat(numbersInDoubt)
         .as("%s", attempts)
