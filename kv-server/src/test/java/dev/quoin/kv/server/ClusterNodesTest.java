@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that are one store, started by configuration, in one process; founded once. */
+/** A three-node cluster in one process, which all tests share. */
 @TestInstance(Lifecycle.PER_CLASS)
 class ClusterNodesTest {
   private static final String CLUSTER =
@@ -54,7 +54,7 @@ class ClusterNodesTest {
   private ClientTransport client;
 
   @BeforeAll
-  void found(@TempDir Path temporary) throws Exception {
+  void startCluster(@TempDir Path temporary) throws Exception {
     directory = temporary;
     client = nodes.network.client();
     for (String name : List.of("n1", "n2", "n3")) {
@@ -97,7 +97,7 @@ class ClusterNodesTest {
     return new Request.Get("default", utf8(key), ReadOptions.DEFAULT);
   }
 
-  /** All that is asked here may be asked again. */
+  /** Retries until the request succeeds, so the request must be idempotent. */
   private Response call(String node, Request request) throws Exception {
     while (true) {
       try {
@@ -115,12 +115,13 @@ class ClusterNodesTest {
 
   private CompletableFuture<List<Response>> write(int number) {
     Connection connection = Objects.requireNonNull(connections.get("n" + (number % 3 + 1)));
-    RequestContext once = Nodes.context().withSession(5, number + 1, 0);
-    return Nodes.begin(connection, once, put("k%03d".formatted(number), "v"));
+    RequestContext inSession = Nodes.context().withSession(5, number + 1, 0);
+    return Nodes.begin(connection, inSession, put("k%03d".formatted(number), "v"));
   }
 
-  /** As a client does: what is in doubt, since a leader has changed, is sent again. */
-  private Response certain(CompletableFuture<List<Response>> write, int number) throws Exception {
+  /** Resends the write after retryable failures, such as a leader change, as a client does. */
+  private Response awaitWithRetries(CompletableFuture<List<Response>> write, int number)
+      throws Exception {
     CompletableFuture<List<Response>> attempt = write;
     while (true) {
       try {
@@ -133,14 +134,14 @@ class ClusterNodesTest {
   }
 
   @Test
-  void whateverNodeIsAskedAnswersForAll() throws Exception {
+  void everyNodeServesReadsAndWritesForTheWholeCluster() throws Exception {
     call("n1", new Request.OpenSession(5));
     List<CompletableFuture<List<Response>>> writes = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       writes.add(write(i));
     }
     for (int i = 0; i < 300; i++) {
-      assertThat(certain(writes.get(i), i)).isInstanceOf(Response.Written.class);
+      assertThat(awaitWithRetries(writes.get(i), i)).isInstanceOf(Response.Written.class);
     }
     for (String node : connections.keySet()) {
       assertThat(value(node, "k007")).isEqualTo("v");
@@ -160,11 +161,11 @@ class ClusterNodesTest {
                 == 4);
   }
 
-  /** Returns the answer to a write of a session, or nothing if it is to be sent again. */
-  private static List<Response> answered(Connection connection, RequestContext once)
+  /** Returns the response to a write in a session, or an empty list if it must be retried. */
+  private static List<Response> tryWrite(Connection connection, RequestContext inSession)
       throws Exception {
     try {
-      return Nodes.call(connection, once, put("a", "1"));
+      return Nodes.call(connection, inSession, put("a", "1"));
     } catch (KvException e) {
       assertThat(e.code().isRetryable()).as("%s", e).isTrue();
       return List.of();
@@ -172,18 +173,18 @@ class ClusterNodesTest {
   }
 
   @Test
-  void aWriteHappensOnceWhicheverNodeItIsSentTo() throws Exception {
+  void writeRetriedOnDifferentNodesIsAppliedOnce() throws Exception {
     call("n1", new Request.OpenSession(77));
-    RequestContext once = Nodes.context().withSession(77, 1, 0);
+    RequestContext inSession = Nodes.context().withSession(77, 1, 0);
     List<Response> answers = new ArrayList<>();
     for (Connection connection : connections.values()) {
-      Awaits.until(() -> answers.addAll(answered(connection, once)));
+      Awaits.until(() -> answers.addAll(tryWrite(connection, inSession)));
     }
     assertThat(answers).hasSize(3).containsOnly(answers.get(0));
   }
 
-  /** An attempt whose answer was lost may have made it. */
-  private boolean isMade(Request.CreateKeyspace create) throws Exception {
+  /** Also returns true if an earlier attempt, whose response was lost, created the keyspace. */
+  private boolean tryCreate(Request.CreateKeyspace create) throws Exception {
     try {
       Nodes.call(Objects.requireNonNull(connections.get("n2")), create);
       return true;
@@ -193,8 +194,8 @@ class ClusterNodesTest {
   }
 
   @Test
-  void aKeyspaceIsThereForAllOnceItIsMade() throws Exception {
-    Awaits.until(() -> isMade(new Request.CreateKeyspace("users", "", RouteRule.tag())));
+  void createdKeyspaceBecomesVisibleOnEveryNode() throws Exception {
+    Awaits.until(() -> tryCreate(new Request.CreateKeyspace("users", "", RouteRule.tag())));
     Request write = new Request.Put("users", utf8("a"), utf8("1"), PutOptions.ALWAYS);
     assertThat(call("n2", write)).isInstanceOf(Response.Written.class);
     for (String node : connections.keySet()) {
@@ -207,7 +208,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void theOthersGoOnWithoutOneThatIsStoppedAndComesBack() throws Exception {
+  void clusterServesWhileANodeIsStoppedAndTheNodeCatchesUpOnRestart() throws Exception {
     call("n1", put("a", "1"));
     assertThat(running.remove("n1").stop(java.time.Duration.ofSeconds(10))).isTrue();
     call("n2", put("a", "2"));

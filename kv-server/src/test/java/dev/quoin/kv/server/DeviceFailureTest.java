@@ -40,7 +40,7 @@ class DeviceFailureTest {
 
   private final Nodes nodes = new Nodes();
   private final FaultyFiles files = new FaultyFiles(Platform.system().files());
-  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final List<String> failedDirectories = new CopyOnWriteArrayList<>();
 
   private Node start() {
     return start("quoin.store.durability = sync");
@@ -53,7 +53,7 @@ class DeviceFailureTest {
         new StorageListener() {
           @Override
           public void deviceFailed(Path where, KvException failure) {
-            told.add(where.toString());
+            failedDirectories.add(where.toString());
           }
         };
     return Node.start(
@@ -74,7 +74,7 @@ class DeviceFailureTest {
   }
 
   @Test
-  void aDirectoryThatIsRemovedStopsIt() throws Exception {
+  void removingTheDataDirectoryIsReportedAsADeviceFailure() throws Exception {
     Node node = start();
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -89,7 +89,7 @@ class DeviceFailureTest {
   }
 
   @Test
-  void itStopsServingAndSaysWhichDirectoryFailed() throws Exception {
+  void failedSyncStopsTheNodeAndReportsTheDirectory() throws Exception {
     try (ClientTransport client = nodes.network.client()) {
       Node node = start();
       Connection connection = nodes.connect(client, node);
@@ -101,29 +101,29 @@ class DeviceFailureTest {
           catchThrowableOfType(KvException.class, () -> Nodes.call(connection, put("b", "2")));
       assertThat(write.code()).isEqualTo(ErrorCode.IO_ERROR);
       assertThat(write.outcome()).isEqualTo(Outcome.IN_DOUBT);
-      KvException why = failure.get(20, TimeUnit.SECONDS);
-      assertThat(why.outcome()).isEqualTo(Outcome.IN_DOUBT);
-      assertThat(why)
+      KvException reported = failure.get(20, TimeUnit.SECONDS);
+      assertThat(reported.outcome()).isEqualTo(Outcome.IN_DOUBT);
+      assertThat(reported)
           .hasMessageContaining(directory.toString())
           .hasMessageContaining("its latest writes may not be durable until it is restarted");
-      assertThat(told).containsExactly(directory.toString());
-      assertThat(node.stop(TIMEOUT)).as("it stopped by itself, and not well").isFalse();
+      assertThat(failedDirectories).containsExactly(directory.toString());
+      assertThat(node.stop(TIMEOUT)).as("the node had already stopped uncleanly").isFalse();
       node.close();
       files.heal();
     }
     try (ClientTransport client = nodes.network.client();
-        Node again = start();
-        Connection connection = nodes.connect(client, again)) {
+        Node restarted = start();
+        Connection connection = nodes.connect(client, restarted)) {
       Request read = new Request.Get("default", utf8("a"), ReadOptions.DEFAULT);
       Response.Found found = (Response.Found) Nodes.call(connection, read).get(0);
       assertThat(found.entry().value()).isEqualTo(utf8("1"));
       Nodes.call(connection, put("b", "2"));
-      assertThat(again.deviceFailure()).isNotDone();
+      assertThat(restarted.deviceFailure()).isNotDone();
     }
   }
 
   @Test
-  void nobodyIsLetInAnyMoreAndCallsUnderWayEnd() throws Exception {
+  void failedSyncFailsInFlightWritesAndTheNodeRefusesConnections() throws Exception {
     try (ClientTransport client = nodes.network.client()) {
       Node node = start();
       Connection connection = nodes.connect(client, node);
@@ -138,12 +138,12 @@ class DeviceFailureTest {
         assertThat(end).as("no write is acknowledged").isInstanceOf(KvException.class);
       }
       node.stop(TIMEOUT);
-      assertThat(connecting(client, node)).isInstanceOf(KvException.class);
+      assertThat(connectFailure(client, node)).isInstanceOf(KvException.class);
     }
   }
 
   @Test
-  void aMemberOfAClusterStopsToo() throws Exception {
+  void failedSyncStopsAClusterNode() throws Exception {
     try (ClientTransport client = nodes.network.client()) {
       Node node =
           start(
@@ -165,16 +165,16 @@ class DeviceFailureTest {
     }
   }
 
-  private static Throwable connecting(ClientTransport client, Node node) throws Exception {
+  private static Throwable connectFailure(ClientTransport client, Node node) throws Exception {
     return client
         .connect(node.endpoints().get("main"), Duration.ofSeconds(1))
         .handle((connection, thrown) -> thrown)
         .get(20, TimeUnit.SECONDS);
   }
 
-  /** The last sync is that of closing. */
+  /** With buffered durability, the sync that fails is the one on close. */
   @Test
-  void aDeviceThatFailsWhileTheNodeStopsIsToldOfToo() throws Exception {
+  void failedSyncDuringShutdownIsReportedAsADeviceFailure() throws Exception {
     try (ClientTransport client = nodes.network.client()) {
       Node node = start("quoin.store.durability = buffered");
       Connection connection = nodes.connect(client, node);
@@ -183,7 +183,7 @@ class DeviceFailureTest {
       assertThat(node.deviceFailure()).isNotDone();
       assertThat(node.stop(TIMEOUT)).isFalse();
       assertThat(node.deviceFailure()).isDone();
-      assertThat(told).hasSize(1);
+      assertThat(failedDirectories).hasSize(1);
     }
   }
 }

@@ -39,7 +39,7 @@ class MembershipGateTest {
   private final Nodes nodes = new Nodes();
   private final Closers opened = new Closers();
   private Connection member;
-  private Connection stranger;
+  private Connection applicant;
 
   @BeforeEach
   void startAFounderAndAJoiningNode() throws Exception {
@@ -50,7 +50,7 @@ class MembershipGateTest {
     ClientTransport client = nodes.network.client();
     opened.add(client::close);
     member = nodes.connect(client, founder);
-    stranger = nodes.connect(client, joining);
+    applicant = nodes.connect(client, joining);
     Awaits.until(() -> ClusterNodesTest.isReady(member));
     Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
   }
@@ -66,11 +66,11 @@ class MembershipGateTest {
   }
 
   @Test
-  void aNodeServesNothingUntilAnotherNodeAdmitsIt() throws Exception {
+  void joiningNodeRejectsDataRequestsUntilAMemberAdmitsIt() throws Exception {
 
     Nodes.call(
         member, new Request.Put(Identity.ACCOUNTS, utf8("user"), utf8("1"), PutOptions.ALWAYS));
-    Awaits.until(() -> isRejected(stranger, new Request.GetShardMap(0)));
+    Awaits.until(() -> isRejected(applicant, new Request.GetShardMap(0)));
     Request admit = new Request.ChangeNode("n2", Request.NodeChange.ADD, false);
     for (Request request :
         List.of(
@@ -79,21 +79,21 @@ class MembershipGateTest {
             new Request.Scan("default", Scan.all(), 1),
             new Request.ListKeyspaces(),
             admit)) {
-      assertThatThrownBy(() -> Nodes.call(stranger, request))
+      assertThatThrownBy(() -> Nodes.call(applicant, request))
           .isInstanceOf(KvException.class)
           .hasMessageContaining("kv node add n2");
     }
-    assertThat(Nodes.call(stranger, new Request.Describe())).hasSize(1);
+    assertThat(Nodes.call(applicant, new Request.Describe())).hasSize(1);
 
     Nodes.call(member, admit);
-    Awaits.until(() -> ClusterNodesTest.isReady(stranger));
+    Awaits.until(() -> ClusterNodesTest.isReady(applicant));
   }
 
   @Test
-  void aNodeOfAClusterWithoutUsersAcceptsItsOwnAdmission() throws Exception {
-    assertThat(isRejected(stranger, new Request.ListKeyspaces())).isTrue();
-    Nodes.call(stranger, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
-    Awaits.until(() -> ClusterNodesTest.isReady(stranger));
+  void joiningNodeCanAdmitItselfIfTheClusterHasNoUsers() throws Exception {
+    assertThat(isRejected(applicant, new Request.ListKeyspaces())).isTrue();
+    Nodes.call(applicant, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
+    Awaits.until(() -> ClusterNodesTest.isReady(applicant));
   }
 
   private static boolean isRejected(Connection connection, Request request) {

@@ -61,7 +61,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void gaugesGoWithTheirNodeAndComeWithTheNext() {
+  void gaugesAreRemovedOnCloseAndRegisteredAgainByTheNextNode() {
     for (int start = 0; start < 2; start++) {
       Nodes nodes = new Nodes();
       NodeMetrics metrics = new NodeMetrics(registry);
@@ -74,7 +74,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void refusalsAndDefectsAreCounted() {
+  void rejectedRequestsAndInternalErrorsAreCounted() {
     NodeMetrics metrics = new NodeMetrics(registry);
     metrics.refused(RequestKind.GET, ErrorCode.OVERLOADED, 5);
     metrics.refused(RequestKind.GET, ErrorCode.OVERLOADED, 5);

@@ -60,7 +60,7 @@ class NodeModuleTest {
   }
 
   @Test
-  void aNodeIsMadeOfWhatModulesBind() throws Exception {
+  void nodeUsesTheEngineTransportAndListenerThatGuiceModulesBind() throws Exception {
     try (Node node = Node.start(Nodes.config(directory, ""), new Parts());
         ClientTransport client = nodes.network.client();
         Connection connection = nodes.connect(client, node)) {
@@ -70,7 +70,7 @@ class NodeModuleTest {
   }
 
   @Test
-  void whatIsHandedInGoesBeforeWhatIsFound() {
+  void boundPartsTakePrecedenceOverDiscoveredOnes() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new Parts(), new NodeModule());
     NodeParts parts = injector.getInstance(NodeParts.class);
     assertThat(parts.transports().get(0)).isInstanceOf(Nodes.ListenerTransport.class);
@@ -80,15 +80,15 @@ class NodeModuleTest {
   }
 
   /** A class of the application that no module binds. */
-  static class Own {
+  static class Unbound {
     @Inject
-    Own() {}
+    Unbound() {}
   }
 
   @Test
-  void theRestOfTheInjectorIsLeftAlone() {
+  void nodeModuleAllowsJustInTimeBindingsAndAddsNoListeners() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new NodeModule());
-    assertThat(injector.getInstance(Own.class)).isNotNull();
+    assertThat(injector.getInstance(Unbound.class)).isNotNull();
     assertThat(injector.getInstance(NodeParts.class).dispatchListeners()).isEmpty();
     assertThat(NodeParts.discovered().dispatchListeners()).isEmpty();
   }

@@ -58,7 +58,7 @@ class NodeTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void whatIsWrittenIsReadAndOutlivesTheNodeInEveryModel(String model) throws Exception {
+  void writesAreReadableAndSurviveARestartInEveryExecutionModel(String model) throws Exception {
     NodeConfig config = Nodes.config(directory, "quoin.dispatch.model = " + model);
     try (ClientTransport client = nodes.network.client()) {
       try (Node node = Node.start(config, nodes.parts());
@@ -86,7 +86,7 @@ class NodeTest {
   }
 
   @Test
-  void aDirectoryIsServedThatWasWrittenEmbeddedAndTheOtherWayRound() throws Exception {
+  void nodeAndEmbeddedStoreCanOpenEachOthersDirectory() throws Exception {
     try (EmbeddedKv kv = embedded()) {
       kv.keyspace("default").put(utf8("a"), utf8("embedded"));
     }
@@ -109,26 +109,26 @@ class NodeTest {
   }
 
   @Test
-  void aRetriedWriteHappensOnceAlsoAfterARestart() throws Exception {
-    Request increment = new Request.Put("default", utf8("a"), utf8("1"), PutOptions.ifAbsent());
+  void retriedWriteIsAppliedOnceAcrossARestart() throws Exception {
+    Request putIfAbsent = new Request.Put("default", utf8("a"), utf8("1"), PutOptions.ifAbsent());
     try (ClientTransport client = nodes.network.client()) {
       Response first;
       try (Node node = Node.start(Nodes.config(directory, ""), nodes.parts());
           Connection connection = nodes.connect(client, node)) {
         Nodes.call(connection, new Request.OpenSession(5));
-        first = Nodes.call(connection, Nodes.context().withSession(5, 1, 0), increment).get(0);
+        first = Nodes.call(connection, Nodes.context().withSession(5, 1, 0), putIfAbsent).get(0);
         assertThat(first).isInstanceOf(Response.Written.class);
       }
       try (Node node = Node.start(Nodes.config(directory, ""), nodes.parts());
           Connection connection = nodes.connect(client, node)) {
-        assertThat(Nodes.call(connection, Nodes.context().withSession(5, 1, 0), increment))
+        assertThat(Nodes.call(connection, Nodes.context().withSession(5, 1, 0), putIfAbsent))
             .containsExactly(first);
       }
     }
   }
 
   @Test
-  void aNodeSaysWhatItIs() throws Exception {
+  void describeReportsTheNodesIdentitySettingsAndLoad() throws Exception {
     try (Node node =
             Node.start(Nodes.config(directory, "quoin.node.cluster-id = c1"), nodes.parts());
         ClientTransport client = nodes.network.client();
@@ -153,7 +153,7 @@ class NodeTest {
   }
 
   @Test
-  void stoppingWaitsForNobodyWhoWaitsForAChange() throws Exception {
+  void stopFailsPendingWatchesInsteadOfWaitingForThem() throws Exception {
     int forever = (int) Duration.ofHours(1).toMillis();
     try (ClientTransport client = nodes.network.client()) {
       Node node = Node.start(Nodes.config(directory, ""), nodes.parts());
@@ -170,18 +170,18 @@ class NodeTest {
               connection,
               Nodes.context(),
               new Request.Watch("default", KeyRange.all(), token, false, forever));
-      Awaits.until("the question is there", () -> node.requestsUnderWay() == 1);
+      Awaits.until("the watch to be in flight", () -> node.requestsUnderWay() == 1);
       assertThat(node.stop(Duration.ofSeconds(20))).isTrue();
       assertThat(waiting).isCompletedExceptionally();
     }
   }
 
   @Test
-  void stoppingAnswersWhatIsUnderWayAndLetsGoOfTheDirectory() throws Exception {
+  void stopCompletesInFlightRequestsAndReleasesTheDirectory() throws Exception {
     CountDownLatch gate = new CountDownLatch(1);
     CountDownLatch arrived = new CountDownLatch(1);
-    // Holds a call up at its end, just before it is answered.
-    DispatchListener holding =
+    // Blocks a call just before its response is sent.
+    DispatchListener blocking =
         new DispatchListener() {
           @Override
           public void ended(
@@ -195,7 +195,7 @@ class NodeTest {
           }
         };
     try (ClientTransport client = nodes.network.client()) {
-      Node node = Node.start(Nodes.config(directory, ""), nodes.parts(holding));
+      Node node = Node.start(Nodes.config(directory, ""), nodes.parts(blocking));
       Connection connection = nodes.connect(client, node);
       CompletableFuture<List<Response>> inFlight =
           Nodes.begin(connection, Nodes.context(), put("a", "1"));
@@ -207,14 +207,14 @@ class NodeTest {
       gate.countDown();
       assertThat(inFlight.get(20, TimeUnit.SECONDS).get(0)).isInstanceOf(Response.Written.class);
       assertThat(stopped.get(20, TimeUnit.SECONDS)).isTrue();
-      assertThat(node.stop(Duration.ZERO)).as("twice").isTrue();
+      assertThat(node.stop(Duration.ZERO)).as("a second stop").isTrue();
       node.close();
     }
     embedded().close();
   }
 
   @Test
-  void aStartThatFailsHalfWayLeavesNothingBehind() throws Exception {
+  void failedStartReleasesTheDirectoryAndListeners() throws Exception {
     NodeConfig taken =
         Nodes.config(
             directory.resolve("b"),
@@ -224,9 +224,9 @@ class NodeTest {
             Nodes.config(
                 directory.resolve("a"), "quoin.listeners.main.endpoint = \"localhost:40500\""),
             nodes.parts())) {
-      KvException refused =
+      KvException failure =
           catchThrowableOfType(KvException.class, () -> Node.start(taken, nodes.parts()));
-      assertThat(refused.code()).isEqualTo(ErrorCode.IN_USE);
+      assertThat(failure.code()).isEqualTo(ErrorCode.IN_USE);
       assertThat(first.endpoints().get("main").port()).isEqualTo(40500);
     }
     try (Node node = Node.start(taken, nodes.parts())) {
@@ -235,33 +235,33 @@ class NodeTest {
   }
 
   @Test
-  void aDirectoryInUseIsToldByName() throws Exception {
+  void startFailsAndNamesTheDirectoryWhenItIsInUse() throws Exception {
     try (Node first = Node.start(Nodes.config(directory, ""), nodes.parts())) {
       assertThat(first.name()).isEqualTo("test");
-      KvException refused =
+      KvException failure =
           catchThrowableOfType(
               KvException.class, () -> Node.start(Nodes.config(directory, ""), nodes.parts()));
-      assertThat(refused.code()).isEqualTo(ErrorCode.IN_USE);
-      assertThat(refused).hasMessageContaining(directory.toString());
+      assertThat(failure.code()).isEqualTo(ErrorCode.IN_USE);
+      assertThat(failure).hasMessageContaining(directory.toString());
     }
   }
 
   @Test
-  void anEngineOrWireThatIsNotThereIsToldWithThoseThatAre() {
+  void startRejectsAnUnknownEngineTransportOrTransportSetting() {
     KvException engine =
         catchThrowableOfType(
             KvException.class,
             () -> Node.start(Nodes.config(directory, "quoin.store.engine = magic"), nodes.parts()));
     assertThat(engine)
         .hasMessage("quoin.store.engine: magic is not on the class path (available: reference)");
-    KvException wire =
+    KvException transport =
         catchThrowableOfType(
             KvException.class,
             () ->
                 Node.start(
                     Nodes.config(directory, "quoin.listeners.main.transport = smoke"),
                     nodes.parts()));
-    assertThat(wire)
+    assertThat(transport)
         .hasMessage(
             "quoin.listeners.main.transport: smoke is not on the class path (available:"
                 + " loopback)");
@@ -272,11 +272,11 @@ class NodeTest {
                 Node.start(
                     Nodes.config(directory, "quoin.listeners.main.settings.x = 1"), nodes.parts()));
     assertThat(setting).hasMessageContaining("{x=1}");
-    assertThat(directory).as("nothing was made").isEmptyDirectory();
+    assertThat(directory).as("no files were created").isEmptyDirectory();
   }
 
   @Test
-  void overloadIsToldAtOnceAndPasses() throws Exception {
+  void overloadRejectionsAreRetryableAndNotApplied() throws Exception {
     NodeConfig config =
         Nodes.config(
             directory, "quoin.limits.requests = 8, quoin.dispatch { threads = 1, queue = 2 }");
@@ -297,19 +297,19 @@ class NodeTest {
         }
       }
       assertThat(Nodes.call(connection, new Request.Count("default", KeyRange.all())))
-          .as("what was refused was not carried out")
+          .as("rejected writes were not applied")
           .containsExactly(new Response.Counted(written));
       assertThat(Nodes.call(connection, put("last", "v"))).hasSize(1);
     }
   }
 
   @Test
-  void aLargeValueIsRefusedByItsLimitAndTheNodeGoesOn() throws Exception {
+  void nodeRejectsAValueOverTheLimitAndKeepsServing() throws Exception {
     NodeConfig config = Nodes.config(directory, "quoin.store.value-limit = 1 KiB");
     try (Node node = Node.start(config, nodes.parts());
         ClientTransport client = nodes.network.client();
         Connection connection = nodes.connect(client, node)) {
-      KvException refused =
+      KvException failure =
           catchThrowableOfType(
               KvException.class,
               () ->
@@ -317,7 +317,7 @@ class NodeTest {
                       connection,
                       new Request.Put(
                           "default", utf8("a"), Bytes.copyOf(new byte[1025]), PutOptions.ALWAYS)));
-      assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
+      assertThat(failure.code()).isEqualTo(ErrorCode.TOO_LARGE);
       Nodes.call(connection, put("a", "1"));
     }
   }

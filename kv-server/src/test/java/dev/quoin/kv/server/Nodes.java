@@ -30,11 +30,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Nodes on the reference engine, reached within the process. */
+/** Starts nodes on the reference engine and calls them over the loopback transport. */
 final class Nodes {
   final LoopbackTransport network = LoopbackTransport.in(Platform.system());
 
-  /** The wire within the process, as a node finds it. */
+  /** The loopback transport for clients. */
   final class ListenerTransport implements ServerTransportFactory {
     @Override
     public String name() {
@@ -51,8 +51,8 @@ final class Nodes {
     }
   }
 
-  /** The same wire between nodes. */
-  final class PeerWire implements PeerTransportFactory {
+  /** The loopback transport between nodes. */
+  final class LoopbackPeers implements PeerTransportFactory {
     @Override
     public String name() {
       return LoopbackTransport.NAME;
@@ -70,7 +70,7 @@ final class Nodes {
         List.of(new ReferenceEngineFactory()),
         List.of(new ListenerTransport()),
         List.of(new MmapLogFactory()),
-        List.of(new PeerWire()),
+        List.of(new LoopbackPeers()),
         List.of(listeners),
         StorageListener.NONE,
         ClusterListener.NONE);

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What real nodes tell of themselves and of each other. */
+/** The overview that running nodes report. */
 class OverviewTest {
   private static final Request PUT = new Request.Put("k", utf8("a"), utf8("1"), PutOptions.ALWAYS);
   private static final Request GET = new Request.Get("k", utf8("a"), ReadOptions.DEFAULT);
@@ -42,7 +42,7 @@ class OverviewTest {
   }
 
   @Test
-  void aStoreOfItsOwnTellsWhatItWasAsked() throws Exception {
+  void overviewOfAStandaloneNodeReportsItsTrafficAndSlowCalls() throws Exception {
     try (Node node = nodes.start("one", directory, "");
         ClientTransport client = nodes.nodes.network.client();
         Connection connection = nodes.nodes.connect(client, node)) {
@@ -54,7 +54,7 @@ class OverviewTest {
       assertThat(first.nodes().get(0).facts()).containsEntry("engine", "mmap");
       assertThat(first.slowest()).extracting(SlowCall::key).containsExactly(utf8("a"));
       Awaits.until(
-          "reads and writes to be counted, those that come together too",
+          "batched reads and writes to be counted",
           () -> {
             Nodes.call(connection, new Request.Many(List.of(PUT, GET, GET)));
             Overview.Traffic traffic = overview(connection).nodes().get(0).traffic();
@@ -67,26 +67,28 @@ class OverviewTest {
   }
 
   @Test
-  void eachNodeOfAClusterTellsOfAll() throws Exception {
+  void clusterOverviewListsEveryNodeAndMarksUnreachableOnes() throws Exception {
     try (Node first = nodes.start("n1", directory, CLUSTER);
         Node second = nodes.start("n2", directory, CLUSTER);
         ClientTransport client = nodes.nodes.network.client();
         Connection connection = nodes.nodes.connect(client, first);
         Connection other = nodes.nodes.connect(client, second)) {
       try (Node unused = nodes.start("n3", directory, CLUSTER)) {
-        Awaits.until("all to be led", () -> overview(connection).status().isReady());
+        Awaits.until("every group to have a leader", () -> overview(connection).status().isReady());
         Nodes.call(other, PUT);
-        Overview told = overview(connection);
-        assertThat(told.nodes()).extracting(Overview.Node::name).containsExactly("n1", "n2", "n3");
-        assertThat(told.nodes()).extracting(Overview.Node::state).containsOnly(NodeState.UP);
-        assertThat(told.nodes()).extracting(Overview.Node::failure).containsOnly("");
-        assertThat(told.status().groups()).hasSize(3);
-        assertThat(told.slowest()).extracting(SlowCall::node).contains("n2");
+        Overview complete = overview(connection);
+        assertThat(complete.nodes())
+            .extracting(Overview.Node::name)
+            .containsExactly("n1", "n2", "n3");
+        assertThat(complete.nodes()).extracting(Overview.Node::state).containsOnly(NodeState.UP);
+        assertThat(complete.nodes()).extracting(Overview.Node::failure).containsOnly("");
+        assertThat(complete.status().groups()).hasSize(3);
+        assertThat(complete.slowest()).extracting(SlowCall::node).contains("n2");
       }
-      Overview without = overview(connection);
-      assertThat(without.status().silent()).containsExactly("n3");
-      assertThat(without.nodes().get(2).failure()).isNotEmpty();
-      assertThat(without.nodes().get(2).facts()).isEmpty();
+      Overview degraded = overview(connection);
+      assertThat(degraded.status().silent()).containsExactly("n3");
+      assertThat(degraded.nodes().get(2).failure()).isNotEmpty();
+      assertThat(degraded.nodes().get(2).facts()).isEmpty();
     }
   }
 }

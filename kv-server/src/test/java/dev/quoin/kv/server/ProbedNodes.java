@@ -19,12 +19,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Nodes on a real engine whose wire keeps what it can ask of them, as that for HTTP does. */
+/** Nodes on the mmap engine, with a transport that keeps their {@link NodeProbe} as HTTP does. */
 final class ProbedNodes {
   final Nodes nodes = new Nodes();
   private final Map<String, NodeProbe> probes = new ConcurrentHashMap<>();
 
-  /** Starts a node that is called {@code name}. */
   Node start(String name, Path directory, String more) {
     NodeConfig config =
         NodeConfig.parse(
@@ -41,24 +40,24 @@ final class ProbedNodes {
         new NodeParts(
             Platform.system(),
             List.of(new MmapEngineFactory()),
-            List.of(new ProbingWire(name)),
+            List.of(new ProbingTransport(name)),
             List.of(new MmapLogFactory()),
-            List.of(nodes.new PeerWire()),
+            List.of(nodes.new LoopbackPeers()),
             List.of(),
             StorageListener.NONE,
             ClusterListener.NONE);
     return Node.start(config, parts);
   }
 
-  /** Returns what is told of the node that was started last under a name. */
+  /** Returns the probe of the latest node with this name. */
   NodeProbe probe(String name) {
     return Objects.requireNonNull(probes.get(name), name);
   }
 
-  private final class ProbingWire implements ServerTransportFactory {
+  private final class ProbingTransport implements ServerTransportFactory {
     private final String node;
 
-    ProbingWire(String node) {
+    ProbingTransport(String node) {
       this.node = node;
     }
 
@@ -69,22 +68,22 @@ final class ProbedNodes {
 
     @Override
     public ServerTransport create(Platform platform, Map<String, String> settings) {
-      ServerTransport wire = nodes.network.server();
+      ServerTransport delegate = nodes.network.server();
       return new ServerTransport() {
         @Override
         public String name() {
-          return wire.name();
+          return delegate.name();
         }
 
         @Override
         public Listener listen(ListenOptions options, RequestHandler handler) {
-          return wire.listen(options, handler);
+          return delegate.listen(options, handler);
         }
 
         @Override
         public Listener listen(ListenOptions options, RequestHandler handler, NodeProbe probe) {
           probes.put(node, probe);
-          return wire.listen(options, handler);
+          return delegate.listen(options, handler);
         }
       };
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Prometheus and orchestrators are told of real nodes. */
+/** The metrics and readiness that running nodes report. */
 class PrometheusTest {
   private static final Path RULES = Path.of("../deploy/prometheus/quoin-alerts.yml");
   private static final Path DASHBOARD = Path.of("../deploy/grafana/quoin.json");
@@ -43,8 +43,8 @@ class PrometheusTest {
 
   private final ProbedNodes nodes = new ProbedNodes();
 
-  /** Returns the metrics that the rules and the dashboard ask for. */
-  private static Set<String> wanted() throws IOException {
+  /** Returns the metrics that the alert rules and the dashboard use. */
+  private static Set<String> requiredMetrics() throws IOException {
     Set<String> names = new TreeSet<>();
     for (Path file : List.of(RULES, DASHBOARD)) {
       METRIC.matcher(Files.readString(file)).results().forEach(found -> names.add(found.group()));
@@ -110,7 +110,7 @@ class PrometheusTest {
   }
 
   @Test
-  void aNodeHasWhatRulesAndDashboardAskFor(@TempDir Path backups) throws Exception {
+  void nodeExportsTheMetricsThatAlertRulesAndDashboardUse(@TempDir Path backups) throws Exception {
     try (Node node = nodes.start("one", directory, "quoin.backup.to = \"" + backups + "\"");
         ClientTransport client = nodes.nodes.network.client();
         Connection connection = nodes.nodes.connect(client, node)) {
@@ -118,7 +118,7 @@ class PrometheusTest {
       assertThat(scrape("one").value("quoin_server_connections{node=\"one\"}")).isEqualTo(1);
       Nodes.call(connection, new Request.Put("k", utf8("a"), utf8("1"), PutOptions.ALWAYS));
       Nodes.call(connection, new Request.OpenSession(5));
-      // The JVM tells of a pause only once there was one.
+      // The JVM reports GC pause metrics only after the first pause.
       System.gc();
       Awaits.until(() -> scrape("one").names().contains("jvm_gc_pause_seconds_sum"));
       Scrape scrape = scrape("one");
@@ -128,14 +128,14 @@ class PrometheusTest {
       assertThat(scrape.value("quoin_storage_entries{node=\"one\"}")).isPositive();
       assertThat(scrape.names())
           .containsAll(
-              wanted().stream()
+              requiredMetrics().stream()
                   .filter(name -> !name.matches("quoin_(raft|cluster)_.*"))
                   .collect(Collectors.toSet()));
     }
     assertThat(nodes.probe("one").isReady()).isFalse();
   }
 
-  /** Returns whether a node is ready that has waited for its cluster for a minute. */
+  /** Returns whether a node reports ready after waiting a minute for its cluster. */
   private static boolean isReadyAfterAMinute(Node node, boolean founds) {
     long[] nanos = {0};
     Clock clock =
@@ -157,7 +157,7 @@ class PrometheusTest {
   }
 
   @Test
-  void aNodeOfAClusterIsReadyWhileItTakesPart() throws Exception {
+  void clusterNodeIsReadyWhileItsClusterHasAQuorum() throws Exception {
     try (Node first = nodes.start("n1", directory, CLUSTER)) {
       assertThat(nodes.probe("n1").isReady()).isFalse();
       assertThat(isReadyAfterAMinute(first, false)).isFalse();
@@ -170,7 +170,7 @@ class PrometheusTest {
           Scrape scrape = scrape("n2");
           assertThat(scrape.names())
               .containsAll(
-                  wanted().stream()
+                  requiredMetrics().stream()
                       .filter(name -> !name.startsWith("jvm_gc_pause_"))
                       .filter(name -> !name.startsWith("quoin_backup_"))
                       .collect(Collectors.toSet()));

@@ -21,7 +21,7 @@ final class Scrape {
   private final Map<String, Double> samples = new HashMap<>();
   private final Set<String> names = new TreeSet<>();
 
-  /** Reads the text format, and fails where it is not kept. */
+  /** Parses the Prometheus text format, and fails on any violation of it. */
   Scrape(String text) {
     assertThat(text).endsWith("\n");
     Set<String> seen = new HashSet<>();

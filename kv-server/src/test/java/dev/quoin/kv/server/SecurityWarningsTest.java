@@ -12,29 +12,33 @@ class SecurityWarningsTest {
       "quoin.cluster { founders.n1 = \"0.0.0.0:7500\", host = kv1.example }, quoin.node.name ="
           + " n1\n";
 
-  private static Iterable<String> open(String text) {
+  private static Iterable<String> plaintextEndpoints(String text) {
     return SecurityWarnings.plaintextEndpoints(NodeConfig.parse(text, "test", Map.of()));
   }
 
   @Test
-  void portsThatOthersReachWithoutTlsAreNamed() {
+  void warningListsNonLoopbackEndpointsWithoutTls() {
     String tls = "tls { certificate = a, key = b }";
-    assertThat(open("")).isEmpty();
-    assertThat(open("quoin.listeners { a.endpoint = \"127.0.0.1:1\", b.endpoint = \"[::1]:2\" }"))
+    assertThat(plaintextEndpoints("")).isEmpty();
+    assertThat(
+            plaintextEndpoints(
+                "quoin.listeners { a.endpoint = \"127.0.0.1:1\", b.endpoint = \"[::1]:2\" }"))
         .isEmpty();
     assertThat(
-            open(
+            plaintextEndpoints(
                 "quoin.listeners { a.endpoint = \"0.0.0.0:1\", b { endpoint = \"0.0.0.0:2\", "
                     + tls
                     + " } }"))
         .containsExactly("0.0.0.0:1 (a)");
-    assertThat(open(FOUNDERS)).containsExactly("0.0.0.0:7500 (other nodes)");
-    assertThat(open(FOUNDERS + "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }"))
+    assertThat(plaintextEndpoints(FOUNDERS)).containsExactly("0.0.0.0:7500 (other nodes)");
+    assertThat(
+            plaintextEndpoints(
+                FOUNDERS + "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }"))
         .isEmpty();
   }
 
   @Test
-  void usersWithoutAuthenticatedPeersAreWarnedOf() {
+  void warningIsRaisedWhenSecurityIsEnabledWithoutPeerTls() {
     String users = "quoin.security.enabled = true\n";
     String tls = "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }";
     assertThat(List.of(FOUNDERS + users, FOUNDERS + users + tls, FOUNDERS, users))

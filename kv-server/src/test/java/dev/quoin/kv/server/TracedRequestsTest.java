@@ -55,40 +55,40 @@ final class TracedRequestsTest {
   }
 
   @Test
-  void withoutATracerNothingStandsBeforeTheNode() {
+  void handlerIsNotWrappedWithoutATracer() {
     RequestHandler node = (context, request, responder) -> {};
     assertThat(TracedRequests.before(node, Tracer.NONE)).isSameAs(node);
   }
 
   @Test
-  void ofThoseThatComeTogetherTheTracedOnesAreRecorded() {
+  void onlyTracedRequestsOfABatchStartASpan() {
     RequestHandler traced =
         TracedRequests.before((context, request, to) -> handled.add(context), unsampled);
-    Responder nobody = new Nobody();
-    List<Arrival> plain = List.of(new Arrival(PLAIN, PUT, nobody));
+    Responder responder = new Nobody();
+    List<Arrival> plain = List.of(new Arrival(PLAIN, PUT, responder));
     traced.handleAll(plain);
     assertThat(begun).isEmpty();
-    Arrival other = new Arrival(PLAIN.withTrace("a"), PUT, nobody);
+    Arrival other = new Arrival(PLAIN.withTrace("a"), PUT, responder);
     traced.handleAll(List.of(plain.get(0), other));
     assertThat(begun).containsExactly("put users of a");
     assertThat(handled).containsExactly(PLAIN, PLAIN, PLAIN);
   }
 
   @Test
-  void aRequestOfNoTraceAllocatesNothing() {
+  void untracedRequestAllocatesNothing() {
     RequestHandler traced = TracedRequests.before((context, request, to) -> {}, unsampled);
-    Responder nobody = new Nobody();
+    Responder responder = new Nobody();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long least = Long.MAX_VALUE;
+    long minAllocated = Long.MAX_VALUE;
     int calls = 1_000;
     for (int round = 0; round < 20; round++) {
       long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
       for (int i = 0; i < calls; i++) {
-        traced.handle(PLAIN, PUT, nobody);
+        traced.handle(PLAIN, PUT, responder);
       }
       long after = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
-      least = Math.min(least, after - before);
+      minAllocated = Math.min(minAllocated, after - before);
     }
-    assertThat(least).isLessThan(calls);
+    assertThat(minAllocated).isLessThan(calls);
   }
 }

@@ -27,7 +27,7 @@ class AccessControlTest {
   private static final SecurityConfig CONFIG =
       new SecurityConfig(true, "boss", "secret", new SecurityConfig.Audit(null, false, 1, 1));
 
-  /** Has accounts, and cannot write the first time. */
+  /** Stores accounts, and fails the first write. */
   private static final class Node implements RequestHandler {
     final List<Entry> entries = new CopyOnWriteArrayList<>();
     final AtomicInteger puts = new AtomicInteger();
@@ -37,7 +37,7 @@ class AccessControlTest {
       if (!(request instanceof Request.Put put)) {
         responder.answer(new Response.Page(entries, false), true);
       } else if (puts.getAndIncrement() == 0) {
-        responder.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody leads the shard"));
+        responder.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "the shard has no leader"));
       } else {
         entries.add(new Entry(put.key(), put.value(), new Version(1, 0)));
         responder.answer(new Response.Written(new Version(1, 0)), true);
@@ -46,19 +46,21 @@ class AccessControlTest {
   }
 
   @Test
-  void theFirstAdministratorIsMadeThoughThatFailsAtFirst() throws Exception {
+  void creationOfTheFirstAdministratorIsRetriedAfterAFailedWrite() throws Exception {
     Node node = new Node();
     try (AccessControl control =
         AccessControl.start(node, CONFIG, Platform.system(), DispatchListener.NONE)) {
-      Awaits.until("he is let in", () -> isKnown(control, "secret"));
-      assertThat(isKnown(control, "guess")).isFalse();
+      Awaits.until("the administrator to be authenticated", () -> authenticates(control, "secret"));
+      assertThat(authenticates(control, "guess")).isFalse();
       assertThat(node.puts).hasValue(2);
       assertThat(node.entries.get(0).value().toUtf8()).doesNotContain("secret");
     }
   }
 
-  private static boolean isKnown(AccessControl control, String password) {
+  private static boolean authenticates(AccessControl control, String password) {
     CompletableFuture<Identity> found = control.identify(new Credentials("boss", password), "");
-    return found.handle((who, failure) -> failure == null && who.name().equals("boss")).join();
+    return found
+        .handle((identity, failure) -> failure == null && identity.name().equals("boss"))
+        .join();
   }
 }

@@ -101,18 +101,20 @@ class FetchedKeysTest {
   private static String outcome(CompletableFuture<Identity> login) {
     return login
         .handle(
-            (who, failure) -> failure == null ? who.name() : ((KvException) failure).code().name())
+            (identity, failure) ->
+                failure == null ? identity.name() : ((KvException) failure).code().name())
         .join();
   }
 
-  private String access(Identity who) {
+  private String access(Identity identity) {
     KvException denial =
-        control.authorize(who, "", new Request.Get("carts", Bytes.utf8("k"), ReadOptions.DEFAULT));
+        control.authorize(
+            identity, "", new Request.Get("carts", Bytes.utf8("k"), ReadOptions.DEFAULT));
     return denial == null ? "OK" : denial.code().name();
   }
 
   @Test
-  void aBoundSubjectGetsOnlyItsBoundRoles() throws Exception {
+  void tokenSubjectWithConfiguredRolesGetsOnlyThoseRoles() throws Exception {
     start();
     String admin = ",\"roles\":[\"admin\"]";
     assertThat(access(identify(one).join())).isEqualTo("OK");
@@ -124,7 +126,7 @@ class FetchedKeysTest {
   }
 
   @Test
-  void anUnknownKeyIdCausesAtMostOneFetchPerPause() throws Exception {
+  void unknownKeyIdTriggersAtMostOneJwksFetchPerInterval() throws Exception {
     start();
     assertThat(outcome(identify(one))).isEqualTo(CART);
     server.publish(one, two);
@@ -141,30 +143,30 @@ class FetchedKeysTest {
   }
 
   @Test
-  void thePeriodicFetchRevokesOpenConnections() throws Exception {
+  void periodicJwksFetchRevokesConnectionsWhoseKeyWasRemoved() throws Exception {
     start();
-    Identity who = identify(one).join();
-    assertThat(access(who)).isEqualTo("OK");
+    Identity identity = identify(one).join();
+    assertThat(access(identity)).isEqualTo("OK");
     server.publish();
     clock.pass(REFRESH);
-    Awaits.until("the key is revoked", () -> access(who).equals("UNAUTHENTICATED"));
+    Awaits.until("the key is revoked", () -> access(identity).equals("UNAUTHENTICATED"));
     assertThat(outcome(identify(one))).isEqualTo("UNAUTHENTICATED");
   }
 
   @Test
-  void aFailedFetchKeepsThePreviousKeys() throws Exception {
+  void failedJwksFetchKeepsThePreviousKeys() throws Exception {
     start();
-    Identity who = identify(one).join();
+    Identity identity = identify(one).join();
     server.handler = JwksServer.response(200, "<html/>");
     clock.pass(REFRESH);
     assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
     assertThat(control.lacksTokenKeys()).isFalse();
     assertThat(outcome(identify(one))).isEqualTo(CART);
-    assertThat(access(who)).isEqualTo("OK");
+    assertThat(access(identity)).isEqualTo("OK");
   }
 
   @Test
-  void startsWhileTheIssuerIsDownAndRetries() throws Exception {
+  void accessControlStartsWhileTheIssuerIsDownAndRetriesTheFetch() throws Exception {
     server.handler = JwksServer.response(503, "");
     start();
     assertThat(outcome(identify(one))).isEqualTo("UNAVAILABLE");
@@ -175,7 +177,7 @@ class FetchedKeysTest {
   }
 
   @Test
-  void aSlowIssuerBlocksNoCallerAndTheWaitingAreLimited() throws Exception {
+  void slowIssuerBlocksNoThreadAndWaitingLoginsAreLimited() throws Exception {
     start();
     assertThat(outcome(identify(one))).isEqualTo(CART);
     server.publish(one, two);
@@ -189,9 +191,9 @@ class FetchedKeysTest {
     clock.pass(FetchedKeys.MIN_PAUSE);
     CompletableFuture<Identity> first = identify(two);
     try {
-      Credentials stranger = token(JwksServer.key("three"), CART, "");
+      Credentials unknownKey = token(JwksServer.key("three"), CART, "");
       for (int i = 1; i < FetchedKeys.MAX_WAITING; i++) {
-        assertThat(control.identify(stranger, "")).isNotDone();
+        assertThat(control.identify(unknownKey, "")).isNotDone();
       }
       assertThat(outcome(identify(two))).isEqualTo("OVERLOADED");
       assertThat(identify(one)).isCompleted();

@@ -35,19 +35,19 @@ class JwksClientTest {
     return new JwksClient(new JwksConfig(url, ca, bearer, LONG, LONG), Platform.system());
   }
 
-  private static X509Bundle authority() throws Exception {
+  private static X509Bundle newCa() throws Exception {
     return new CertificateBuilder()
         .subject("CN=ca")
         .setIsCertificateAuthority(true)
         .buildSelfSigned();
   }
 
-  private JwksServer secure(X509Bundle authority, String address) throws Exception {
+  private JwksServer secure(X509Bundle issuerCa, String address) throws Exception {
     X509Bundle issued =
         new CertificateBuilder()
             .subject("CN=issuer")
             .addSanIpAddress(address)
-            .buildIssuedBy(authority);
+            .buildIssuedBy(issuerCa);
     Path pem = write("server.pem", issued.getCertificatePEM() + issued.getPrivateKeyPEM());
     JwksServer server = JwksServer.secure(Tls.open(new TlsFiles(pem, pem, null)).context());
     server.publish(JwksServer.key("one"));
@@ -59,13 +59,13 @@ class JwksClientTest {
   }
 
   @Test
-  void sendsTheCurrentBearerTokenToATrustedServer() throws Exception {
-    X509Bundle authority = authority();
-    try (JwksServer server = secure(authority, "127.0.0.1")) {
+  void jwksFetchSendsTheCurrentBearerTokenToATrustedServer() throws Exception {
+    X509Bundle issuerCa = newCa();
+    try (JwksServer server = secure(issuerCa, "127.0.0.1")) {
       JwksClient client =
           client(
               server.url(),
-              write("ca.pem", authority.getCertificatePEM()),
+              write("ca.pem", issuerCa.getCertificatePEM()),
               write("token", "first\n"));
       assertThat(server.requests).isEmpty();
       assertThat(client.fetch().keys()).extracting(JsonWebKey::getKeyId).containsExactly("one");
@@ -76,32 +76,30 @@ class JwksClientTest {
   }
 
   @Test
-  void rejectsAnUnknownCaUntilTheFileHasIt() throws Exception {
-    X509Bundle authority = authority();
-    try (JwksServer server = secure(authority, "127.0.0.1")) {
-      JwksClient client =
-          client(server.url(), write("ca.pem", authority().getCertificatePEM()), null);
+  void jwksFetchRejectsAnUnknownCaUntilItIsAddedToTheCaFile() throws Exception {
+    X509Bundle issuerCa = newCa();
+    try (JwksServer server = secure(issuerCa, "127.0.0.1")) {
+      JwksClient client = client(server.url(), write("ca.pem", newCa().getCertificatePEM()), null);
       assertThatThrownBy(client::fetch).hasMessageContaining("its CA must be in jwks.ca");
       assertThatThrownBy(client(server.url(), null, null)::fetch)
           .hasMessageContaining("TLS failed");
       assertThat(server.requests).isEmpty();
-      write("ca.pem", authority.getCertificatePEM());
+      write("ca.pem", issuerCa.getCertificatePEM());
       Awaits.until("the new CA is trusted", () -> catchThrowable(client::fetch) == null);
     }
   }
 
   @Test
-  void rejectsACertificateForAnotherHost() throws Exception {
-    X509Bundle authority = authority();
-    try (JwksServer server = secure(authority, "127.0.0.2")) {
-      JwksClient client =
-          client(server.url(), write("ca.pem", authority.getCertificatePEM()), null);
+  void jwksFetchRejectsACertificateForAnotherHost() throws Exception {
+    X509Bundle issuerCa = newCa();
+    try (JwksServer server = secure(issuerCa, "127.0.0.2")) {
+      JwksClient client = client(server.url(), write("ca.pem", issuerCa.getCertificatePEM()), null);
       assertThatThrownBy(client::fetch).hasMessageContaining("must match the host name");
     }
   }
 
   @Test
-  void rejectsUnusableFilesBeforeTheFirstFetch() throws Exception {
+  void jwksClientRejectsUnusableCaAndBearerFilesBeforeTheFirstFetch() throws Exception {
     URI url = URI.create("https://127.0.0.1:" + FreePorts.next(1));
     Path missing = directory.resolve("missing");
     assertThatThrownBy(() -> client(url, missing, null)).hasMessageContaining("missing");
@@ -129,7 +127,8 @@ class JwksClientTest {
         "200 | {\"keys\":7} | not a JWKS",
         "200 | {\"jwks_uri\":\"x\"} | use the jwks_uri"
       })
-  void explainsABadResponse(int status, String body, String message) throws Exception {
+  void jwksFetchExplainsAnErrorStatusOrMalformedBody(int status, String body, String message)
+      throws Exception {
     try (JwksServer server = JwksServer.plain()) {
       server.handler = JwksServer.response(status, body);
       assertThatThrownBy(client(server.url(), null, null)::fetch)
@@ -140,7 +139,7 @@ class JwksClientTest {
   }
 
   @Test
-  void ignoresAPublishedSecret() throws Exception {
+  void jwksFetchIgnoresSymmetricKeys() throws Exception {
     try (JwksServer server = JwksServer.plain()) {
       server.publish(OctJwkGenerator.generateJwk(256), JwksServer.key("one"));
       assertThat(client(server.url(), null, null).fetch().keys())
@@ -150,7 +149,7 @@ class JwksClientTest {
   }
 
   @Test
-  void hangsUpOnAnEndlessResponse() throws Exception {
+  void jwksFetchDisconnectsWhenTheResponseExceedsTheSizeLimit() throws Exception {
     CompletableFuture<IOException> hungUp = new CompletableFuture<>();
     try (JwksServer server = JwksServer.plain()) {
       server.handler =
@@ -171,7 +170,7 @@ class JwksClientTest {
   }
 
   @Test
-  void timesOutOnAStalledBody() throws Exception {
+  void jwksFetchTimesOutOnAStalledBody() throws Exception {
     try (JwksServer server = JwksServer.plain()) {
       server.handler =
           exchange -> {

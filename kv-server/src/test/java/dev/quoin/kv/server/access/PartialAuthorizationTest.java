@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Requests that came together are refused one by one. */
+/** The requests of a batch are authorized individually. */
 final class PartialAuthorizationTest {
   private static final Response WRITTEN = new Response.Written(new Version(7, 0));
   private static final RequestContext NO_SESSION = RequestContext.until(1);
@@ -61,7 +61,7 @@ final class PartialAuthorizationTest {
     return PartialAuthorization.of(many, new Rights(List.of(Grant.parse("write:mine"))), "ann");
   }
 
-  private List<Object> told() {
+  private List<Object> results() {
     assertThat(answers).hasSize(1);
     return ((Response.Many) answers.get(0))
         .responses().stream()
@@ -70,28 +70,28 @@ final class PartialAuthorizationTest {
   }
 
   @Test
-  void whatIsAllowedNeedsNoSelection() {
+  void fullyAuthorizedBatchIsNotFiltered() {
     assertThat(select("mine", "mine")).isNull();
   }
 
   @Test
-  void onlyWhatIsAllowedIsHandedOnAndAllAreAnsweredInTheirPlaces() {
+  void onlyAuthorizedPartsOfABatchAreForwardedAndResponsesKeepTheirOrder() {
     Arrival admitted = select("other", "mine", "other", "mine").admitted(NO_SESSION, caller);
     assertThat(admitted.request()).isEqualTo(new Request.Many(List.of(put("mine"), put("mine"))));
     Response failed = Response.Failed.of(KvException.notApplied(ErrorCode.OVERLOADED, "busy"));
     admitted.responder().answer(new Response.Many(List.of(WRITTEN, failed)), true);
-    assertThat(told())
+    assertThat(results())
         .containsExactly(ErrorCode.FORBIDDEN, WRITTEN, ErrorCode.FORBIDDEN, ErrorCode.OVERLOADED);
   }
 
   @Test
-  void nothingIsHandedOnIfNothingIsAllowed() {
+  void fullyForbiddenBatchIsNotForwarded() {
     assertThat(select("other", "another").admitted(NO_SESSION, caller)).isNull();
-    assertThat(told()).containsExactly(ErrorCode.FORBIDDEN, ErrorCode.FORBIDDEN);
+    assertThat(results()).containsExactly(ErrorCode.FORBIDDEN, ErrorCode.FORBIDDEN);
   }
 
   @Test
-  void theWritesOfASessionAreRefusedTogether() {
+  void batchInASessionIsRejectedWholeIfOneWriteIsForbidden() {
     RequestContext session = NO_SESSION.withSession(5, 1, 0);
     assertThat(select("mine", "other").admitted(session, caller)).isNull();
     assertThat(answers).isEmpty();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who looks after a cluster learns of slow calls, but of no key that he may not read. */
+/** An administrator sees all slow calls, but their keys only with read permission. */
 final class ReadableKeysTest {
   private static final Rights RIGHTS =
       new Rights(List.of(Grant.parse("admin:*"), Grant.parse("read:users/eu-")));
@@ -25,15 +25,15 @@ final class ReadableKeysTest {
   }
 
   @Test
-  void onlyTheseAreTold() throws Exception {
-    ShardMap nowhere = new ShardMap("", 0, Map.of(), Map.of(), Map.of());
+  void overviewRequiresAdminAndHidesSlowCallKeysTheUserCannotRead() throws Exception {
+    ShardMap emptyMap = new ShardMap("", 0, Map.of(), Map.of(), Map.of());
     List<SlowCall> slowest = List.of(call("eu-1"), call("us-1"), call("us-2").withoutKey());
     Overview all =
-        new Overview("n1", ClusterStatus.of(nowhere, Map.of()), List.of(), List.of(), slowest);
+        new Overview("n1", ClusterStatus.of(emptyMap, Map.of()), List.of(), List.of(), slowest);
     FakeResponder caller = new FakeResponder();
     ReadableKeys.of(new Request.GetOverview(), RIGHTS, caller).answer(new Response.Told(all), true);
-    Response.Told told = (Response.Told) caller.answers().get(0);
-    assertThat(told.overview().slowest())
+    Response.Told response = (Response.Told) caller.answers().get(0);
+    assertThat(response.overview().slowest())
         .containsExactly(call("eu-1"), call("us-1").withoutKey(), call("us-2").withoutKey());
     assertThat(ReadableKeys.of(new Request.Describe(), RIGHTS, caller)).isSameAs(caller);
     assertThat(RIGHTS.missing(new Request.GetOverview())).isNull();

@@ -28,7 +28,7 @@ final class RotatedFileTest {
   }
 
   @Test
-  void fullFilesAreKeptUpToTheirNumber() throws IOException {
+  void logRotationKeepsOnlyTheConfiguredNumberOfFiles() throws IOException {
     try (RotatedFile file = open()) {
       for (int i = 1; i <= 7; i++) {
         file.append("no " + i + "\n");
@@ -41,7 +41,7 @@ final class RotatedFileTest {
   }
 
   @Test
-  void aFileThatOthersPutAsideIsMadeAgain() throws IOException {
+  void logFileIsReopenedAfterAnExternalMoveOrTruncation() throws IOException {
     try (RotatedFile file = open()) {
       file.append("a\n");
       Files.move(log, log.resolveSibling("old"));
@@ -56,7 +56,7 @@ final class RotatedFileTest {
   }
 
   @Test
-  void halfALineIsEndedBeforeTheNextOne() throws IOException {
+  void partialLastLineIsTerminatedBeforeTheNextAppend() throws IOException {
     Files.createDirectories(log.getParent());
     Files.writeString(log, "ha");
     try (RotatedFile file = open()) {

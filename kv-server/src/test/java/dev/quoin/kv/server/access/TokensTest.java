@@ -59,7 +59,7 @@ class TokensTest {
   }
 
   @Test
-  void aKeyIsForTheTokensThatItSaysItIsFor() throws Exception {
+  void keyVerifiesOnlyTokensThatMatchItsAlgorithmAndKeyId() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     JsonWebSignature signature = new JsonWebSignature();
     signature.setPayload("{\"sub\":\"ann\",\"iss\":\"us\",\"aud\":\"quoin\",\"exp\":99999999999}");
@@ -67,13 +67,13 @@ class TokensTest {
     signature.setKeyIdHeaderValue("today");
     signature.setKey(rsa.getPrivateKey());
     String token = signature.getCompactSerialization();
-    // A key in PEM has no name.
-    assertThat(refusal(tokens(publicKeys(rsa)), token)).isEqualTo("taken as ann");
+    // A PEM key has no key ID, so a key without one matches any token.
+    assertThat(outcome(tokens(publicKeys(rsa)), token)).isEqualTo("accepted as ann");
     rsa.setAlgorithm("PS256");
-    assertThat(refusal(tokens(publicKeys(rsa)), token)).contains("is not signed");
+    assertThat(outcome(tokens(publicKeys(rsa)), token)).contains("is not signed");
     rsa.setAlgorithm("RS256");
     rsa.setKeyId("yesterday");
-    assertThat(refusal(tokens(publicKeys(rsa)), token)).contains("is not signed");
+    assertThat(outcome(tokens(publicKeys(rsa)), token)).contains("is not signed");
   }
 
   private static String token(Key key, String algorithm, Consumer<JwtClaims> change)
@@ -91,9 +91,9 @@ class TokensTest {
     return signature.getCompactSerialization();
   }
 
-  private static String refusal(Tokens tokens, String token) {
+  private static String outcome(Tokens tokens, String token) {
     try {
-      return "taken as " + tokens.check(token).name();
+      return "accepted as " + tokens.check(token).name();
     } catch (KvException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
       return e.getMessage();
@@ -101,7 +101,7 @@ class TokensTest {
   }
 
   @Test
-  void eachKindOfKeySignsByItsOwnAlgorithm() throws Exception {
+  void eachKeyTypeVerifiesOnlyItsOwnAlgorithm() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     PublicJsonWebKey curve = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     PublicJsonWebKey edwards = OkpJwkGenerator.generateJwk(OctetKeyPairJsonWebKey.SUBTYPE_ED25519);
@@ -119,17 +119,17 @@ class TokensTest {
         token(
             curve.getPrivateKey(), AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256, c -> {});
     for (String token : List.of(byRsa, byEdwards, bySecret, byCurve)) {
-      assertThat(refusal(all, token)).isEqualTo("taken as ann");
+      assertThat(outcome(all, token)).isEqualTo("accepted as ann");
     }
     for (String token : List.of(byRsa, byEdwards, bySecret)) {
-      assertThat(refusal(curveOnly, token)).contains("is not signed with a trusted key");
+      assertThat(outcome(curveOnly, token)).contains("is not signed with a trusted key");
     }
     String longer = token(rsa.getPrivateKey(), AlgorithmIdentifiers.RSA_USING_SHA512, c -> {});
-    assertThat(refusal(all, longer)).contains("expected: RS256, ES256, EdDSA or HS256");
+    assertThat(outcome(all, longer)).contains("expected: RS256, ES256, EdDSA or HS256");
   }
 
   @Test
-  void whatIsNotSignedOrByAPublicKeyIsRefused() throws Exception {
+  void unsignedAlgorithmConfusedAndSelfKeyedTokensAreRejected() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     Base64.Encoder pem = Base64.getMimeEncoder();
     String text =
@@ -137,24 +137,24 @@ class TokensTest {
             + pem.encodeToString(rsa.getPublicKey().getEncoded())
             + "\r\n-----END PUBLIC KEY-----\r\n";
     Tokens tokens = tokens("\uFEFF" + text);
-    String right = token(rsa.getPrivateKey(), AlgorithmIdentifiers.RSA_USING_SHA256, c -> {});
-    assertThat(refusal(tokens, right)).isEqualTo("taken as ann");
+    String valid = token(rsa.getPrivateKey(), AlgorithmIdentifiers.RSA_USING_SHA256, c -> {});
+    assertThat(outcome(tokens, valid)).isEqualTo("accepted as ann");
 
-    String claims = right.split("\\.", 3)[1];
+    String claims = valid.split("\\.", 3)[1];
     String none = encoded("{\"alg\":\"none\"}") + "." + claims + ".";
-    assertThat(refusal(tokens, none)).contains("is not signed");
+    assertThat(outcome(tokens, none)).contains("is not signed");
     for (byte[] known : List.of(text.getBytes(StandardCharsets.UTF_8), rsa.getKey().getEncoded())) {
       String mixed = token(new HmacKey(known), AlgorithmIdentifiers.HMAC_SHA256, c -> {});
-      assertThat(refusal(tokens, mixed)).contains("is not signed");
+      assertThat(outcome(tokens, mixed)).contains("is not signed");
     }
-    // A token may not bring the key along that checks it.
-    PublicJsonWebKey own = RsaJwkGenerator.generateJwk(2048);
+    // A key embedded in the token's header is not trusted.
+    PublicJsonWebKey embedded = RsaJwkGenerator.generateJwk(2048);
     JsonWebSignature signature = new JsonWebSignature();
     signature.setPayload(new String(Base64.getUrlDecoder().decode(claims), StandardCharsets.UTF_8));
     signature.setAlgorithmHeaderValue(AlgorithmIdentifiers.RSA_USING_SHA256);
-    signature.setJwkHeader((org.jose4j.jwk.RsaJsonWebKey) own);
-    signature.setKey(own.getPrivateKey());
-    assertThat(refusal(tokens, signature.getCompactSerialization())).contains("is not signed");
+    signature.setJwkHeader((org.jose4j.jwk.RsaJsonWebKey) embedded);
+    signature.setKey(embedded.getPrivateKey());
+    assertThat(outcome(tokens, signature.getCompactSerialization())).contains("is not signed");
   }
 
   private static String encoded(String text) {
@@ -164,25 +164,25 @@ class TokensTest {
   }
 
   @Test
-  void claimsSayForWhomAndHowLong() throws Exception {
+  void tokenAudienceIssuerLifetimeAndSubjectAreValidated() throws Exception {
     JsonWebKey secret = OctJwkGenerator.generateJwk(256);
     Tokens tokens = tokens(publicKeys(secret));
-    assertThat(refusal(tokens, signed(secret, c -> c.setAudience("others"))))
+    assertThat(outcome(tokens, signed(secret, c -> c.setAudience("others"))))
         .contains("has a wrong or missing audience (expected: aud = quoin)");
-    assertThat(refusal(tokens, signed(secret, c -> c.unsetClaim("aud")))).contains("aud = quoin");
-    assertThat(refusal(tokens, signed(secret, c -> c.setIssuer("them")))).contains("iss = us");
-    assertThat(refusal(tokens, signed(secret, c -> c.unsetClaim("iss")))).contains("iss = us");
-    assertThat(refusal(tokens, signed(secret, c -> c.setExpirationTimeMinutesInTheFuture(-1))))
+    assertThat(outcome(tokens, signed(secret, c -> c.unsetClaim("aud")))).contains("aud = quoin");
+    assertThat(outcome(tokens, signed(secret, c -> c.setIssuer("them")))).contains("iss = us");
+    assertThat(outcome(tokens, signed(secret, c -> c.unsetClaim("iss")))).contains("iss = us");
+    assertThat(outcome(tokens, signed(secret, c -> c.setExpirationTimeMinutesInTheFuture(-1))))
         .contains("has expired");
-    assertThat(refusal(tokens, signed(secret, c -> c.setNotBeforeMinutesInThePast(-2))))
+    assertThat(outcome(tokens, signed(secret, c -> c.setNotBeforeMinutesInThePast(-2))))
         .contains("is not valid yet");
     for (String claim : List.of("exp", "sub")) {
-      assertThat(refusal(tokens, signed(secret, c -> c.unsetClaim(claim)))).contains("'sub'");
+      assertThat(outcome(tokens, signed(secret, c -> c.unsetClaim(claim)))).contains("'sub'");
     }
-    assertThat(refusal(tokens, signed(secret, c -> c.setSubject("a\n")))).contains("'sub'");
-    assertThat(refusal(tokens, signed(secret, c -> c.setSubject("auth0|5f@example.com"))))
-        .isEqualTo("taken as auth0|5f@example.com");
-    assertThat(refusal(tokens, signed(secret, c -> c.setClaim("exp", "soon")))).contains("'exp'");
+    assertThat(outcome(tokens, signed(secret, c -> c.setSubject("a\n")))).contains("'sub'");
+    assertThat(outcome(tokens, signed(secret, c -> c.setSubject("auth0|5f@example.com"))))
+        .isEqualTo("accepted as auth0|5f@example.com");
+    assertThat(outcome(tokens, signed(secret, c -> c.setClaim("exp", "soon")))).contains("'exp'");
   }
 
   private static String signed(JsonWebKey secret, Consumer<JwtClaims> change) throws JoseException {
@@ -190,7 +190,7 @@ class TokensTest {
   }
 
   @Test
-  void keysAreReadAgain() throws Exception {
+  void refreshLoadsNewTokenKeysAndIgnoresAMalformedFile() throws Exception {
     JsonWebKey first = OctJwkGenerator.generateJwk(256);
     JsonWebKey second = OctJwkGenerator.generateJwk(256);
     Tokens tokens = tokens(publicKeys(first));
@@ -200,13 +200,13 @@ class TokensTest {
 
     Files.writeString(file(), "nothing");
     assertThat(tokens.refresh()).isFalse();
-    assertThat(refusal(tokens, signed(first, c -> {}))).isEqualTo("taken as ann");
+    assertThat(outcome(tokens, signed(first, c -> {}))).isEqualTo("accepted as ann");
 
     Files.writeString(file(), publicKeys(second));
     assertThat(tokens.refresh()).isTrue();
     assertThat(ann.rights(new AccountTable(List.of()), platform.clock())).isNull();
-    assertThat(refusal(tokens, signed(first, c -> {}))).contains("is not signed");
-    assertThat(refusal(tokens, signed(second, c -> {}))).isEqualTo("taken as ann");
+    assertThat(outcome(tokens, signed(first, c -> {}))).contains("is not signed");
+    assertThat(outcome(tokens, signed(second, c -> {}))).isEqualTo("accepted as ann");
   }
 
   @Test
@@ -223,17 +223,17 @@ class TokensTest {
         Files.writeString(file(), content);
       }
       assertThat(tokens.refresh()).as(content).isTrue();
-      assertThat(refusal(tokens, token)).contains("is not signed");
+      assertThat(outcome(tokens, token)).contains("is not signed");
       assertThat(connected.rights(new AccountTable(List.of()), Platform.system().clock())).isNull();
 
       Files.writeString(file(), publicKeys(key));
       assertThat(tokens.refresh()).isTrue();
-      assertThat(refusal(tokens, token)).isEqualTo("taken as ann");
+      assertThat(outcome(tokens, token)).isEqualTo("accepted as ann");
     }
   }
 
   @Test
-  void aListElementIsOneRole() throws Exception {
+  void rolesClaimIsSplitOnlyWhenItIsAStringAndNotAList() throws Exception {
     assertThat(isAdministrator(List.of("billing admin"))).isFalse();
     assertThat(isAdministrator(List.of("sales,admin"))).isFalse();
     assertThat(isAdministrator(List.of("billing", "admin"))).isTrue();
@@ -249,7 +249,7 @@ class TokensTest {
   }
 
   @Test
-  void aFileWithoutAKeyIsRefused() throws Exception {
+  void keyFileWithoutAUsableKeyIsRejected() throws Exception {
     String weak = publicKeys(OctJwkGenerator.generateJwk(128));
     String privateKey = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
     for (String content : List.of("", "{}", "{\"keys\":[]}", "{\"keys\":7}", weak, privateKey)) {
@@ -261,7 +261,7 @@ class TokensTest {
   }
 
   @Test
-  void malformedTokensAreRefusedAndNothingElseHappens() throws Exception {
+  void mutatedTokensFailOnlyWithUnauthenticated() throws Exception {
     PublicJsonWebKey curve = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     Tokens tokens = tokens(publicKeys(curve));
     String valid =
@@ -282,8 +282,8 @@ class TokensTest {
           default -> token.deleteCharAt(at);
         }
       }
-      // The last character of a signature may have bits that say nothing.
-      assertThat(refusal(tokens, token.toString())).containsAnyOf("the token ", "taken as ann");
+      // A mutation may change only the unused bits of the signature's last character.
+      assertThat(outcome(tokens, token.toString())).containsAnyOf("the token ", "accepted as ann");
     }
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A transaction is allowed as a whole or not at all, and is noted as what it did. */
+/** A transaction is authorized as a whole, and the audit log records the branch that ran. */
 final class TransactionAccessTest {
   private static final Request PUT =
       new Request.Put("a", utf8("x"), utf8("secret"), PutOptions.ALWAYS);
@@ -55,13 +55,13 @@ final class TransactionAccessTest {
         "write:a write:b read:c read:d read:e/w/x|read:e",
         "write:a/y write:b read:c read:d read:e|write:a",
       })
-  void everyCheckAndEveryPartNeedsItsRight(String grants, String missing) {
+  void transactionNeedsPermissionForEveryCheckAndOperation(String grants, String missing) {
     Rights rights = new Rights(Stream.of(grants.split(" ")).map(Grant::parse).toList());
     assertThat(rights.missing(ALL)).isEqualTo(missing);
   }
 
   @Test
-  void accountsAreForAdministratorsOnlyHereToo() {
+  void transactionOnTheAccountsKeyspaceNeedsAdminPermission() {
     Rights rights = new Rights(List.of(Grant.parse("read,write:*")));
     Check account = new Check.Unchanged(Accounts.KEYSPACE, utf8("x"), null);
     assertThat(rights.missing(new Request.Transact(List.of(account), List.of(PUT), List.of())))
@@ -69,23 +69,23 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void aSumNeedsToBeRead() {
+  void incrementInATransactionNeedsReadPermission() {
     Request add = new Request.Update("a", utf8("x"), new Edit.Increment(1));
     Rights rights = new Rights(List.of(Grant.parse("write:a")));
     assertThat(rights.missing(new Request.Transact(List.of(), List.of(add), List.of())))
         .isEqualTo("read:a");
   }
 
-  private static List<String> noted(Path directory, Request.Transact request, Response answer)
+  private static List<String> auditLines(Path directory, Request.Transact request, Response answer)
       throws IOException {
     Path file = directory.resolve("audit.log");
     try (AuditLog log =
         AuditLog.open(new SecurityConfig.Audit(file, false, 1 << 20, 1), Platform.system())) {
-      Responder watched = log.auditIfNeeded(request, new FakeResponder());
+      Responder audited = log.auditIfNeeded(request, new FakeResponder());
       if (answer instanceof Response.Failed failed) {
-        watched.fail(failed.toException());
+        audited.fail(failed.toException());
       } else {
-        watched.answer(answer, true);
+        audited.answer(answer, true);
       }
     }
     return Files.exists(file)
@@ -96,26 +96,29 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void whatWasDoneIsNotedWithItsKeys(@TempDir Path directory) throws IOException {
+  void successfulTransactionIsAuditedWithItsWrittenKeys(@TempDir Path directory)
+      throws IOException {
     Response done =
         new Response.Transacted(Response.Transacted.SUCCEEDED, List.of(Response.Done.INSTANCE));
-    assertThat(noted(directory, ALL, new Response.Seen(done, utf8("token"))))
+    assertThat(auditLines(directory, ALL, new Response.Seen(done, utf8("token"))))
         .containsExactly(
             "\"transact\",\"keyspace\":\"a\",\"keys\":[\"x\"],\"count\":1,\"end\":\"OK\"");
   }
 
   @Test
-  void theAlternativeIsNotedIfItWasDone(@TempDir Path directory) throws IOException {
+  void transactionWithAFailedCheckIsAuditedWithItsElseBranch(@TempDir Path directory)
+      throws IOException {
     List<Response> answers = List.of(new Response.Counted(1), Response.Found.NOTHING);
-    assertThat(noted(directory, ALL, new Response.Transacted(0, answers)))
+    assertThat(auditLines(directory, ALL, new Response.Transacted(0, answers)))
         .containsExactly(
             "\"transact\",\"keyspace\":\"b\",\"keys\":[\"y\"],\"count\":1,\"end\":\"OK\"");
   }
 
   @Test
-  void aRefusalNamesAllThatWasAskedFor(@TempDir Path directory) throws IOException {
-    KvException refusal = KvException.notApplied(ErrorCode.FORBIDDEN, "no");
-    assertThat(noted(directory, ALL, Response.Failed.of(refusal)))
+  void forbiddenTransactionIsAuditedWithEveryKeyspaceItNames(@TempDir Path directory)
+      throws IOException {
+    KvException denial = KvException.notApplied(ErrorCode.FORBIDDEN, "no");
+    assertThat(auditLines(directory, ALL, Response.Failed.of(denial)))
         .containsExactly(
             "\"transact\",\"keyspace\":\"a\",\"keys\":[\"x\"],\"count\":1,\"end\":\"FORBIDDEN\"",
             "\"transact\",\"keyspace\":\"b\",\"keys\":[\"y\"],\"count\":1,\"end\":\"FORBIDDEN\"",
@@ -125,7 +128,8 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void nothingDoneIsACondition(@TempDir Path directory) throws IOException {
+  void transactionThatWritesNothingIsAuditedAsConditionFailed(@TempDir Path directory)
+      throws IOException {
     Request.Transact many =
         new Request.Transact(
             List.of(ONE),
@@ -134,7 +138,7 @@ final class TransactionAccessTest {
                     i -> new Request.Delete("b", utf8("y" + i), DeleteOptions.ALWAYS))
                 .toList(),
             List.of());
-    assertThat(noted(directory, many, new Response.Transacted(0, List.of())))
+    assertThat(auditLines(directory, many, new Response.Transacted(0, List.of())))
         .singleElement()
         .asString()
         .contains("\"y15\"],\"count\":20")
@@ -142,9 +146,9 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void readsAreNotNotedUnlessAskedFor(@TempDir Path directory) throws IOException {
+  void readOnlyTransactionIsNotAuditedByDefault(@TempDir Path directory) throws IOException {
     assertThat(
-            noted(
+            auditLines(
                 directory,
                 new Request.Transact(List.of(ONE), List.of(GET), List.of()),
                 new Response.Transacted(-1, List.of(Response.Found.NOTHING))))

@@ -18,9 +18,9 @@ class ClusterMetricsTest {
   }
 
   @Test
-  void replicasAreWatched(@TempDir Path directory) {
-    try (World world = new World(directory)) {
-      new ClusterMetrics(registry).watch(world.cluster);
+  void gaugesReportReplicasLeadersLagAndLogSize(@TempDir Path directory) {
+    try (ClusterFixture fixture = new ClusterFixture(directory)) {
+      new ClusterMetrics(registry).watch(fixture.cluster);
       assertThat(gauge("replicas")).isEqualTo(FakeCluster.SHARDS);
       assertThat(gauge("leaders")).isEqualTo(FakeCluster.SHARDS);
       assertThat(gauge("commit.lag")).isEqualTo(1);
@@ -30,7 +30,7 @@ class ClusterMetricsTest {
   }
 
   @Test
-  void whatHappensIsCounted() {
+  void raftEventsAreRecordedInTimersAndCounters() {
     ClusterMetrics metrics = new ClusterMetrics(registry);
     metrics.logSynced(1_000_000);
     metrics.applied(3, 5);
@@ -46,7 +46,7 @@ class ClusterMetricsTest {
   }
 
   @Test
-  void eventualPoolsAreWatched() {
+  void gaugesReportTheStatusOfEventualPools() {
     try (FakeCluster cluster = new FakeCluster()) {
       new ClusterMetrics(registry).watch(cluster);
       assertThat(List.of("coordinated", "behind", "suspects", "comparison.age.seconds"))

@@ -25,29 +25,29 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches over several shards: which of them is waited for, and what becomes of the others. */
+/** Watches that span several shards. */
 class ClusterWatchesTest {
   private static final long BEGIN = 100;
 
   @TempDir Path directory;
-  private World world;
+  private ClusterFixture fixture;
   private WatchToken token;
 
   @BeforeEach
   void begin() {
-    world = new World(directory);
-    for (FakeShard shard : world.cluster.shards.values()) {
+    fixture = new ClusterFixture(directory);
+    for (FakeShard shard : fixture.cluster.shards.values()) {
       shard.changes.put(
           Query.ReadChanges.NOW,
           CompletableFuture.completedFuture(new Part(shard.group(), BEGIN, List.of())));
     }
-    Response.Changes begun = (Response.Changes) world.call(watch("default", Bytes.EMPTY));
+    Response.Changes begun = (Response.Changes) fixture.call(watch("default", Bytes.EMPTY));
     token = WatchToken.NOW.after(begun);
   }
 
   @AfterEach
   void close() {
-    world.close();
+    fixture.close();
   }
 
   private static Request.Watch watch(String keyspace, Bytes token) {
@@ -76,67 +76,68 @@ class ClusterWatchesTest {
     }
   }
 
-  private Told ask() {
+  private Told poll() {
     Told reported = new Told();
-    world.requests.execute(World.PLAIN, watch("default", token.encode()), reported);
+    fixture.requests.execute(ClusterFixture.NO_SESSION, watch("default", token.encode()), reported);
     return reported;
   }
 
   private List<FakeShard> shards() {
-    return new ArrayList<>(world.cluster.shards.values());
+    return new ArrayList<>(fixture.cluster.shards.values());
   }
 
-  private static CompletableFuture<Part> waiting(FakeShard shard) {
+  private static CompletableFuture<Part> pendingRead(FakeShard shard) {
     return shard.changes.get(BEGIN);
   }
 
   @Test
-  void theFirstShardThatHasSomethingIsTold() {
-    Told reported = ask();
+  void watchReturnsTheFirstShardsChangesAndCancelsTheOtherReads() {
+    Told reported = poll();
     assertThat(reported.response).isNull();
     FakeShard second = shards().get(1);
-    waiting(second).complete(part(second, 101));
+    pendingRead(second).complete(part(second, 101));
     assertThat(reported.response)
         .isEqualTo(new Response.Changes(token.keyspace(), List.of(part(second, 101))));
-    assertThat(waiting(shards().get(0))).isCancelled();
+    assertThat(pendingRead(shards().get(0))).isCancelled();
     assertThat(token.after((Response.Changes) reported.response).positions().index(second.group()))
         .isEqualTo(101);
   }
 
   @Test
-  void aShardWithoutAReplicaKeepsNobodyFromTheOthers() {
-    Told reported = ask();
-    waiting(shards().get(0))
-        .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "away"));
+  void watchToleratesAnUnavailableShardUnlessAllAreUnavailable() {
+    Told reported = poll();
+    pendingRead(shards().get(0))
+        .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica"));
     assertThat(reported.failure).isNull();
     for (FakeShard shard : shards().subList(1, 4)) {
-      waiting(shard).complete(new Part(shard.group(), 105, List.of()));
+      pendingRead(shard).complete(new Part(shard.group(), 105, List.of()));
     }
     assertThat(((Response.Changes) reported.response).parts()).hasSize(3);
-    world.cluster.shards.values().forEach(shard -> shard.changes.remove(BEGIN));
-    Told alone = ask();
+    fixture.cluster.shards.values().forEach(shard -> shard.changes.remove(BEGIN));
+    Told allFailed = poll();
     shards()
         .forEach(
             shard ->
-                waiting(shard)
-                    .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "away")));
-    assertThat(alone.failure).hasMessage("away");
+                pendingRead(shard)
+                    .completeExceptionally(
+                        KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica")));
+    assertThat(allFailed.failure).hasMessage("no replica");
   }
 
   @Test
-  void historyThatIsGoneEndsIt() {
-    Told reported = ask();
-    waiting(shards().get(2))
+  void watchFailsWhenOneShardsHistoryIsGone() {
+    Told reported = poll();
+    pendingRead(shards().get(2))
         .completeExceptionally(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
     assertThat(reported.failure).hasMessage("gone");
   }
 
   @Test
-  void aTokenOfAnotherKeyspaceOrClusterIsRefused() {
-    assertThat(world.refusal(World.PLAIN, watch("tag", token.encode())).code())
+  void watchRejectsATokenOfAnotherKeyspaceOrCluster() {
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, watch("tag", token.encode())).code())
         .isEqualTo(ErrorCode.NOT_FOUND);
     Bytes other = new WatchToken(token.keyspace(), ReadToken.NOTHING.with(77, 5)).encode();
-    assertThat(world.refusal(World.PLAIN, watch("default", other)).code())
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, watch("default", other)).code())
         .isEqualTo(ErrorCode.HISTORY_GONE);
   }
 }

@@ -37,7 +37,7 @@ final class FakeCluster implements Cluster {
   private final List<StorageEngine> engines = new ArrayList<>();
   private long index;
 
-  /** Makes one that waits for being founded. */
+  /** Creates a cluster that has not been founded yet. */
   FakeCluster() {}
 
   /** Founds the cluster: a pool of four shards, and a keyspace for each rule. */
@@ -142,7 +142,7 @@ final class FakeCluster implements Cluster {
 
   @Override
   public void serves(Map<String, Endpoint> endpoints) {
-    throw new AssertionError("nobody serves here");
+    throw new AssertionError("unexpected call of serves");
   }
 
   @Override

@@ -21,20 +21,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A shard of one replica that commits at once, fails when it is told to, and notes its reads. */
+/** A single-replica shard that commits immediately, fails on demand, and records its reads. */
 final class FakeShard implements Shard {
-  /**
-   * A read that came.
-   *
-   * @param consistency how it was to be done
-   * @param seen how far it had to see
-   */
+  /** A recorded read, in which {@code seen} is the minimum log index that it had to observe. */
   record Read(Query query, Consistency consistency, long seen) {}
 
   final List<Read> reads = new ArrayList<>();
   final List<Submission> submissions = new ArrayList<>();
 
-  /** What is answered to who asks for changes after a position. */
+  /** The responses to watch reads, by start position. */
   final Map<Long, CompletableFuture<Response.Changes.Part>> changes = new HashMap<>();
 
   @Nullable String leader = FakeCluster.NODE;
@@ -61,11 +56,11 @@ final class FakeShard implements Shard {
 
   @Override
   public Shard here() {
-    return FakeCluster.NODE.equals(leader) ? this : new Elsewhere();
+    return FakeCluster.NODE.equals(leader) ? this : new FollowerView();
   }
 
-  /** The shard for who asks this node alone, while it does not lead. */
-  private final class Elsewhere implements Shard {
+  /** The local view of the shard while this node is not its leader. */
+  private final class FollowerView implements Shard {
     @Override
     public long group() {
       return group;

@@ -33,7 +33,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void smallResultsAdmitMoreReadsAndALargeOneStopsThem() {
+  void smallResultsRaiseReadConcurrencyAndLargeResultsLowerIt() {
     for (int i = 0; i < 1_000; i++) {
       var unused = read();
     }
@@ -49,7 +49,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void aReadThatThrowsFailsAloneAndFreesItsPlace() {
+  void throwingReadFailsAloneAndReleasesItsReservation() {
     assertThat(
             limit.run(
                 () -> {
@@ -62,7 +62,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void keyspacesShareTheLimitButEachRunsOneRead() {
+  void keyspacesShareTheMemoryLimitButEachCanRunOneRead() {
     var unused = new GatherLimit(1_000, reserved, 1_000).run(CompletableFuture::new);
     for (int i = 0; i < 50; i++) {
       unused = read();

@@ -28,19 +28,19 @@ class MergedPagesTest {
   private static final String VALUE = "v".repeat(200);
 
   @TempDir Path directory;
-  private World world;
+  private ClusterFixture fixture;
 
   @BeforeEach
   void open() {
-    world = new World(directory);
+    fixture = new ClusterFixture(directory);
     for (int i = 0; i < COUNT; i++) {
-      world.call(World.put("default", key(i), VALUE));
+      fixture.call(ClusterFixture.put("default", key(i), VALUE));
     }
   }
 
   @AfterEach
   void close() {
-    world.close();
+    fixture.close();
   }
 
   private static String key(int number) {
@@ -57,7 +57,9 @@ class MergedPagesTest {
 
   private List<Response.Page> pages(Scan scan) {
     Request.Scan request = new Request.Scan("default", scan, Request.Scan.ALL_PAGES);
-    return world.pages(World.PLAIN, request).stream().map(page -> (Response.Page) page).toList();
+    return fixture.pages(ClusterFixture.NO_SESSION, request).stream()
+        .map(page -> (Response.Page) page)
+        .toList();
   }
 
   private List<Bytes> read(Scan scan) {
@@ -65,7 +67,7 @@ class MergedPagesTest {
   }
 
   @Test
-  void keysOfAllShardsComeInOrder() {
+  void scanMergesTheKeysOfAllShardsInOrder() {
     List<Bytes> all = keys(0, COUNT);
     List<Bytes> reversed = new ArrayList<>(all);
     Collections.reverse(reversed);
@@ -81,7 +83,7 @@ class MergedPagesTest {
   }
 
   @Test
-  void pagesHaveAboutTheSizeAskedFor() {
+  void mergedPagesHaveAboutTheRequestedSize() {
     assertThat(pages(Scan.all().pageBytes(1)).get(0).entries()).hasSize(1);
     List<Response.Page> pages = pages(Scan.all().pageBytes(41_000));
     assertThat(pages).hasSizeBetween(3, 6);
@@ -90,15 +92,16 @@ class MergedPagesTest {
   }
 
   @Test
-  void aShardIsAskedForAsMuchAsItGives() {
-    // Of pages this large, a quarter each; then by what was in the range, which is in one shard.
-    FakeShard shard = world.shardOf("tag", "{x}");
+  void scanRequestsLargerPagesFromTheShardThatSuppliedTheKeys() {
+    // Each shard first gets a quarter of the page; later shares follow where the keys were.
+    FakeShard shard = fixture.shardOf("tag", "{x}");
     for (int i = 0; i < COUNT; i++) {
-      world.call(World.put("tag", "a{x}" + key(i), VALUE));
+      fixture.call(ClusterFixture.put("tag", "a{x}" + key(i), VALUE));
     }
-    world.pages(World.PLAIN, new Request.Scan("tag", Scan.all().pageBytes(70_000), 2));
+    fixture.pages(
+        ClusterFixture.NO_SESSION, new Request.Scan("tag", Scan.all().pageBytes(70_000), 2));
     assertThat(shard.reads).extracting(MergedPagesTest::pageBytes).containsExactly(17_500, 70_000);
-    for (FakeShard other : world.cluster.shards.values()) {
+    for (FakeShard other : fixture.cluster.shards.values()) {
       if (other != shard) {
         assertThat(pageBytes(other.reads.get(1))).isEqualTo(16 << 10);
       }
@@ -110,9 +113,10 @@ class MergedPagesTest {
   }
 
   @Test
-  void asManyPagesAreReadAsWereAskedForAndEachSaysWhatWasSeen() {
+  void scanStopsAtTheRequestedPageCountAndReturnsAReadToken() {
     Request.Scan two = new Request.Scan("default", Scan.all().pageBytes(1000), 2);
-    List<Response> pages = world.pages(World.context(ReadToken.NOTHING.encode(), 0, 0), two);
+    List<Response> pages =
+        fixture.pages(ClusterFixture.context(ReadToken.NOTHING.encode(), 0, 0), two);
     assertThat(pages).hasSize(2);
     Response.Seen last = (Response.Seen) pages.get(1);
     assertThat(((Response.Page) last.response()).more()).isTrue();
@@ -120,19 +124,20 @@ class MergedPagesTest {
   }
 
   @Test
-  void aScanOfOneShardIsSentToItsLeaderAtFirst() {
-    FakeShard shard = world.shardOf("single", "");
+  void routedScanOfOneShardIsRedirectedToItsLeader() {
+    FakeShard shard = fixture.shardOf("single", "");
     shard.leader = "n3";
-    long epoch = world.cluster.shardMap().epoch();
+    long epoch = fixture.cluster.shardMap().epoch();
     Request.Scan scan = new Request.Scan("single", Scan.all(), Request.Scan.ALL_PAGES);
-    assertThat(world.pages(World.context(null, epoch, 0), scan))
+    assertThat(fixture.pages(ClusterFixture.context(null, epoch, 0), scan))
         .containsExactly(new Response.Moved(shard.group(), "n3", epoch));
-    assertThat(world.pages(World.PLAIN, scan)).containsExactly(new Response.Page(List.of(), false));
+    assertThat(fixture.pages(ClusterFixture.NO_SESSION, scan))
+        .containsExactly(new Response.Page(List.of(), false));
   }
 
   @Test
-  void aShardThatCannotBeReadFailsTheScan() {
-    world.shardOf("default", "a").failure =
+  void scanFailsWhenOneShardIsUnavailable() {
+    fixture.shardOf("default", "a").failure =
         KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader");
     Assertions.assertThatThrownBy(() -> pages(Scan.all())).hasMessage("no leader");
   }

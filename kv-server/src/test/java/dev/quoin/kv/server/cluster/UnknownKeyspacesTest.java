@@ -21,67 +21,73 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A keyspace begins with its first write, in a cluster as in an embedded store. */
+/** The first write creates a keyspace, in a cluster as in an embedded store. */
 class UnknownKeyspacesTest {
   @TempDir Path directory;
-  private World world;
+  private ClusterFixture fixture;
 
   @BeforeEach
-  void found() {
-    world = new World(directory);
+  void open() {
+    fixture = new ClusterFixture(directory);
   }
 
   @AfterEach
   void close() {
-    world.close();
+    fixture.close();
   }
 
   @Test
-  void theFirstWriteMakesOneThatTakesAnyBatch() {
-    assertThat(world.call(World.put("users", "a", "1"))).isInstanceOf(Response.Written.class);
-    assertThat(world.cluster.shardMap().keyspace("users").rule()).isEqualTo(RouteRule.single());
+  void firstWriteCreatesASingleRouteKeyspace() {
+    assertThat(fixture.call(ClusterFixture.put("users", "a", "1")))
+        .isInstanceOf(Response.Written.class);
+    assertThat(fixture.cluster.shardMap().keyspace("users").rule()).isEqualTo(RouteRule.single());
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < 20; i++) {
       batch.put(utf8("k" + i), utf8("v"));
     }
-    assertThat(world.call(new Request.Batch("orders", batch.build())))
+    assertThat(fixture.call(new Request.Batch("orders", batch.build())))
         .isInstanceOf(Response.Written.class);
-    assertThat(world.call(new Request.Count("orders", KeyRange.all())))
+    assertThat(fixture.call(new Request.Count("orders", KeyRange.all())))
         .isEqualTo(new Response.Counted(20));
   }
 
   @Test
-  void untilThenNothingIsThere() {
-    long epoch = world.cluster.shardMap().epoch();
-    assertThat(world.call(World.get("users", "a"))).isEqualTo(Response.Found.NOTHING);
-    assertThat(world.call(new Request.GetAll("users", List.of(utf8("a")), ReadOptions.DEFAULT)))
+  void readsAndDeletesTreatAnUnknownKeyspaceAsEmptyWithoutCreatingIt() {
+    long epoch = fixture.cluster.shardMap().epoch();
+    assertThat(fixture.call(ClusterFixture.get("users", "a"))).isEqualTo(Response.Found.NOTHING);
+    assertThat(fixture.call(new Request.GetAll("users", List.of(utf8("a")), ReadOptions.DEFAULT)))
         .isEqualTo(new Response.Entries(List.of()));
-    assertThat(world.call(new Request.Count("users", KeyRange.all())))
+    assertThat(fixture.call(new Request.Count("users", KeyRange.all())))
         .isEqualTo(new Response.Counted(0));
-    assertThat(world.call(new Request.Delete("users", utf8("a"), DeleteOptions.ALWAYS)))
+    assertThat(fixture.call(new Request.Delete("users", utf8("a"), DeleteOptions.ALWAYS)))
         .isEqualTo(new Response.Counted(0));
-    assertThat(world.call(new Request.DeleteRange("users", KeyRange.all())))
+    assertThat(fixture.call(new Request.DeleteRange("users", KeyRange.all())))
         .isEqualTo(new Response.Removed(0, false));
     assertThat(
-            world.pages(World.PLAIN, new Request.Scan("users", Scan.all(), Request.Scan.ALL_PAGES)))
+            fixture.pages(
+                ClusterFixture.NO_SESSION,
+                new Request.Scan("users", Scan.all(), Request.Scan.ALL_PAGES)))
         .containsExactly(new Response.Page(List.of(), false));
-    assertThat(world.cluster.shardMap().epoch()).as("reading changes nothing").isEqualTo(epoch);
-    assertThat(world.refusal(World.PLAIN, World.get("../x", "a")).code())
+    assertThat(fixture.cluster.shardMap().epoch()).as("reading changes nothing").isEqualTo(epoch);
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, ClusterFixture.get("../x", "a")).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @Test
-  void thereAreOnlySoMany() {
-    int creation = 0;
-    while (world.cluster.shardMap().keyspaces().size() < World.KEYSPACE_LIMIT) {
-      world.call(World.put("k" + creation++, "a", "1"));
+  void writeToANewKeyspaceIsRejectedAtTheKeyspaceLimit() {
+    int created = 0;
+    while (fixture.cluster.shardMap().keyspaces().size() < ClusterFixture.KEYSPACE_LIMIT) {
+      fixture.call(ClusterFixture.put("k" + created++, "a", "1"));
     }
-    KvException refused = world.refusal(World.PLAIN, World.put("another", "a", "1"));
-    assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
-    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertThat(refused).hasMessageContaining("another");
-    assertThat(world.call(World.put("k0", "a", "2"))).isInstanceOf(Response.Written.class);
-    world.call(new Request.DropKeyspace("k0"));
-    assertThat(world.call(World.put("another", "a", "1"))).isInstanceOf(Response.Written.class);
+    KvException failure =
+        fixture.failureOf(ClusterFixture.NO_SESSION, ClusterFixture.put("another", "a", "1"));
+    assertThat(failure.code()).isEqualTo(ErrorCode.TOO_LARGE);
+    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(failure).hasMessageContaining("another");
+    assertThat(fixture.call(ClusterFixture.put("k0", "a", "2")))
+        .isInstanceOf(Response.Written.class);
+    fixture.call(new Request.DropKeyspace("k0"));
+    assertThat(fixture.call(ClusterFixture.put("another", "a", "1")))
+        .isInstanceOf(Response.Written.class);
   }
 }

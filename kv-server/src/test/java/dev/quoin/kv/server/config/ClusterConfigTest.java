@@ -28,7 +28,7 @@ class ClusterConfigTest {
   }
 
   @Test
-  void aFounderNeedsToBeToldNothingElse() {
+  void founderNeedsOnlyItsNameAndTheListOfFounders() {
     NodeConfig config = parse("n2", "");
     ClusterConfig cluster = Objects.requireNonNull(config.cluster());
     assertThat(cluster.founders()).containsEntry("n3", new Endpoint("c", 3)).hasSize(3);
@@ -46,7 +46,7 @@ class ClusterConfigTest {
   }
 
   @Test
-  void whoListensAtAnyAddressIsReachedByItsHost() {
+  void nodeOnAWildcardAddressAdvertisesItsHostName() {
     ClusterConfig founder = cluster("n1", "quoin.cluster.peer.endpoint = \"0.0.0.0:7500\"");
     assertThat(founder.listen()).isEqualTo(new Endpoint("0.0.0.0", 7500));
     assertThat(founder.peer()).isEqualTo(new Endpoint("a", 1));
@@ -75,7 +75,7 @@ class ClusterConfigTest {
           n4 | quoin.cluster.shards = 3          | quoin.cluster.peer: no endpoint (expected: a peer endpoint for n4, which is not among the founders n1, n2, n3)
           n4 | quoin.cluster.peer.endpoint = "0.0.0.0:1" | quoin.cluster: no host (expected: the host name or address at which other nodes reach n4)
           """)
-  void whatMakesNoSenseIsRefused(String node, String more, String message) {
+  void invalidClusterSettingsAreRejected(String node, String more, String message) {
     KvException invalid = catchThrowableOfType(KvException.class, () -> parse(node, more));
     assertThat(invalid).hasMessageContaining(message);
     assertThat(invalid.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code reference.conf} and {@code docs/reference/configuration.md} say the same. */
+/** Checks {@code docs/reference/configuration.md} against {@code reference.conf}. */
 class ConfigurationPageTest {
   private static final Pattern ROW =
       Pattern.compile("\\| `(quoin\\.[^`]+)` \\|(?: `([^`]+)`)? \\| (.+) \\|");
@@ -39,9 +39,9 @@ class ConfigurationPageTest {
     for (String line : Files.readAllLines(page())) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
-        assertThat(row.group(3)).as("what %s says", row.group(1)).hasSizeGreaterThan(10);
+        assertThat(row.group(3)).as("description of %s", row.group(1)).hasSizeGreaterThan(10);
         String value = row.group(2) == null ? "" : row.group(2);
-        assertThat(documented.put(row.group(1), value)).as("%s twice", line).isNull();
+        assertThat(documented.put(row.group(1), value)).as("duplicate row: %s", line).isNull();
       }
     }
     return documented;
@@ -72,14 +72,14 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void everySettingIsOnThePageWithItsDefault() throws IOException {
+  void everySettingIsDocumentedWithItsDefault() throws IOException {
     Map<String, String> expected = defaults();
     assertThat(expected).hasSizeGreaterThan(20);
     assertThat(new TreeMap<>(documented())).isEqualTo(expected);
   }
 
   @Test
-  void theLimitsHaveTheDefaultsOfTheirSettings() throws IOException {
+  void documentedLimitsMatchTheDefaultsOfTheirSettings() throws IOException {
     Map<String, String> limits = new TreeMap<>();
     for (String line : Files.readAllLines(page())) {
       Matcher row = LIMIT.matcher(line);
@@ -97,19 +97,19 @@ class ConfigurationPageTest {
         .forEach(
             (path, value) ->
                 assertThat(value.origin().comments()).as("comment of %s", path).isNotEmpty());
-    // A setting that nobody reads would be refused as unknown.
+    // Parsing would reject a setting that the code never reads as unknown.
     assertThat(NodeConfig.parse("", "none", Map.of()).name()).isNotEmpty();
   }
 
   @Test
-  void noTwoSettingsHaveOneVariable() {
+  void everySettingHasADistinctEnvironmentVariable() {
     List<String> paths = List.copyOf(settings().keySet());
     assertThat(paths.stream().map(Variables::of).collect(Collectors.toSet())).hasSameSizeAs(paths);
     assertThat(Variables.of("quoin.dispatch.queue-delay")).isEqualTo("QUOIN_DISPATCH_QUEUE_DELAY");
   }
 
   @Test
-  void theExamplesOnThePageAreTakenAsTheyAre() throws IOException {
+  void documentedConfigurationExamplesParse() throws IOException {
     List<NodeConfig> examples =
         Pattern.compile("```hocon\\n(.*?)```", Pattern.DOTALL)
             .matcher(Files.readString(page()))
@@ -124,7 +124,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void theDefaultsAreReadableWithoutAFile() {
+  void referenceConfigurationHasTheExpectedTopLevelBlocks() {
     Config reference = Layers.reference();
     assertThat(reference.getObject("quoin").keySet())
         .containsExactlyInAnyOrder(

@@ -32,13 +32,13 @@ class NodeConfigTest {
 
   private static KvException invalid(String text) {
     KvException invalid = catchThrowableOfType(KvException.class, () -> parse(text));
-    assertThat(invalid).as("%s is refused", text).isNotNull();
+    assertThat(invalid).as("%s is rejected", text).isNotNull();
     assertThat(invalid.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     return invalid;
   }
 
   @Test
-  void theDefaultsAreWhatTheSdkHasUnlessTold() {
+  void emptyConfigurationYieldsTheDefaults() {
     NodeConfig config = parse("");
     assertThat(config.name()).isEqualTo("node-1");
     assertThat(config.clusterId()).isEmpty();
@@ -59,7 +59,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileGoesBeforeTheDefaultsAndTheEnvironmentBeforeTheFile() throws IOException {
+  void environmentOverridesTheFileAndTheFileOverridesDefaults() throws IOException {
     Path file = directory.resolve("node.conf");
     Files.writeString(
         file,
@@ -96,7 +96,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void listenersOfTheFileTakeThePlaceOfTheDefaultOne() {
+  void configuredListenersReplaceTheDefaultListener() {
     NodeConfig config =
         NodeConfig.parse(
             """
@@ -144,17 +144,17 @@ class NodeConfigTest {
           quoin.store.settings.a.b = 1 | node.conf: 1: quoin.store.settings.a: {b=1} (expected: a string)
           qoin.node.name = x           | node.conf: 1: unknown top-level key qoin; settings belong in the block quoin { … }
           """)
-  void whatIsNotUnderstoodIsRefusedWithItsPlace(String text, String message) {
+  void invalidSettingsAreRejectedWithTheirLocation(String text, String message) {
     assertThat(invalid(text)).hasMessage(message);
   }
 
   @Test
-  void aPlaceInAFileIsFileAndLine() throws IOException {
+  void configurationErrorNamesTheFileAndLineOrTheVariable() throws IOException {
     Path file = directory.resolve("node.conf");
     Files.writeString(file, "quoin {\n  node.name = a\n  dispatch.queue = many\n}\n");
-    KvException refused =
+    KvException fromFile =
         catchThrowableOfType(KvException.class, () -> NodeConfig.read(file, Map.of()));
-    assertThat(refused).hasMessageContaining("node.conf:3: quoin.dispatch.queue: many");
+    assertThat(fromFile).hasMessageContaining("node.conf:3: quoin.dispatch.queue: many");
     KvException fromEnvironment =
         catchThrowableOfType(
             KvException.class,
@@ -166,11 +166,11 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileThatIsNotThereOrMalformedIsTold() throws IOException {
+  void missingOrMalformedConfigurationFileIsReported() throws IOException {
     Path missing = directory.resolve("missing.conf");
-    KvException gone =
+    KvException unreadable =
         catchThrowableOfType(KvException.class, () -> NodeConfig.read(missing, Map.of()));
-    assertThat(gone).hasMessageContaining("missing.conf cannot be read");
+    assertThat(unreadable).hasMessageContaining("missing.conf cannot be read");
     assertThat(invalid("quoin {")).hasMessageContaining("malformed");
     assertThat(invalid("quoin.node.name = ${NOWHERE}")).hasMessageContaining("NOWHERE");
     Path broken = directory.resolve("broken.conf");
@@ -181,7 +181,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileIsReadHoweverItWasSaved() throws IOException {
+  void configurationFileAllowsBomAndCrlfButRequiresUtf8() throws IOException {
     String text = "quoin {\n  node.name = a\n  store.data = \"/data/é\"\n}\n";
     Path file = directory.resolve("node.conf");
     for (String saved : List.of("\uFEFF" + text, text.replace("\n", "\r\n"))) {
@@ -201,7 +201,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void whatStandsBesideOurBlockMayBeForAnotherProgram() {
+  void foreignTopLevelKeysAreIgnoredUnlessTheyLookLikeATypo() {
     String text = "quoin.node.name = a\nother.directory = ${user.home}/other\ncoin = 1";
     assertThat(parse(text).name()).isEqualTo("a");
     assertThat(invalid(text + "\nqoin.node.name = b"))
@@ -210,7 +210,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aNodeWithAPeerEndpointHasFounders() {
+  void peerEndpointWithoutFoundersIsRejected() {
     assertThat(invalid("quoin.cluster.peer.endpoint = \"a:1\""))
         .hasMessageContaining("quoin.cluster.peer.endpoint: a:1 (expected: no value unless");
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SpellingTest {
   @Test
-  void distancesAreCountedInEdits() {
+  void editDistanceCountsInsertionsDeletionsSubstitutionsAndSwaps() {
     assertThat(EditDistance.of("", "abc")).isEqualTo(3);
     assertThat(EditDistance.of("queue", "queue")).isZero();
     assertThat(EditDistance.of("queue", "quee")).isEqualTo(1);
@@ -17,7 +17,7 @@ class SpellingTest {
   }
 
   @Test
-  void theNearestIsMeantIfItIsNearEnough() {
+  void nearestNameIsSuggestedOnlyIfItIsCloseEnough() {
     List<String> known = List.of("threads", "queue", "queue-delay");
     assertThat(Spelling.nearest("quue", known)).contains("queue");
     assertThat(Spelling.nearest("queue_delay", known)).contains("queue-delay");

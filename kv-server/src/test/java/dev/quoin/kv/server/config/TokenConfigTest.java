@@ -31,7 +31,7 @@ class TokenConfigTest {
         "http://127.0.0.1/keys",
         "http://[::1]/keys"
       })
-  void acceptsHttpsAndLoopback(String url) {
+  void jwksUrlMayBeHttpsOrLoopbackHttp(String url) {
     SecurityConfig.Tokens tokens =
         parse(
             "jwks.ca = ca.pem",
@@ -62,7 +62,7 @@ class TokenConfigTest {
         "file:///etc/keys",
         "login.example/keys"
       })
-  void rejectsOtherUrls(String url) {
+  void insecureOrMalformedJwksUrlIsRejected(String url) {
     assertThatThrownBy(() -> parse("jwks.url = \"" + url + "\"", Map.of()))
         .hasMessageContainingAll("quoin.security.tokens.jwks.url", "an https:// URL")
         .hasMessageNotContaining("sesame");
@@ -72,7 +72,7 @@ class TokenConfigTest {
   }
 
   @Test
-  void subjectsMayContainColonsAndDots() {
+  void tokenSubjectsMayContainColonsAndDots() {
     String text =
         """
         subjects {
@@ -104,7 +104,7 @@ class TokenConfigTest {
         "jwks.refresh = 1ms | a duration from 1000 ms",
         "keys = k.pem, jwks.url = \"https://login.example\" | set only one of them"
       })
-  void explainsMistakes(String text, String message) {
+  void invalidTokenSettingsAreRejectedWithAHint(String text, String message) {
     assertThatThrownBy(() -> parse(text, Map.of())).hasMessageContaining(message);
   }
 }

@@ -25,7 +25,7 @@ class ValueFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void byteOrderMarksAndLineEndsAreNotPartOfTheValue(String encoding) throws IOException {
+  void byteOrderMarksAndLineEndingsAreStrippedFromValueFiles(String encoding) throws IOException {
     for (String end : List.of("", "\n", "\r\n", "\r", "\n\n")) {
       String file = file("\uFEFFsé same " + end, encoding);
       assertThat(read(Map.of(PASSWORD_FILE, file)).security().password()).isEqualTo("sé same ");
@@ -33,7 +33,7 @@ class ValueFileTest {
   }
 
   @Test
-  void foundersComeFromFilesToo() throws IOException {
+  void nodeNameAndFoundersCanBeReadFromValueFiles() throws IOException {
     NodeConfig config =
         read(
             Map.of(
@@ -45,7 +45,7 @@ class ValueFileTest {
   }
 
   @Test
-  void aSettingCalledFileKeepsItsVariable() throws IOException {
+  void variableOfASettingNamedFileIsNotTreatedAsAValueFile() throws IOException {
     String file = file("audit.log");
     assertThat(read(Map.of("QUOIN_SECURITY_AUDIT_FILE", file)).security().audit().file())
         .isEqualTo(Path.of(file));
@@ -54,7 +54,7 @@ class ValueFileTest {
   }
 
   @Test
-  void aVariableThatTheConfigurationSubstitutesKeepsItsMeaning() {
+  void variableSubstitutedInTheConfigurationIsNotTreatedAsAValueFile() {
     String variable = "QUOIN_SECURITY_TOKENS_KEYS_FILE";
     String text = "quoin.security.tokens.keys = ${" + variable + "}";
     assertThat(NodeConfig.parse(text, "text", Map.of(variable, "k.pem")).security().tokens().keys())
@@ -62,7 +62,7 @@ class ValueFileTest {
   }
 
   @Test
-  void mistakesAreNamedWithoutTheContent() throws IOException {
+  void valueFileErrorsDoNotRevealTheSecret() throws IOException {
     invalid(Map.of(PASSWORD_FILE, file("sesame"), PASSWORD, "sesame"), "are both set");
     invalid(Map.of(PASSWORD_FILE, "sesame"), "does not exist");
     invalid(Map.of(PASSWORD_FILE, ""), "empty");
@@ -81,7 +81,7 @@ class ValueFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"open,sesame!", "[sesame]", "a,sesame\n}"})
-  void aMalformedPasswordIsNotQuoted(String password) throws IOException {
+  void syntaxErrorInAPasswordDoesNotRevealThePassword(String password) throws IOException {
     Path file = Path.of(file("quoin.security.administrator.password = " + password));
     assertThatThrownBy(() -> NodeConfig.read(file, Map.of()))
         .hasMessageContaining(file.toString())
@@ -90,7 +90,7 @@ class ValueFileTest {
   }
 
   @Test
-  void settingsAreListedWithTheirSources() throws IOException {
+  void effectiveSettingsListTheirSourcesAndMaskSecrets() throws IOException {
     String name = file("n1");
     String config = file("quoin.store.settings { secret-key = x, url = \"s3://me:x@b/c\" }");
     Map<String, String> environment = Map.of("QUOIN_NODE_NAME_FILE", name, PASSWORD, "sesame");

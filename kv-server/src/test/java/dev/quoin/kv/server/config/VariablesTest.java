@@ -13,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A variable that seems to be a setting is one, or the node does not start. */
+/** Environment variables override settings. A misspelled one prevents startup. */
 class VariablesTest {
   @Test
-  void aClusterIsFoundedByTheEnvironmentAlone() {
+  void clusterCanBeConfiguredByEnvironmentVariablesAlone() {
     NodeConfig config =
         NodeConfig.parse(
             "",
@@ -34,7 +34,7 @@ class VariablesTest {
   }
 
   @Test
-  void aFounderOfTheFileIsToldAnotherPlace() {
+  void environmentVariableOverridesAFoundersEndpoint() {
     NodeConfig config =
         NodeConfig.parse(
             "quoin { node.name = Kv-1, cluster.founders { Kv-1 = \"a:1\", Kv-2 = \"b:2\" } }",
@@ -57,12 +57,12 @@ class VariablesTest {
           QUOIN_CLUSTER_FOUNDERS        | unknown setting (a variable can only override a setting that has a default or is in the configuration file)
           QUOIN_CLUSTER_FOUNDERS_KV_2   | founder name KV_2 must contain only letters and digits, as in QUOIN_CLUSTER_FOUNDERS_N1 for n1; define other names in the configuration file
           """)
-  void whatSeemsToBeASettingAndIsNoneIsRefused(String variable, String message) {
-    KvException refusal =
+  void environmentVariableForAnUnknownSettingIsRejected(String variable, String message) {
+    KvException failure =
         catchThrowableOfType(
             KvException.class, () -> NodeConfig.parse("", "file", Map.of(variable, "x")));
-    assertThat(refusal).hasMessage("variable " + variable + ": " + message);
-    assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failure).hasMessage("variable " + variable + ": " + message);
+    assertThat(failure.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @ParameterizedTest
@@ -76,18 +76,18 @@ class VariablesTest {
         "QUOIN_NODE_PORT_7400_TCP_ADDR",
         "QUOIN_STORE_ROOT"
       })
-  void othersAreTheUsersOwn(String variable) {
+  void unrelatedEnvironmentVariablesWithTheQuoinPrefixAreIgnored(String variable) {
     String text = "quoin.store.data = data\nquoin.store.data = ${?QUOIN_STORE_ROOT}";
     assertThat(NodeConfig.parse(text, "file", Map.of(variable, "x")).name()).isEqualTo("node-1");
   }
 
   @Test
-  void aPathThatTheLocaleLostIsRefused() {
-    KvException refusal =
+  void environmentVariableWithUndecodableCharactersIsRejected() {
+    KvException failure =
         catchThrowableOfType(
             KvException.class,
             () -> NodeConfig.parse("", "file", Map.of("QUOIN_STORE_DATA", "/data/\uFFFD")));
-    assertThat(refusal)
+    assertThat(failure)
         .hasMessageContaining("variable QUOIN_STORE_DATA")
         .hasMessageContaining("the locale's encoding");
   }

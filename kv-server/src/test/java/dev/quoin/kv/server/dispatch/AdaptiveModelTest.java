@@ -21,8 +21,8 @@ class AdaptiveModelTest {
     assertThat(model.close(Duration.ofSeconds(20))).isTrue();
   }
 
-  /** Returns whether a task that takes so long ran on this thread. */
-  private boolean runsHere(Duration time) {
+  /** Returns whether a task of this duration ran on the calling thread. */
+  private boolean runsInline(Duration time) {
     Thread caller = Thread.currentThread();
     boolean[] eventLoop = new boolean[1];
     assertThat(
@@ -37,10 +37,10 @@ class AdaptiveModelTest {
     return eventLoop[0];
   }
 
-  /** Returns how many slow tasks ran here until one did not. */
-  private int untilAway() {
+  /** Runs slow tasks until one is offloaded, and returns how many ran inline. */
+  private int runUntilOffloaded() {
     int eventLoop = 0;
-    while (runsHere(SLOW)) {
+    while (runsInline(SLOW)) {
       eventLoop++;
       assertThat(eventLoop).isLessThan(100);
     }
@@ -48,42 +48,42 @@ class AdaptiveModelTest {
   }
 
   @Test
-  void shortTasksStayAndOneThatWaitsDoesNotDriveThemAway() {
+  void tasksStayOnTheEventLoopWhenOnlyAFewAreSlow() {
     for (int i = 0; i < 1_000; i++) {
-      assertThat(runsHere(i % 100 == 0 ? SLOW : QUICK)).isTrue();
+      assertThat(runsInline(i % 100 == 0 ? SLOW : QUICK)).isTrue();
       clock.pass(Duration.ofMillis(1));
     }
   }
 
   @Test
-  void whatWaitsMuchGoesToThePoolAndComesBackLaterAndLater() {
-    assertThat(untilAway()).isBetween(5, 20);
+  void slowTasksMoveToThePoolForIncreasingPeriods() {
+    assertThat(runUntilOffloaded()).isBetween(5, 20);
     clock.pass(Duration.ofMillis(900));
-    assertThat(runsHere(QUICK)).isFalse();
+    assertThat(runsInline(QUICK)).isFalse();
     clock.pass(Duration.ofMillis(200));
-    assertThat(runsHere(QUICK)).isTrue();
-    untilAway();
+    assertThat(runsInline(QUICK)).isTrue();
+    runUntilOffloaded();
     clock.pass(Duration.ofMillis(1_500));
-    assertThat(runsHere(QUICK)).isFalse();
+    assertThat(runsInline(QUICK)).isFalse();
     clock.pass(Duration.ofMinutes(2));
-    assertThat(runsHere(SLOW)).isTrue();
-    untilAway();
+    assertThat(runsInline(SLOW)).isTrue();
+    runUntilOffloaded();
     clock.pass(Duration.ofMillis(1_100));
-    assertThat(runsHere(QUICK)).as("after a long calm").isTrue();
+    assertThat(runsInline(QUICK)).as("the backoff is reset after a quiet period").isTrue();
   }
 
   @Test
-  void whatWaitsForAProcessorStays() {
+  void slowTasksStayOnTheEventLoopWhileTheCpuIsSaturated() {
     load = 1;
     for (int i = 0; i < 1_000; i++) {
-      assertThat(runsHere(SLOW)).isTrue();
+      assertThat(runsInline(SLOW)).isTrue();
     }
     load = 0.5;
-    assertThat(untilAway()).isLessThan(20);
+    assertThat(runUntilOffloaded()).isLessThan(20);
   }
 
   @Test
-  void whatWaitsForADeviceNeverRunsHere() {
+  void blockingTasksNeverRunOnTheEventLoop() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
     assertThat(model.executeBlocking(() -> ran.complete(Thread.currentThread()))).isTrue();
     assertThat(ran.join()).isNotSameAs(Thread.currentThread());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
   @Test
-  void countAndBytesAreBoundsOfTheirOwn() {
+  void admissionEnforcesRequestAndByteLimitsIndependently() {
     Admission admission = new Admission(3, 100);
     assertThat(admission.tryAcquire(60)).isTrue();
     assertThat(admission.tryAcquire(41)).as("too many bytes").isFalse();
@@ -30,7 +30,7 @@ class AdmissionTest {
   }
 
   @Test
-  void theLargestBoundsCanBeFilled() {
+  void admissionCountsCorrectlyAtTheMaximumLimits() {
     Admission admission = new Admission(Admission.MAX_REQUESTS, Admission.MAX_BYTES);
     assertThat(admission.tryAcquire(Admission.MAX_BYTES)).isTrue();
     assertThat(admission.tryAcquire(1)).isFalse();
@@ -46,7 +46,7 @@ class AdmissionTest {
   }
 
   @Test
-  void boundsThatMakeNoSenseAreRefused() {
+  void outOfRangeAdmissionLimitsAreRejected() {
     assertThatThrownBy(() -> new Admission(0, 1)).hasMessageContaining("requests: 0");
     assertThatThrownBy(() -> new Admission(Admission.MAX_REQUESTS + 1, 1))
         .hasMessageContaining("requests");
@@ -56,12 +56,12 @@ class AdmissionTest {
   }
 
   @Test
-  void theFiguresAreExactUnderConcurrency() throws Exception {
+  void admissionLimitsHoldUnderConcurrency() throws Exception {
     Admission admission = new Admission(5, 1000);
-    AtomicLong mostRequests = new AtomicLong();
-    AtomicLong mostBytes = new AtomicLong();
-    AtomicLong inside = new AtomicLong();
-    AtomicLong insideBytes = new AtomicLong();
+    AtomicLong maxRequests = new AtomicLong();
+    AtomicLong maxBytes = new AtomicLong();
+    AtomicLong admitted = new AtomicLong();
+    AtomicLong admittedBytes = new AtomicLong();
     ExecutorService threads = Executors.newFixedThreadPool(8);
     try {
       List<Future<?>> all = new ArrayList<>();
@@ -73,10 +73,10 @@ class AdmissionTest {
                   for (int i = 0; i < 20_000; i++) {
                     long bytes = random.nextInt(400);
                     if (admission.tryAcquire(bytes)) {
-                      mostRequests.accumulateAndGet(inside.incrementAndGet(), Math::max);
-                      mostBytes.accumulateAndGet(insideBytes.addAndGet(bytes), Math::max);
-                      inside.decrementAndGet();
-                      insideBytes.addAndGet(-bytes);
+                      maxRequests.accumulateAndGet(admitted.incrementAndGet(), Math::max);
+                      maxBytes.accumulateAndGet(admittedBytes.addAndGet(bytes), Math::max);
+                      admitted.decrementAndGet();
+                      admittedBytes.addAndGet(-bytes);
                       admission.release(bytes);
                     }
                   }
@@ -88,8 +88,8 @@ class AdmissionTest {
     } finally {
       threads.shutdownNow();
     }
-    assertThat(mostRequests.get()).isBetween(1L, 5L);
-    assertThat(mostBytes.get()).isBetween(1L, 1000L);
+    assertThat(maxRequests.get()).isBetween(1L, 5L);
+    assertThat(maxBytes.get()).isBetween(1L, 1000L);
     assertThat(admission.requests()).isZero();
     assertThat(admission.bytes()).isZero();
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests that come together. */
+/** Dispatch of requests that arrive in one batch. */
 class CallBatchTest {
   private static final Request GET = new Request.Get("k", utf8("a"), ReadOptions.DEFAULT);
   private static final Request PUT = new Request.Put("k", utf8("a"), utf8("1"), PutOptions.ALWAYS);
@@ -37,7 +37,7 @@ class CallBatchTest {
 
   @AfterEach
   void close() {
-    service.open();
+    service.resume();
     if (dispatcher != null) {
       dispatcher.close(Duration.ofSeconds(20));
     }
@@ -69,7 +69,7 @@ class CallBatchTest {
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void eachIsAnsweredOnceInEveryModel(String model) throws Exception {
+  void everyBatchedRequestIsAnsweredOnceInEveryExecutionModel(String model) throws Exception {
     Dispatcher dispatching = start(model, 100, false);
     List<Request> requests = new ArrayList<>(Collections.nCopies(70, GET));
     requests.addAll(List.of(new Request.Ping(), PUT, new Request.Count("k", KeyRange.all()), PUT));
@@ -83,40 +83,40 @@ class CallBatchTest {
   }
 
   @Test
-  void sixteenAreOneTaskAndTheirAnswersGoTogether() throws Exception {
+  void poolRunsSixteenRequestsPerTaskAndGroupsTheirResponses() throws Exception {
     Dispatcher dispatching = start("pool", 100, false);
-    service.shut();
+    service.pause();
     handleAll(dispatching, Collections.nCopies(40, GET));
     Awaits.until(() -> service.begun.get() == THREADS);
     assertThat(dispatching.waiting()).isZero();
-    service.open();
+    service.resume();
     responders.forEach(FakeResponder::answer);
-    assertThat(responders.stream().mapToInt(FakeResponder::together).sum()).isEqualTo(3);
+    assertThat(responders.stream().mapToInt(FakeResponder::responseGroups).sum()).isEqualTo(3);
   }
 
   @Test
-  void aThreadPerRequestIsOne() throws Exception {
+  void threadPerRequestModelRunsEveryBatchedRequestConcurrently() throws Exception {
     Dispatcher dispatching = start("thread-per-request", 100, false);
-    service.shut();
+    service.pause();
     handleAll(dispatching, Collections.nCopies(40, GET));
     Awaits.until(() -> service.begun.get() == 40);
   }
 
   @Test
-  void writesThatWaitForASyncShareAThreadWithoutTheReads() throws Exception {
+  void syncedWritesOfABatchShareATaskSeparateFromTheReads() throws Exception {
     Dispatcher dispatching = start("pool", 100, true);
-    service.shut();
+    service.pause();
     handleAll(dispatching, List.of(PUT, GET, PUT, GET));
     Awaits.until(() -> service.begun.get() == 2);
-    service.open();
+    service.resume();
     responders.forEach(FakeResponder::answer);
     assertThat(service.writeGroups).containsExactly(2);
   }
 
   @Test
-  void withoutAThreadForThemAllAreTurnedAway() throws Exception {
+  void wholeBatchIsRejectedWhenTheQueueIsFull() throws Exception {
     Dispatcher dispatching = start("pool", 1, false);
-    service.shut();
+    service.pause();
     for (int i = 0; i < THREADS; i++) {
       int begun = i + 1;
       handleAll(dispatching, List.of(GET));
@@ -132,7 +132,7 @@ class CallBatchTest {
   }
 
   @Test
-  void oneThatFailsLeavesTheOthersAlone() throws Exception {
+  void failingRequestDoesNotAffectTheRestOfItsBatch() throws Exception {
     Dispatcher dispatching = start("pool", 100, false);
     AtomicInteger turn = new AtomicInteger();
     service.answer =

@@ -8,28 +8,28 @@ import org.junit.jupiter.api.Test;
 
 class CoDelTest {
   private static final long MILLI = 1_000_000;
-  private static final int ROOM = 1024;
+  private static final int CAPACITY = 1024;
 
   private final CoDel delay = new CoDel(5 * MILLI, 500 * MILLI);
   private final Deque<Long> queue = new ArrayDeque<>();
   private long millis;
   private long accepted;
-  private long refused;
-  private long longest;
+  private long rejected;
+  private long longestWait;
 
-  /** One request a tenth of a millisecond is done, so 10 a millisecond. */
+  /** Simulates arrivals at a server that completes 10 requests per millisecond. */
   private void load(int perMilli, int forMillis) {
     accepted = 0;
-    refused = 0;
-    longest = 0;
+    rejected = 0;
+    longestWait = 0;
     for (long end = millis + forMillis; millis < end; millis++) {
       long now = millis * MILLI;
       for (int i = 0; i < perMilli; i++) {
-        if (queue.size() < ROOM) {
+        if (queue.size() < CAPACITY) {
           queue.add(now);
         } else {
           delay.recordRejection(now);
-          refused++;
+          rejected++;
         }
       }
       int done = 0;
@@ -38,62 +38,62 @@ class CoDelTest {
         if (delay.shouldRun(waited, now)) {
           done++;
           accepted++;
-          longest = Math.max(longest, waited);
+          longestWait = Math.max(longestWait, waited);
         } else {
-          refused++;
+          rejected++;
         }
       }
     }
   }
 
   @Test
-  void aRequestMayWaitAsLongAsTheInterval() {
+  void requestMayQueueForTheFullIntervalWithoutOverload() {
     assertThat(delay.shouldRun(500 * MILLI, 0)).isTrue();
-    assertThat(delay.shouldRun(500 * MILLI, 10_000 * MILLI)).as("again and again").isTrue();
+    assertThat(delay.shouldRun(500 * MILLI, 10_000 * MILLI)).as("a second long wait").isTrue();
     assertThat(delay.shouldRun(501 * MILLI, 10_000 * MILLI)).isFalse();
   }
 
   @Test
-  void onceOneWasTurnedAwayARequestMayWaitAsLongAsTheTarget() {
+  void requestMayQueueOnlyForTheTargetDelayAfterARejection() {
     delay.recordRejection(0);
     assertThat(delay.shouldRun(5 * MILLI, MILLI)).isTrue();
     assertThat(delay.shouldRun(6 * MILLI, 2 * MILLI)).isFalse();
   }
 
   @Test
-  void aClosedLoopThatHasRoomIsNeverTurnedAwayHoweverLongItStands() {
-    // 800 are always under way: as many come as were done.
+  void standingQueueBelowCapacityIsNeverShed() {
+    // Keeps 800 requests in flight: each completed request is replaced.
     load(800, 1);
     for (int i = 0; i < 5_000; i++) {
       load(10, 1);
-      assertThat(refused).isZero();
+      assertThat(rejected).isZero();
     }
-    assertThat(longest).isGreaterThan(70 * MILLI);
+    assertThat(longestWait).isGreaterThan(70 * MILLI);
   }
 
   @Test
-  void whatIsAcceptedOfThreeTimesTheLoadHasWaitedNoLongerThanTheTarget() {
+  void queueDelayStaysWithinTheTargetAtThreeTimesCapacity() {
     load(30, 500);
     load(30, 20_000);
-    assertThat(accepted).as("nothing is lost").isEqualTo(200_000);
-    assertThat(refused).isBetween(390_000L, 401_000L);
-    assertThat(longest).isLessThanOrEqualTo(5 * MILLI);
+    assertThat(accepted).as("throughput stays at capacity").isEqualTo(200_000);
+    assertThat(rejected).isBetween(390_000L, 401_000L);
+    assertThat(longestWait).isLessThanOrEqualTo(5 * MILLI);
   }
 
   @Test
-  void afterAnOverloadEverythingIsAcceptedAgain() {
+  void loadSheddingStopsWhenTheOverloadEnds() {
     load(30, 3_000);
     load(8, 1_100);
     load(8, 5_000);
-    assertThat(refused).isZero();
+    assertThat(rejected).isZero();
     load(600, 1);
     load(8, 300);
-    assertThat(refused).as("of a burst").isZero();
-    assertThat(longest).isGreaterThan(50 * MILLI);
+    assertThat(rejected).as("rejections during a burst").isZero();
+    assertThat(longestWait).isGreaterThan(50 * MILLI);
   }
 
   @Test
-  void aSilenceEndsAnOverload() {
+  void idlePeriodResetsTheOverloadState() {
     load(30, 3_000);
     queue.clear();
     millis += 10_000;

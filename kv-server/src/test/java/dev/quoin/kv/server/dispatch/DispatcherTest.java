@@ -44,7 +44,7 @@ class DispatcherTest {
         @Override
         public void ended(
             RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-          events.add(kind.label() + " ended " + (failure == null ? "well" : failure));
+          events.add(kind.label() + " ended " + (failure == null ? "OK" : failure));
         }
 
         @Override
@@ -60,7 +60,7 @@ class DispatcherTest {
 
   @AfterEach
   void close() {
-    service.open();
+    service.resume();
     if (dispatcher != null) {
       dispatcher.close(Duration.ofSeconds(20));
     }
@@ -90,7 +90,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void requestsAreAnsweredOnceInEveryModel(String model) throws Exception {
+  void requestsAreAnsweredOnceInEveryExecutionModel(String model) throws Exception {
     Dispatcher dispatching = start(ExecutionModelTest.options(model, 200));
     assertThat(dispatching.model()).isEqualTo(model);
     List<FakeResponder> all = new ArrayList<>();
@@ -103,29 +103,29 @@ class DispatcherTest {
     }
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
     assertThat(dispatching.bytesUnderWay()).isZero();
-    assertThat(events).hasSize(200).containsOnly("get ended well");
+    assertThat(events).hasSize(200).containsOnly("get ended OK");
   }
 
   @Test
-  void aPingNeedsNobody() {
+  void pingIsAnsweredWhileTheServiceIsBlocked() {
     start("pool");
-    service.shut();
+    service.pause();
     FakeResponder responder = handle(new Request.Ping());
     assertThat(responder.hasEnded()).isTrue();
     assertThat(responder.answer()).isEqualTo(Response.Done.INSTANCE);
   }
 
   @Test
-  void whatTakesLongNeverRunsHereAndNeverHoldsUpWhatIsShort() {
+  void longRequestsRunOffTheEventLoopAndShortOnesOnIt() {
     start("event-loop");
-    service.shut();
+    service.pause();
     List<FakeResponder> counts = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       counts.add(handle(new Request.Count("k", KeyRange.all())));
       counts.add(handle(new Request.DeleteRange("k", KeyRange.all())));
     }
     assertThat(counts).noneMatch(FakeResponder::hasEnded);
-    service.open();
+    service.resume();
     counts.forEach(FakeResponder::answer);
     assertThat(service.threads).doesNotContain(Thread.currentThread());
     handle(GET).answer();
@@ -133,7 +133,7 @@ class DispatcherTest {
   }
 
   @Test
-  void tooManyRequestsOrBytesAreTurnedAwayAtOnce() throws Exception {
+  void requestsOverTheCountOrByteLimitAreRejectedImmediately() throws Exception {
     Dispatcher dispatching =
         start(
             new DispatchOptions(
@@ -147,7 +147,7 @@ class DispatcherTest {
                 false,
                 4,
                 1000));
-    service.shut();
+    service.pause();
     List<FakeResponder> accepted = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       accepted.add(handle(PUT));
@@ -157,7 +157,7 @@ class DispatcherTest {
     assertThat(refused.failure().isRetryable()).isTrue();
     assertThat(refused.failure()).hasMessageContaining("limits: 4 requests");
     assertThat(dispatching.requestsUnderWay()).isEqualTo(4);
-    service.open();
+    service.resume();
     accepted.forEach(FakeResponder::answer);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
     Request large =
@@ -168,9 +168,9 @@ class DispatcherTest {
   }
 
   @Test
-  void aFullQueueTurnsAwayAtOnceAndGivesTheRoomBack() throws Exception {
+  void fullQueueRejectsRequestsImmediatelyAndReleasesTheirPermits() throws Exception {
     Dispatcher dispatching = start("pool");
-    service.shut();
+    service.pause();
     List<FakeResponder> all = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       all.add(handle(GET));
@@ -178,15 +178,15 @@ class DispatcherTest {
     long refused = all.stream().filter(FakeResponder::hasEnded).count();
     assertThat(refused).isBetween(50L - 11, 50L - 8);
     assertThat(dispatching.requestsUnderWay()).isEqualTo(50 - (int) refused);
-    service.open();
+    service.resume();
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
     assertThat(dispatching.waiting()).isZero();
   }
 
   @Test
-  void whoseTimeIsUpOrWhoWasCancelledIsNotCarriedOut() throws Exception {
+  void expiredOrCancelledRequestsAreNotExecuted() throws Exception {
     Dispatcher dispatching = start("pool");
-    service.shut();
+    service.pause();
     for (int i = 0; i < ExecutionModelTest.options("pool").threads(); i++) {
       handle(GET);
     }
@@ -199,7 +199,7 @@ class DispatcherTest {
     FakeResponder cancelled = handle(PUT);
     cancelled.cancel();
     clock.pass(Duration.ofMillis(5));
-    service.open();
+    service.resume();
     assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(timedOut.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
@@ -211,7 +211,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void whatHasWaitedTooLongInTheTransportIsTurnedAwayAtOnce(String model) throws Exception {
+  void requestThatWaitedTooLongInTheTransportIsRejectedImmediately(String model) throws Exception {
     Dispatcher dispatching = start(model);
     long longAgo = clock.nanos() - Duration.ofMillis(101).toNanos();
     FakeResponder late = new FakeResponder().waitingSince(longAgo);
@@ -221,7 +221,7 @@ class DispatcherTest {
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(dispatching.requestsUnderWay()).isZero();
     assertThat(service.begun.get()).isZero();
-    // From now on there is no patience.
+    // After a rejection, only the target delay of 20 ms is allowed.
     FakeResponder next =
         new FakeResponder().waitingSince(clock.nanos() - Duration.ofMillis(21).toNanos());
     dispatching.handle(context(), PUT, next);
@@ -233,20 +233,20 @@ class DispatcherTest {
     FakeResponder count = new FakeResponder().waitingSince(longAgo);
     dispatching.handle(context(), new Request.Count("k", KeyRange.all()), count);
     count.answer();
-    assertThat(events).contains("put refused OVERLOADED", "get ended well");
+    assertThat(events).contains("put refused OVERLOADED", "get ended OK");
   }
 
   @Test
-  void whatHasWaitedTooLongIsTurnedAway() throws Exception {
+  void requestThatWaitedTooLongInTheQueueIsRejected() throws Exception {
     Dispatcher dispatching = start("pool");
-    service.shut();
+    service.pause();
     for (int i = 0; i < 3; i++) {
       handle(GET);
     }
     Awaits.until(() -> service.begun.get() == 3);
     FakeResponder waited = handle(PUT);
     clock.pass(Duration.ofMillis(150));
-    service.open();
+    service.resume();
     assertThat(waited.code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(waited.failure()).hasMessageContaining("waited too long");
     assertThat(waited.failure().isRetryable()).isTrue();
@@ -255,7 +255,7 @@ class DispatcherTest {
   }
 
   @Test
-  void failuresAndDefectsAreTold() throws Exception {
+  void serviceExceptionsAreReportedToTheCallerAndTheListener() throws Exception {
     Dispatcher dispatching = start("pool");
     service.answer =
         () -> {
@@ -277,7 +277,7 @@ class DispatcherTest {
   }
 
   @Test
-  void memoryThatIsFullIsNoDefect() throws Exception {
+  void outOfMemoryErrorIsReportedAsOverloadedNotAsADefect() throws Exception {
     start("pool");
     service.answer =
         () -> {
@@ -291,38 +291,38 @@ class DispatcherTest {
   }
 
   @Test
-  void aScanIsAnsweredAsFastAsItIsRead() throws Exception {
+  void scanProducesPagesOnlyAsFastAsTheClientReadsThem() throws Exception {
     Dispatcher dispatching = start("event-loop");
-    FakeResponder responder = FakeResponder.withRoomFor(3);
+    FakeResponder responder = FakeResponder.withCredit(3);
     dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), responder);
     Awaits.until(() -> responder.answers().size() == 3);
-    // No thread is held: both threads for what takes long are free for others.
+    // The paused scan holds no thread: both threads for long requests are free.
     handle(new Request.Count("k", KeyRange.all())).answer();
     handle(new Request.Count("k", KeyRange.all())).answer();
     assertThat(service.pagesRead.get()).isEqualTo(3);
-    responder.makeRoom(1);
+    responder.grantCredit(1);
     Awaits.until(() -> responder.answers().size() == 4);
-    responder.makeRoom(100);
+    responder.grantCredit(100);
     responder.answer();
     assertThat(responder.answers()).hasSize(10);
     assertThat(responder.ends()).isEqualTo(1);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
-    assertThat(events).contains("scan ended well");
+    assertThat(events).contains("scan ended OK");
   }
 
   @Test
-  void manyScansOfSlowReadersAllEnd() throws Exception {
+  void concurrentScansWithSlowReadersAllComplete() throws Exception {
     Dispatcher dispatching = start("pool");
     for (int round = 0; round < 50; round++) {
       List<FakeResponder> readers = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
-        FakeResponder reader = FakeResponder.withRoomFor(1);
+        FakeResponder reader = FakeResponder.withCredit(1);
         readers.add(reader);
         dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), reader);
       }
       for (FakeResponder reader : readers) {
         while (!reader.hasEnded()) {
-          reader.makeRoom(1);
+          reader.grantCredit(1);
           Thread.onSpinWait();
         }
         assertThat(reader.answers()).hasSize(10);
@@ -332,29 +332,29 @@ class DispatcherTest {
   }
 
   @Test
-  void aScanThatNobodyReadsAnyMoreGivesItsRoomBack() throws Exception {
+  void cancelledOrExpiredScanReleasesItsPermit() throws Exception {
     Dispatcher dispatching = start("pool");
-    FakeResponder gone = FakeResponder.withRoomFor(1);
-    FakeResponder stuck = FakeResponder.withRoomFor(1);
-    dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), gone);
+    FakeResponder cancelled = FakeResponder.withCredit(1);
+    FakeResponder stuck = FakeResponder.withCredit(1);
+    dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), cancelled);
     dispatching.handle(
         RequestContext.until(clock.nanos() + 1_000_000),
         new Request.Scan("k", Scan.all(), 10),
         stuck);
-    Awaits.until(() -> gone.answers().size() == 1 && stuck.answers().size() == 1);
+    Awaits.until(() -> cancelled.answers().size() == 1 && stuck.answers().size() == 1);
     scheduler.runAll();
     assertThat(dispatching.requestsUnderWay()).isEqualTo(2);
-    gone.cancel();
+    cancelled.cancel();
     Awaits.until(() -> dispatching.requestsUnderWay() == 1);
     clock.pass(Duration.ofMillis(2));
     scheduler.runAll();
     assertThat(stuck.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
-    assertThat(gone.answers()).hasSize(1);
+    assertThat(cancelled.answers()).hasSize(1);
   }
 
   @Test
-  void aScanThatFailsOnItsWayEnds() throws Exception {
+  void scanFailsWhenALaterPageCannotBeRead() throws Exception {
     Dispatcher dispatching = start("pool");
     service.pageFailure = KvException.notApplied(ErrorCode.DAMAGED, "a bad page");
     FakeResponder damaged = new FakeResponder();
@@ -371,9 +371,9 @@ class DispatcherTest {
   }
 
   @Test
-  void aDispatcherThatIsClosedLetsNobodyIn() {
+  void closedDispatcherFailsOpenScansAndRejectsNewRequests() {
     Dispatcher dispatching = start("pool");
-    FakeResponder scan = FakeResponder.withRoomFor(1);
+    FakeResponder scan = FakeResponder.withCredit(1);
     dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), scan);
     assertThat(dispatching.close(Duration.ofSeconds(20))).isTrue();
     assertThat(scan.code()).isEqualTo(ErrorCode.UNAVAILABLE);
@@ -383,9 +383,9 @@ class DispatcherTest {
   }
 
   @Test
-  void watchesLeaveTheQueueToOthers() {
+  void watchesDoNotFillTheQueueForLongRequests() {
     start("event-loop");
-    service.shut();
+    service.pause();
     List<FakeResponder> all = new ArrayList<>();
     for (int i = 0; i < ExecutionModelTest.options("event-loop").longQueue() + 10; i++) {
       all.add(handle(new Request.Watch("k", KeyRange.all(), Bytes.EMPTY, false, 0)));

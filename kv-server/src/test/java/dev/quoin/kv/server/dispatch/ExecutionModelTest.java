@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The one contract of all execution models. */
+/** The contract that all execution models share. */
 @Tag("second-jdk")
 class ExecutionModelTest {
   private static final int THREADS = 3;
@@ -30,7 +30,7 @@ class ExecutionModelTest {
     return DispatchOptions.MODELS.stream();
   }
 
-  static Stream<String> handingOver() {
+  static Stream<String> offloadingModels() {
     return models()
         .filter(name -> !name.equals(EventLoopModel.NAME) && !name.equals(AdaptiveModel.NAME));
   }
@@ -63,7 +63,7 @@ class ExecutionModelTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void everythingAcceptedIsRun(String name) {
+  void everyAcceptedTaskRunsBeforeCloseReturns(String name) {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     assertThat(model.name()).isEqualTo(name);
     AtomicInteger run = new AtomicInteger();
@@ -75,14 +75,14 @@ class ExecutionModelTest {
     assertThat(accepted).isPositive();
     assertThat(run.get()).isEqualTo(accepted);
     assertThat(model.waiting()).isZero();
-    assertThat(model.execute(run::incrementAndGet)).as("after it was closed").isFalse();
+    assertThat(model.execute(run::incrementAndGet)).as("execute after close").isFalse();
     assertThat(run.get()).isEqualTo(accepted);
-    assertThat(model.close(TIMEOUT)).as("twice").isTrue();
+    assertThat(model.close(TIMEOUT)).as("a second close").isTrue();
   }
 
   @ParameterizedTest
-  @MethodSource("handingOver")
-  void theCallerIsNotHeldUpAndTheQueueIsBounded(String name) throws Exception {
+  @MethodSource("offloadingModels")
+  void executeNeverBlocksAndRejectsTasksWhenTheQueueIsFull(String name) throws Exception {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     CountDownLatch gate = new CountDownLatch(1);
     AtomicInteger run = new AtomicInteger();
@@ -100,7 +100,7 @@ class ExecutionModelTest {
     }
     assertThat(accepted).isGreaterThanOrEqualTo(QUEUE);
     assertThat(model.waiting()).isLessThanOrEqualTo(QUEUE);
-    assertThat(model.close(Duration.ofMillis(20))).as("it cannot end yet").isFalse();
+    assertThat(model.close(Duration.ofMillis(20))).as("close while tasks are blocked").isFalse();
     gate.countDown();
     int all = accepted;
     Awaits.until(() -> run.get() == all);
@@ -108,8 +108,8 @@ class ExecutionModelTest {
   }
 
   @ParameterizedTest
-  @MethodSource("handingOver")
-  void tasksRunAtTheSameTimeOnThreadsOfItsOwn(String name) {
+  @MethodSource("offloadingModels")
+  void tasksRunConcurrentlyOffTheCallingThread(String name) {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     CountDownLatch together = new CountDownLatch(THREADS);
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -129,7 +129,7 @@ class ExecutionModelTest {
   }
 
   @Test
-  void anEventLoopRunsHereAndNow() {
+  void eventLoopModelRunsTasksOnTheCallingThread() {
     ExecutionModel model = options(EventLoopModel.NAME).newModel(Platform.system().clock());
     AtomicReference<Thread> ran = new AtomicReference<>();
     model.execute(() -> ran.set(Thread.currentThread()));
@@ -137,7 +137,7 @@ class ExecutionModelTest {
   }
 
   @Test
-  void aThreadPerRequestIsVirtualWhereThereAreSuch() throws Exception {
+  void threadPerRequestModelUsesVirtualThreadsWhenAvailable() throws Exception {
     assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(21);
     ExecutionModel model = options(ThreadPerRequestModel.NAME).newModel(Platform.system().clock());
     AtomicReference<Thread> ran = new AtomicReference<>();
@@ -147,7 +147,7 @@ class ExecutionModelTest {
   }
 
   @Test
-  void aModelThatDoesNotExistIsRefused() {
+  void unknownExecutionModelIsRejected() {
     assertThatThrownBy(() -> options("magic").newModel(Platform.system().clock()))
         .hasMessage(
             "model: magic (expected: one of event-loop, pool, work-stealing, thread-per-request,"

@@ -10,38 +10,38 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A caller who keeps what he is told, and reads as fast as the test says. */
+/** A responder that records responses, and whose flow control the test drives. */
 public final class FakeResponder implements Responder {
   private final CountDownLatch end = new CountDownLatch(1);
   private final List<Response> answers = new ArrayList<>();
   private @Nullable KvException failure;
   private @Nullable Runnable onReady;
-  private int room = Integer.MAX_VALUE;
+  private int credit = Integer.MAX_VALUE;
   private int ends;
-  private volatile int together;
+  private volatile int responseGroups;
   private volatile boolean cancelled;
   private volatile boolean sheddable = true;
   private volatile long arrivedNanos = Long.MIN_VALUE;
 
-  /** Makes a caller who reads only so many answers until he is told to read more. */
-  public static FakeResponder withRoomFor(int answers) {
+  /** Returns a responder that is ready for only this many responses; see {@link #grantCredit}. */
+  public static FakeResponder withCredit(int answers) {
     FakeResponder responder = new FakeResponder();
-    responder.room = answers;
+    responder.credit = answers;
     return responder;
   }
 
   @Override
   public synchronized void answer(Response response, boolean last) {
     answers.add(response);
-    room--;
+    credit--;
     if (last) {
       ended();
     }
   }
 
   @Override
-  public synchronized void fail(KvException why) {
-    failure = why;
+  public synchronized void fail(KvException cause) {
+    failure = cause;
     ended();
   }
 
@@ -52,7 +52,7 @@ public final class FakeResponder implements Responder {
 
   @Override
   public synchronized boolean isReady() {
-    return room > 0;
+    return credit > 0;
   }
 
   @Override
@@ -65,7 +65,7 @@ public final class FakeResponder implements Responder {
     return cancelled;
   }
 
-  /** Says since when the request has waited in the transport. */
+  /** Sets the time at which the request arrived in the transport. */
   public FakeResponder waitingSince(long nanos) {
     arrivedNanos = nanos;
     return this;
@@ -101,21 +101,21 @@ public final class FakeResponder implements Responder {
   @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // One thread at a time, in these tests.
   public void together(Runnable task) {
-    together++;
+    responseGroups++;
     task.run();
   }
 
-  /** Returns how often answers were to go together. */
-  public int together() {
-    return together;
+  /** Returns the number of calls of {@link #together}. */
+  public int responseGroups() {
+    return responseGroups;
   }
 
-  /** Reads more answers. */
-  public void makeRoom(int more) {
+  /** Makes the responder ready for more responses. */
+  public void grantCredit(int more) {
     Runnable task;
     synchronized (this) {
-      boolean wasReady = room > 0;
-      room += more;
+      boolean wasReady = credit > 0;
+      credit += more;
       task = wasReady ? null : onReady;
     }
     if (task != null) {
@@ -135,7 +135,7 @@ public final class FakeResponder implements Responder {
     return end.getCount() == 0;
   }
 
-  /** Returns the one answer, for which it waits. */
+  /** Waits for the call to end and returns its last response. */
   public Response answer() {
     await();
     synchronized (this) {
@@ -146,7 +146,7 @@ public final class FakeResponder implements Responder {
     }
   }
 
-  /** Returns the failure, for which it waits. */
+  /** Waits for the call to fail and returns the failure. */
   public KvException failure() {
     await();
     synchronized (this) {
@@ -164,7 +164,7 @@ public final class FakeResponder implements Responder {
   private void await() {
     try {
       if (!end.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("no end");
+        throw new AssertionError("the call did not end within 20 seconds");
       }
     } catch (InterruptedException e) {
       throw new AssertionError("interrupted", e);

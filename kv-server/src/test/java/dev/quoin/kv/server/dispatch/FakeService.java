@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers at once, when the test lets it, or leaves that to the test. */
+/** A service that responds immediately, unless the test pauses it or defers its responses. */
 final class FakeService implements RequestService {
   final AtomicInteger begun = new AtomicInteger();
   final AtomicInteger executed = new AtomicInteger();
@@ -29,26 +29,26 @@ final class FakeService implements RequestService {
   volatile int pages = 10;
   volatile @Nullable RuntimeException pageFailure;
 
-  /** Whether callers are put by, to be told by the test what becomes of their requests. */
-  volatile boolean later;
+  /** Whether callers are added to {@link #waiting}, for the test to complete. */
+  volatile boolean defersResponses;
 
   final BlockingQueue<Caller> waiting = new LinkedBlockingQueue<>();
   final AtomicInteger pagesRead = new AtomicInteger();
 
-  void shut() {
+  void pause() {
     gate = new CountDownLatch(1);
   }
 
-  void open() {
+  void resume() {
     gate.countDown();
   }
 
-  private void pass() {
+  private void awaitResume() {
     threads.add(Thread.currentThread());
     begun.incrementAndGet();
     try {
       if (!gate.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("held up for too long");
+        throw new AssertionError("the service was not resumed within 20 seconds");
       }
     } catch (InterruptedException e) {
       throw new AssertionError("interrupted", e);
@@ -57,9 +57,9 @@ final class FakeService implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    pass();
+    awaitResume();
     executed.incrementAndGet();
-    if (later) {
+    if (defersResponses) {
       waiting.add(caller);
     } else {
       caller.answer(answer.get());
@@ -78,7 +78,7 @@ final class FakeService implements RequestService {
 
       @Override
       public void next(Caller caller) {
-        pass();
+        awaitResume();
         RuntimeException failure = pageFailure;
         if (failure != null && left < pages) {
           throw failure;
@@ -87,7 +87,7 @@ final class FakeService implements RequestService {
         pagesRead.incrementAndGet();
         Entry entry = new Entry(Bytes.utf8("k" + left), Bytes.EMPTY, new Version(1, 0));
         Response.Page page = new Response.Page(List.of(entry), left > 0);
-        if (later) {
+        if (defersResponses) {
           waiting.add(
               new Caller() {
                 @Override

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests whose answer comes when their thread has long gone on. */
+/** Requests that the service completes asynchronously. */
 class LaterAnswerTest {
   private static final Request PUT = new Request.Put("k", utf8("a"), utf8("1"), PutOptions.ALWAYS);
   private static final Response WRITTEN = new Response.Written(new Version(1, 0));
@@ -45,7 +45,7 @@ class LaterAnswerTest {
 
   @BeforeEach
   void answerLater() {
-    service.later = true;
+    service.defersResponses = true;
   }
 
   @AfterEach
@@ -64,14 +64,14 @@ class LaterAnswerTest {
   private Caller next() throws InterruptedException {
     Caller caller = service.waiting.poll(20, TimeUnit.SECONDS);
     if (caller == null) {
-      throw new AssertionError("no request came");
+      throw new AssertionError("no request arrived");
     }
     return caller;
   }
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void thousandsAreUnderWayWithoutAThreadEach(String model) throws Exception {
+  void thousandAsyncRequestsCanBeInFlightWithoutAThreadEach(String model) throws Exception {
     dispatcher.close(LONG);
     dispatcher = start(model);
     List<FakeResponder> all = new ArrayList<>();
@@ -87,17 +87,17 @@ class LaterAnswerTest {
       Caller caller = next();
       caller.answer(WRITTEN);
       caller.answer(WRITTEN);
-      caller.fail(new IllegalStateException("what comes later goes nowhere"));
+      caller.fail(new IllegalStateException("ignored after the first response"));
     }
     assertThat(all).allMatch(responder -> responder.ends() == 1);
     assertThat(dispatcher.requestsUnderWay()).isZero();
   }
 
   @Test
-  void failuresAndDefectsAreTold() throws Exception {
-    FakeResponder refused = handle(PUT);
-    next().fail(KvException.notApplied(ErrorCode.OVERLOADED, "too much"));
-    assertThat(refused.failure()).hasMessage("too much");
+  void asyncFailuresAreReportedToTheCaller() throws Exception {
+    FakeResponder rejected = handle(PUT);
+    next().fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
+    assertThat(rejected.failure()).hasMessage("overloaded");
     FakeResponder defect = handle(PUT);
     next().fail(new IllegalStateException("a bug"));
     assertThat(defect.code()).isEqualTo(ErrorCode.INTERNAL);
@@ -105,7 +105,7 @@ class LaterAnswerTest {
   }
 
   @Test
-  void aStopWaitsForWhatIsUnderWay() throws Exception {
+  void closeWaitsForInFlightAsyncRequests() throws Exception {
     FakeResponder write = handle(PUT);
     Caller caller = next();
     assertThat(dispatcher.close(Duration.ofMillis(1))).isFalse();
@@ -120,7 +120,7 @@ class LaterAnswerTest {
   }
 
   @Test
-  void aPageThatIsReadElsewhereHoldsNoThread() throws Exception {
+  void scanWaitingForAnAsyncPageHoldsNoThread() throws Exception {
     List<FakeResponder> scans = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       scans.add(handle(new Request.Scan("k", Scan.all(), 3)));

@@ -30,10 +30,10 @@ final class SlowCallsTest {
   }
 
   @Test
-  void thoseThatTookLongestAreKept() {
+  void onlyTheSlowestCallsAreKept() {
     int all = 3 * SlowCalls.KEPT;
     for (int i = 1; i <= all; i++) {
-      // Neither rising nor falling.
+      // Records the durations in a shuffled order.
       ended(get(utf8("a")), null, i * 7 % (all + 1));
     }
     assertThat(slow.slowest())
@@ -44,7 +44,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void theyAreForgottenAfterAWhile() {
+  void slowCallsExpireAfterTheRetentionPeriod() {
     ended(get(utf8("old")), null, 1_000);
     clock.pass(MINUTE.multipliedBy(6));
     ended(get(utf8("new")), null, 10);
@@ -56,7 +56,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void whatIsToldIsSmallAndHasNoValue() {
+  void slowCallRecordsTruncateTheKeyAndOmitTheValue() {
     ended(
         new Request.Put("k", Bytes.copyOf(new byte[400]), utf8("secret"), PutOptions.ALWAYS),
         ErrorCode.NO_SPACE,

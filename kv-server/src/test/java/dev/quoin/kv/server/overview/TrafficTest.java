@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Rates are differences of what metrics count, and add up over nodes. */
+/** Traffic rates are differences between samples of the counters, summed over nodes. */
 final class TrafficTest {
   private static final Duration STEP = Duration.ofMillis(TrafficLog.STEP_MILLIS);
   private static final TrafficSum SUM = new TrafficSum(List.of(1_000L, 2_000L));
@@ -26,24 +26,24 @@ final class TrafficTest {
     return new RequestTotals(reads, writes, 0, List.of(buckets));
   }
 
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     clock.pass(time);
     scheduler.runAll();
   }
 
   @Test
-  void stepsHaveWhatWasAddedSinceTheLast() {
+  void trafficRatesAreTheDifferencesBetweenSamples() {
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
       log.sample();
-      pass(STEP);
+      advance(STEP);
       totals = totals(10, 0, 10L, 0L, 0L);
-      pass(STEP);
+      advance(STEP);
       assertThat(log.steps()).isEmpty();
       totals = totals(14, 2, 10L, 4L, 2L);
-      pass(STEP);
-      // Late by two steps, which then have the same rates as this one.
+      advance(STEP);
+      // A sample that is two steps late gives all three steps the same rates.
       totals = totals(20, 2, 16L, 4L, 2L);
-      pass(STEP.multipliedBy(3));
+      advance(STEP.multipliedBy(3));
       List<Traffic> traffic = SUM.of(List.of(log.steps()));
       assertThat(traffic).extracting(Traffic::reads).containsExactly(2.0, 1.0, 1.0, 1.0);
       assertThat(traffic).extracting(Traffic::writes).containsExactly(1.0, 0.0, 0.0, 0.0);
@@ -53,13 +53,13 @@ final class TrafficTest {
   }
 
   @Test
-  void onlyTheLastMinutesAreKept() {
+  void trafficLogKeepsABoundedNumberOfSteps() {
     totals = totals(0, 0, 0L, 0L, 0L);
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
       log.sample();
-      pass(Duration.ofDays(1));
+      advance(Duration.ofDays(1));
       assertThat(log.steps()).hasSize(TrafficLog.MAX_STEPS);
-      pass(STEP);
+      advance(STEP);
       assertThat(log.steps()).hasSize(TrafficLog.MAX_STEPS);
     }
   }
@@ -69,20 +69,20 @@ final class TrafficTest {
   }
 
   @Test
-  void nodesAreAddedUpAsFarAsAllHaveCome() {
+  void trafficIsSummedUpToTheLastStepThatAllLiveNodesReported() {
     List<Step> first =
         List.of(step(7, 1, 1L, 0L, 0L), step(8, 1, 1L, 0L, 0L), step(9, 1, 1L, 0L, 0L));
     List<Step> second = List.of(step(7, 5, 5L, 0L, 0L), step(8, 5, 5L, 0L, 0L));
-    List<Step> away = List.of(step(2, 9, 9L, 0L, 0L));
+    List<Step> stale = List.of(step(2, 9, 9L, 0L, 0L));
     assertThat(SUM.of(List.of(first, second))).extracting(Traffic::reads).containsExactly(6.0, 6.0);
-    assertThat(SUM.of(List.of(first, away)))
+    assertThat(SUM.of(List.of(first, stale)))
         .extracting(Traffic::reads)
         .containsExactly(9.0, 1.0, 1.0, 1.0);
     assertThat(SUM.of(List.of())).isEmpty();
   }
 
   @Test
-  void percentilesAreThoseOfAllRequestsTogether() {
+  void latencyPercentilesAreComputedOverTheRequestsOfAllNodes() {
     Traffic quick = SUM.of(List.of(List.of(step(1, 100, 100L, 0L, 0L)))).get(0);
     assertThat(quick.medianNanos()).isEqualTo(500);
     assertThat(quick.p99Nanos()).isEqualTo(990);

@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a cluster, and who asks it. */
-final class World implements AutoCloseable {
+/** Sends requests to the {@link ClusterRequests} of one node of a {@link FakeCluster}. */
+final class ClusterFixture implements AutoCloseable {
   static final int KEYSPACE_LIMIT = 6;
 
-  /** Of somebody who knows of no map and has no session. */
-  static final RequestContext PLAIN = RequestContext.until(Long.MAX_VALUE);
+  /** The context of a caller without a session, shard map or read token. */
+  static final RequestContext NO_SESSION = RequestContext.until(Long.MAX_VALUE);
 
   final FakeCluster cluster = new FakeCluster();
   final ClusterRequests requests =
@@ -37,26 +37,26 @@ final class World implements AutoCloseable {
           Platform.system().scheduler(),
           Runnable::run);
 
-  World(Path directory) {
+  ClusterFixture(Path directory) {
     cluster.found(directory);
   }
 
-  /** Returns the context of a caller who goes by a map, or brings a token, or is sent on. */
+  /** Returns a context with a read token, a shard map epoch and a forwarding hop count. */
   static RequestContext context(@Nullable Bytes token, long epoch, int hops) {
     return new RequestContext(Long.MAX_VALUE, 0, 0, 0, null, null, token, epoch, hops);
   }
 
   Response call(Request request) {
-    return call(PLAIN, request);
+    return call(NO_SESSION, request);
   }
 
   Response call(RequestContext context, Request request) {
-    Told told = new Told();
-    requests.execute(context, request, told);
-    return told.now();
+    RecordingCaller caller = new RecordingCaller();
+    requests.execute(context, request, caller);
+    return caller.now();
   }
 
-  KvException refusal(RequestContext context, Request request) {
+  KvException failureOf(RequestContext context, Request request) {
     try {
       throw new AssertionError("answered: " + call(context, request));
     } catch (KvException e) {
@@ -69,9 +69,9 @@ final class World implements AutoCloseable {
     Pages pages = requests.scan(context, scan);
     List<Response> all = new ArrayList<>();
     do {
-      Told told = new Told();
-      pages.next(told);
-      all.add(told.now());
+      RecordingCaller caller = new RecordingCaller();
+      pages.next(caller);
+      all.add(caller.now());
     } while (pages.hasNext());
     return all;
   }
@@ -84,7 +84,7 @@ final class World implements AutoCloseable {
     return new Request.Get(keyspace, utf8(key), ReadOptions.DEFAULT);
   }
 
-  /** Returns the shard that a key of a keyspace lives in. */
+  /** Returns the shard that owns a key. */
   FakeShard shardOf(String keyspace, String key) {
     var map = cluster.shardMap();
     return (FakeShard) cluster.shard(map.shard(map.keyspace(keyspace), utf8(key)).group());
@@ -95,26 +95,26 @@ final class World implements AutoCloseable {
     cluster.close();
   }
 
-  /** Keeps what it is told, which it must be before it is asked. */
-  private static final class Told implements Caller {
-    private final CompletableFuture<Response> what = new CompletableFuture<>();
+  /** Records the result of a request. */
+  private static final class RecordingCaller implements Caller {
+    private final CompletableFuture<Response> result = new CompletableFuture<>();
 
     @Override
     public void answer(Response response) {
-      what.complete(response);
+      result.complete(response);
     }
 
     @Override
     public void fail(Throwable failure) {
-      what.completeExceptionally(failure);
+      result.completeExceptionally(failure);
     }
 
     Response now() {
-      if (!what.isDone()) {
+      if (!result.isDone()) {
         throw new AssertionError("neither answered nor failed");
       }
       try {
-        return what.join();
+        return result.join();
       } catch (CompletionException e) {
         if (e.getCause() instanceof KvException known) {
           throw known;
