@@ -1,13 +1,14 @@
 package dev.quoin.kv.server;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.server.Nodes.get;
+import static dev.quoin.kv.server.Nodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -87,14 +88,6 @@ class ClusterNodesTest {
     } catch (Exception e) {
       throw new AssertionError(e);
     }
-  }
-
-  private static Request put(String key, String value) {
-    return new Request.Put("default", utf8(key), utf8(value), PutOptions.ALWAYS);
-  }
-
-  private static Request get(String key) {
-    return new Request.Get("default", utf8(key), ReadOptions.DEFAULT);
   }
 
   /** Retries until the request succeeds, so the request must be idempotent. */

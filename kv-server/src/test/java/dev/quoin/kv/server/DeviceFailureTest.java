@@ -1,17 +1,16 @@
 package dev.quoin.kv.server;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.server.Nodes.get;
+import static dev.quoin.kv.server.Nodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -69,10 +68,6 @@ class DeviceFailureTest {
             parts.clusterListener()));
   }
 
-  private static Request put(String key, String value) {
-    return new Request.Put("default", utf8(key), utf8(value), PutOptions.ALWAYS);
-  }
-
   @Test
   void removingTheDataDirectoryIsReportedAsADeviceFailure() throws Exception {
     Node node = start();
@@ -114,8 +109,8 @@ class DeviceFailureTest {
     try (ClientTransport client = nodes.network.client();
         Node restarted = start();
         Connection connection = nodes.connect(client, restarted)) {
-      Request read = new Request.Get("default", utf8("a"), ReadOptions.DEFAULT);
-      Response.Found found = (Response.Found) Nodes.call(connection, read).get(0);
+
+      Response.Found found = (Response.Found) Nodes.call(connection, get("a")).get(0);
       assertThat(found.entry().value()).isEqualTo(utf8("1"));
       Nodes.call(connection, put("b", "2"));
       assertThat(restarted.deviceFailure()).isNotDone();

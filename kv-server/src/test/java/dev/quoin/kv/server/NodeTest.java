@@ -1,6 +1,8 @@
 package dev.quoin.kv.server;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.server.Nodes.get;
+import static dev.quoin.kv.server.Nodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -9,7 +11,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -43,14 +44,6 @@ class NodeTest {
   @TempDir Path directory;
 
   private final Nodes nodes = new Nodes();
-
-  private static Request put(String key, String value) {
-    return new Request.Put("default", utf8(key), utf8(value), PutOptions.ALWAYS);
-  }
-
-  private static Request get(String key) {
-    return new Request.Get("default", utf8(key), ReadOptions.DEFAULT);
-  }
 
   static Stream<String> models() {
     return DispatchOptions.MODELS.stream();

@@ -1,7 +1,11 @@
 package dev.quoin.kv.server;
 
+import static dev.quoin.kv.Bytes.utf8;
+
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
@@ -87,6 +91,14 @@ final class Nodes {
             .formatted(directory, more),
         "test",
         Map.of());
+  }
+
+  static Request put(String key, String value) {
+    return new Request.Put("default", utf8(key), utf8(value), PutOptions.ALWAYS);
+  }
+
+  static Request get(String key) {
+    return new Request.Get("default", utf8(key), ReadOptions.DEFAULT);
   }
 
   Connection connect(ClientTransport client, Node node) throws Exception {

@@ -25,17 +25,8 @@ final class ProbedNodes {
   private final Map<String, NodeProbe> probes = new ConcurrentHashMap<>();
 
   Node start(String name, Path directory, String more) {
-    NodeConfig config =
-        NodeConfig.parse(
-            """
-            quoin.node.name = %s
-            quoin.store { engine = mmap, data = "%s" }
-            quoin.listeners.main { transport = loopback, endpoint = "localhost:0" }
-            %s
-            """
-                .formatted(name, directory.resolve(name), more),
-            "test",
-            Map.of());
+    String settings = "quoin { node.name = %s, store.engine = mmap }\n%s".formatted(name, more);
+    NodeConfig config = Nodes.config(directory.resolve(name), settings);
     NodeParts parts =
         new NodeParts(
             Platform.system(),

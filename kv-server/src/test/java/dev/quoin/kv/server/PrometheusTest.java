@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,22 +137,12 @@ class PrometheusTest {
 
   /** Returns whether a node reports ready after waiting a minute for its cluster. */
   private static boolean isReadyAfterAMinute(Node node, boolean founds) {
-    long[] nanos = {0};
-    Clock clock =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return nanos[0];
-          }
-
-          @Override
-          public long wallMillis() {
-            throw new AssertionError("durations are measured by the other one");
-          }
-        };
+    FakeClock clock = new FakeClock();
     ClusterReadiness readiness = new ClusterReadiness(node.cluster(), founds, clock);
     assertThat(readiness.isReady()).isFalse();
-    nanos[0] = Duration.ofMinutes(1).toNanos();
+    clock.advance(Duration.ofMinutes(1));
+    // Only the monotonic clock may count, so the wall time stays where it was.
+    clock.shiftWallTime(Duration.ofMinutes(-1));
     return readiness.isReady();
   }
 

@@ -4,11 +4,10 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.server.dispatch.FakeResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.Arrival;
@@ -32,28 +31,6 @@ final class TracedRequestsTest {
         return Span.NONE;
       };
 
-  /** Nobody waits. */
-  private static final class Nobody implements Responder {
-    @Override
-    public void answer(Response response, boolean last) {}
-
-    @Override
-    public void fail(KvException failure) {}
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void onReady(Runnable task) {}
-
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-  }
-
   @Test
   void handlerIsNotWrappedWithoutATracer() {
     RequestHandler node = (context, request, responder) -> {};
@@ -64,7 +41,7 @@ final class TracedRequestsTest {
   void onlyTracedRequestsOfABatchStartASpan() {
     RequestHandler traced =
         TracedRequests.before((context, request, to) -> handled.add(context), unsampled);
-    Responder responder = new Nobody();
+    Responder responder = new FakeResponder();
     List<Arrival> plain = List.of(new Arrival(PLAIN, PUT, responder));
     traced.handleAll(plain);
     assertThat(begun).isEmpty();
@@ -77,7 +54,7 @@ final class TracedRequestsTest {
   @Test
   void untracedRequestAllocatesNothing() {
     RequestHandler traced = TracedRequests.before((context, request, to) -> {}, unsampled);
-    Responder responder = new Nobody();
+    Responder responder = new FakeResponder();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long minAllocated = Long.MAX_VALUE;
     int calls = 1_000;

@@ -11,13 +11,13 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
-import dev.quoin.kv.server.dispatch.FakeClock;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ class FetchedKeysTest {
     for (int i = 0; i < 5; i++) {
       assertThat(outcome(identify(two))).isEqualTo("UNAUTHENTICATED");
     }
-    clock.pass(FetchedKeys.MIN_PAUSE);
+    clock.advance(FetchedKeys.MIN_PAUSE);
     assertThat(outcome(identify(JwksServer.key("one")))).isEqualTo("UNAUTHENTICATED");
     assertThat(server.requests)
         .as("a wrong signature by a known key ID fetches nothing")
@@ -148,7 +148,7 @@ class FetchedKeysTest {
     Identity identity = identify(one).join();
     assertThat(access(identity)).isEqualTo("OK");
     server.publish();
-    clock.pass(REFRESH);
+    clock.advance(REFRESH);
     Awaits.until("the key is revoked", () -> access(identity).equals("UNAUTHENTICATED"));
     assertThat(outcome(identify(one))).isEqualTo("UNAUTHENTICATED");
   }
@@ -158,7 +158,7 @@ class FetchedKeysTest {
     start();
     Identity identity = identify(one).join();
     server.handler = JwksServer.response(200, "<html/>");
-    clock.pass(REFRESH);
+    clock.advance(REFRESH);
     assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
     assertThat(control.lacksTokenKeys()).isFalse();
     assertThat(outcome(identify(one))).isEqualTo(CART);
@@ -171,7 +171,7 @@ class FetchedKeysTest {
     start();
     assertThat(outcome(identify(one))).isEqualTo("UNAVAILABLE");
     server.publish(one);
-    clock.pass(FetchedKeys.MIN_PAUSE);
+    clock.advance(FetchedKeys.MIN_PAUSE);
     Awaits.until("the node retries by itself", () -> server.requests.size() == 2);
     assertThat(outcome(identify(one))).isEqualTo(CART);
   }
@@ -188,7 +188,7 @@ class FetchedKeysTest {
           release.join();
           keys.handle(exchange);
         };
-    clock.pass(FetchedKeys.MIN_PAUSE);
+    clock.advance(FetchedKeys.MIN_PAUSE);
     CompletableFuture<Identity> first = identify(two);
     try {
       Credentials unknownKey = token(JwksServer.key("three"), CART, "");

@@ -7,12 +7,11 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.server.dispatch.FakeResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Arrival;
-import dev.quoin.kv.spi.transport.Responder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,34 +21,7 @@ final class PartialAuthorizationTest {
   private static final Response WRITTEN = new Response.Written(new Version(7, 0));
   private static final RequestContext NO_SESSION = RequestContext.until(1);
 
-  private final List<Response> answers = new ArrayList<>();
-  private final List<KvException> failures = new ArrayList<>();
-
-  private final Responder caller =
-      new Responder() {
-        @Override
-        public void answer(Response response, boolean last) {
-          answers.add(response);
-        }
-
-        @Override
-        public void fail(KvException failure) {
-          failures.add(failure);
-        }
-
-        @Override
-        public boolean isReady() {
-          return true;
-        }
-
-        @Override
-        public void onReady(Runnable task) {}
-
-        @Override
-        public boolean isCancelled() {
-          return false;
-        }
-      };
+  private final FakeResponder caller = new FakeResponder();
 
   private static Request put(String keyspace) {
     return new Request.Put(keyspace, utf8("k"), utf8("v"), PutOptions.ALWAYS);
@@ -62,8 +34,8 @@ final class PartialAuthorizationTest {
   }
 
   private List<Object> results() {
-    assertThat(answers).hasSize(1);
-    return ((Response.Many) answers.get(0))
+    assertThat(caller.answers()).hasSize(1);
+    return ((Response.Many) caller.answers().get(0))
         .responses().stream()
             .map(part -> part instanceof Response.Failed failed ? failed.code() : part)
             .toList();
@@ -94,7 +66,8 @@ final class PartialAuthorizationTest {
   void batchInASessionIsRejectedWholeIfOneWriteIsForbidden() {
     RequestContext session = NO_SESSION.withSession(5, 1, 0);
     assertThat(select("mine", "other").admitted(session, caller)).isNull();
-    assertThat(answers).isEmpty();
-    assertThat(failures).extracting(KvException::code).containsExactly(ErrorCode.FORBIDDEN);
+    assertThat(caller.answers()).isEmpty();
+    assertThat(caller.ends()).isOne();
+    assertThat(caller.code()).isEqualTo(ErrorCode.FORBIDDEN);
   }
 }

@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the {@link ClusterRequests} of one node of a {@link FakeCluster}. */
@@ -96,31 +94,29 @@ final class ClusterFixture implements AutoCloseable {
   }
 
   /** Records the result of a request. */
-  private static final class RecordingCaller implements Caller {
-    private final CompletableFuture<Response> result = new CompletableFuture<>();
+  static final class RecordingCaller implements Caller {
+    @Nullable Response response;
+    @Nullable Throwable failure;
 
     @Override
-    public void answer(Response response) {
-      result.complete(response);
+    public void answer(Response answer) {
+      response = answer;
     }
 
     @Override
-    public void fail(Throwable failure) {
-      result.completeExceptionally(failure);
+    public void fail(Throwable cause) {
+      failure = cause;
     }
 
+    /** Returns the response or throws the failure. The request must have completed. */
     Response now() {
-      if (!result.isDone()) {
-        throw new AssertionError("neither answered nor failed");
+      if (failure instanceof KvException known) {
+        throw known;
       }
-      try {
-        return result.join();
-      } catch (CompletionException e) {
-        if (e.getCause() instanceof KvException known) {
-          throw known;
-        }
-        throw e;
+      if (response == null || failure != null) {
+        throw new AssertionError("no response", failure);
       }
+      return response;
     }
   }
 }

@@ -9,7 +9,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.server.dispatch.RequestService.Caller;
+import dev.quoin.kv.server.cluster.ClusterFixture.RecordingCaller;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,24 +59,8 @@ class ClusterWatchesTest {
     return new Part(shard.group(), position, List.of(changed));
   }
 
-  /** What became of a request, or nothing yet. */
-  private static final class Told implements Caller {
-    @Nullable Response response;
-    @Nullable Throwable failure;
-
-    @Override
-    public void answer(Response answer) {
-      response = answer;
-    }
-
-    @Override
-    public void fail(Throwable why) {
-      failure = why;
-    }
-  }
-
-  private Told poll() {
-    Told reported = new Told();
+  private RecordingCaller poll() {
+    RecordingCaller reported = new RecordingCaller();
     fixture.requests.execute(ClusterFixture.NO_SESSION, watch("default", token.encode()), reported);
     return reported;
   }
@@ -92,7 +75,7 @@ class ClusterWatchesTest {
 
   @Test
   void watchReturnsTheFirstShardsChangesAndCancelsTheOtherReads() {
-    Told reported = poll();
+    RecordingCaller reported = poll();
     assertThat(reported.response).isNull();
     FakeShard second = shards().get(1);
     pendingRead(second).complete(part(second, 101));
@@ -105,7 +88,7 @@ class ClusterWatchesTest {
 
   @Test
   void watchToleratesAnUnavailableShardUnlessAllAreUnavailable() {
-    Told reported = poll();
+    RecordingCaller reported = poll();
     pendingRead(shards().get(0))
         .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica"));
     assertThat(reported.failure).isNull();
@@ -114,7 +97,7 @@ class ClusterWatchesTest {
     }
     assertThat(((Response.Changes) reported.response).parts()).hasSize(3);
     fixture.cluster.shards.values().forEach(shard -> shard.changes.remove(BEGIN));
-    Told allFailed = poll();
+    RecordingCaller allFailed = poll();
     shards()
         .forEach(
             shard ->
@@ -126,7 +109,7 @@ class ClusterWatchesTest {
 
   @Test
   void watchFailsWhenOneShardsHistoryIsGone() {
-    Told reported = poll();
+    RecordingCaller reported = poll();
     pendingRead(shards().get(2))
         .completeExceptionally(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
     assertThat(reported.failure).hasMessage("gone");

@@ -2,6 +2,7 @@ package dev.quoin.kv.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +31,7 @@ class AdaptiveModelTest {
                 () -> {
                   if (Thread.currentThread() == caller) {
                     eventLoop[0] = true;
-                    clock.pass(time);
+                    clock.advance(time);
                   }
                 }))
         .isTrue();
@@ -51,24 +52,24 @@ class AdaptiveModelTest {
   void tasksStayOnTheEventLoopWhenOnlyAFewAreSlow() {
     for (int i = 0; i < 1_000; i++) {
       assertThat(runsInline(i % 100 == 0 ? SLOW : QUICK)).isTrue();
-      clock.pass(Duration.ofMillis(1));
+      clock.advance(Duration.ofMillis(1));
     }
   }
 
   @Test
   void slowTasksMoveToThePoolForIncreasingPeriods() {
     assertThat(runUntilOffloaded()).isBetween(5, 20);
-    clock.pass(Duration.ofMillis(900));
+    clock.advance(Duration.ofMillis(900));
     assertThat(runsInline(QUICK)).isFalse();
-    clock.pass(Duration.ofMillis(200));
+    clock.advance(Duration.ofMillis(200));
     assertThat(runsInline(QUICK)).isTrue();
     runUntilOffloaded();
-    clock.pass(Duration.ofMillis(1_500));
+    clock.advance(Duration.ofMillis(1_500));
     assertThat(runsInline(QUICK)).isFalse();
-    clock.pass(Duration.ofMinutes(2));
+    clock.advance(Duration.ofMinutes(2));
     assertThat(runsInline(SLOW)).isTrue();
     runUntilOffloaded();
-    clock.pass(Duration.ofMillis(1_100));
+    clock.advance(Duration.ofMillis(1_100));
     assertThat(runsInline(QUICK)).as("the backoff is reset after a quiet period").isTrue();
   }
 

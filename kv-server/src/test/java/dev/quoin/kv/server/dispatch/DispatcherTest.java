@@ -18,6 +18,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,7 +199,7 @@ class DispatcherTest {
     timedOut.cancel();
     FakeResponder cancelled = handle(PUT);
     cancelled.cancel();
-    clock.pass(Duration.ofMillis(5));
+    clock.advance(Duration.ofMillis(5));
     service.resume();
     assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -245,7 +246,7 @@ class DispatcherTest {
     }
     Awaits.until(() -> service.begun.get() == 3);
     FakeResponder waited = handle(PUT);
-    clock.pass(Duration.ofMillis(150));
+    clock.advance(Duration.ofMillis(150));
     service.resume();
     assertThat(waited.code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(waited.failure()).hasMessageContaining("waited too long");
@@ -346,7 +347,7 @@ class DispatcherTest {
     assertThat(dispatching.requestsUnderWay()).isEqualTo(2);
     cancelled.cancel();
     Awaits.until(() -> dispatching.requestsUnderWay() == 1);
-    clock.pass(Duration.ofMillis(2));
+    clock.advance(Duration.ofMillis(2));
     scheduler.runAll();
     assertThat(stuck.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);

@@ -10,6 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +47,12 @@ final class SlowCallsTest {
   @Test
   void slowCallsExpireAfterTheRetentionPeriod() {
     ended(get(utf8("old")), null, 1_000);
-    clock.pass(MINUTE.multipliedBy(6));
+    clock.advance(MINUTE.multipliedBy(6));
     ended(get(utf8("new")), null, 10);
     assertThat(slow.slowest()).extracting(SlowCall::key).containsExactly(utf8("old"), utf8("new"));
-    clock.pass(MINUTE.multipliedBy(6));
+    clock.advance(MINUTE.multipliedBy(6));
     assertThat(slow.slowest()).extracting(SlowCall::key).containsExactly(utf8("new"));
-    clock.pass(MINUTE.multipliedBy(11));
+    clock.advance(MINUTE.multipliedBy(11));
     assertThat(slow.slowest()).isEmpty();
   }
 

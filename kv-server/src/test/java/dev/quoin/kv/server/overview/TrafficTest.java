@@ -2,10 +2,10 @@ package dev.quoin.kv.server.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.server.dispatch.FakeClock;
 import dev.quoin.kv.server.overview.TrafficLog.Step;
 import dev.quoin.kv.spi.message.Overview.Traffic;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ final class TrafficTest {
   }
 
   private void advance(Duration time) {
-    clock.pass(time);
+    clock.advance(time);
     scheduler.runAll();
   }
 
