@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A client in virtual time, connected to scripted nodes. */
@@ -76,6 +78,19 @@ public final class ClientFixture {
       return new Response.Many(many.requests().stream().map(ClientFixture::answerTo).toList());
     }
     return request.isWrite() ? WRITTEN : Response.Found.NOTHING;
+  }
+
+  /** Runs a round for each of {@code rounds} random seeds, or once for {@code -Dquoin.tck.seed}. */
+  public static void forRandomSeeds(int rounds, LongConsumer round) {
+    Long fixedSeed = Long.getLong("quoin.tck.seed");
+    for (int i = 0; i < (fixedSeed == null ? rounds : 1); i++) {
+      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
+      try {
+        round.accept(seed);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("repeat with -Dquoin.tck.seed=" + seed, e);
+      }
+    }
   }
 
   public static KvException failure(CompletableFuture<?> future) {

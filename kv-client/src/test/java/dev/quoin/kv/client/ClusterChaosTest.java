@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -108,12 +107,7 @@ class ClusterChaosTest {
   }
 
   private void answer(String name, ScriptedCall call) {
-    Response answer = execute(name, call.context, call.request);
-    if (answer instanceof Response.Failed failed) {
-      call.fail(failed.toException());
-    } else {
-      call.answer(answer);
-    }
+    call.answer(execute(name, call.context, call.request));
   }
 
   private Response execute(String name, RequestContext context, Request request) {
@@ -229,26 +223,14 @@ class ClusterChaosTest {
     assertThat(counters).allSatisfy(counter -> assertThat(counter.done.join()).isTrue());
   }
 
-  private void rounds(boolean batching) {
-    Long fixedSeed = Long.getLong("quoin.tck.seed");
-    for (int i = 0; i < (fixedSeed == null ? ROUNDS : 1); i++) {
-      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
-      try {
-        round(seed, batching);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("repeat with -Dquoin.tck.seed=" + seed, e);
-      }
-    }
-  }
-
   @Test
   void incrementsApplyOnceAndReadsAreMonotonicUnderClusterFaults() {
-    rounds(false);
+    ClientFixture.forRandomSeeds(ROUNDS, seed -> round(seed, false));
   }
 
   @Test
   void batchedIncrementsApplyOnceAndReadsAreMonotonicUnderClusterFaults() {
-    rounds(true);
+    ClientFixture.forRandomSeeds(ROUNDS, seed -> round(seed, true));
   }
 
   /** Regression: writes of two sessions that followed a read were batched as one session. */

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("second-jdk")
 class EveryCallEndsTest {
+  /** The timeout of calls that are meant to time out. */
   private static final Duration TIMEOUT = Duration.ofMillis(800);
 
   /** How long past its deadline the test waits for a call before it reports a hang. */
@@ -92,7 +93,7 @@ class EveryCallEndsTest {
         KvClient.builder()
             .transport(network.client())
             .endpoints(listener.endpoint().toString())
-            .timeout(TIMEOUT)
+            .timeout(SLACK)
             .closePatience(Duration.ZERO)
             .listener(clientListener)
             .build();
@@ -329,7 +330,7 @@ class EveryCallEndsTest {
   @ValueSource(booleans = {false, true})
   void callsEndOnTimeWhileTheTransportThreadIsBlocked(boolean async) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
-    keyspace.withTimeout(SLACK).put(KEY, VALUE);
+    keyspace.put(KEY, VALUE);
     loop.execute(this::blockUntilTestEnds);
     Duration lateness = SLACK;
     for (int attempt = 0; attempt < 5 && lateness.compareTo(MAX_LATENESS) > 0; attempt++) {
@@ -354,8 +355,9 @@ class EveryCallEndsTest {
     Keyspace keyspace = open(node, onEveryEvent(() -> {}));
     keyspace.put(KEY, VALUE);
     loop.execute(this::blockUntilTestEnds);
-    CompletableFuture<?> read = keyspace.async().get(KEY);
-    KvException write = failureOf(() -> keyspace.put(KEY, VALUE));
+    Keyspace timed = keyspace.withTimeout(TIMEOUT);
+    CompletableFuture<?> read = timed.async().get(KEY);
+    KvException write = failureOf(() -> timed.put(KEY, VALUE));
     assertThat(write.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(write.outcome()).isEqualTo(Outcome.IN_DOUBT);
     assertThatThrownBy(() -> await(read))

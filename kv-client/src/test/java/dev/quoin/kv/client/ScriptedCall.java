@@ -46,8 +46,11 @@ public final class ScriptedCall implements Call {
     timer.cancel();
   }
 
+  /** Completes the call. Like a transport, reports a {@link Response.Failed} as a failure. */
   public void answer(Response response) {
-    if (markEnded()) {
+    if (response instanceof Response.Failed failed) {
+      fail(failed.toException());
+    } else if (markEnded()) {
       listener.answered(response, true);
     }
   }

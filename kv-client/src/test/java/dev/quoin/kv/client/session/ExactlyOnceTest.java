@@ -15,7 +15,6 @@ import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.client.MemoryNode;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -108,12 +107,7 @@ class ExactlyOnceTest {
   }
 
   private void execute(ScriptedCall call) {
-    Response answer = node.execute(call.context, call.request);
-    if (answer instanceof Response.Failed failed) {
-      call.fail(failed.toException());
-    } else {
-      call.answer(answer);
-    }
+    call.answer(node.execute(call.context, call.request));
   }
 
   private List<Worker> run(long seed, KvClientBuilder options, Duration timeout) {
@@ -142,27 +136,18 @@ class ExactlyOnceTest {
     return read.join().map(entry -> Integer.parseInt(entry.value().toUtf8())).orElse(0);
   }
 
-  private void rounds(String label, RoundOfSeed round) {
-    Long fixedSeed = Long.getLong("quoin.tck.seed");
-    for (int i = 0; i < (fixedSeed == null ? ROUNDS : 1); i++) {
-      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
-      fixture = new ClientFixture();
-      try {
-        round.run(seed);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError(label + ": repeat with -Dquoin.tck.seed=" + seed, e);
-      }
-    }
-  }
-
-  private interface RoundOfSeed {
-    void run(long seed);
+  private void rounds(LongConsumer round) {
+    ClientFixture.forRandomSeeds(
+        ROUNDS,
+        seed -> {
+          fixture = new ClientFixture();
+          round.accept(seed);
+        });
   }
 
   @Test
   void incrementsInASessionApplyExactlyOnceUnderFaults() {
     rounds(
-        "sessions",
         seed -> {
           KvClientBuilder options =
               fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
@@ -179,7 +164,6 @@ class ExactlyOnceTest {
   @Test
   void incrementsApplyExactlyOnceWithBatchingAndHedgedReads() {
     rounds(
-        "batching",
         seed -> {
           KvClientBuilder options =
               fixture
@@ -198,7 +182,6 @@ class ExactlyOnceTest {
   @Test
   void possiblyAppliedIncrementsAreReportedInDoubtWithShortDeadlines() {
     rounds(
-        "short deadlines",
         seed -> {
           KvClientBuilder options =
               fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(200)));
@@ -215,7 +198,6 @@ class ExactlyOnceTest {
   @Test
   void possiblyAppliedIncrementsAreReportedInDoubtWithoutSessions() {
     rounds(
-        "no sessions",
         seed -> {
           KvClientBuilder options = fixture.builder.sessions(false);
           int totalInDoubt = 0;
