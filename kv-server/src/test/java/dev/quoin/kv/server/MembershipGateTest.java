@@ -66,7 +66,7 @@ class MembershipGateTest {
   }
 
   @Test
-  void joiningNodeRejectsDataRequestsUntilAMemberAdmitsIt() throws Exception {
+  void joiningNodeRejectsDataRequestsUntilAdmittedByAMember() throws Exception {
 
     Nodes.call(
         member, new Request.Put(Identity.ACCOUNTS, utf8("user"), utf8("1"), PutOptions.ALWAYS));

@@ -146,7 +146,7 @@ class NodeTest {
   }
 
   @Test
-  void stopFailsPendingWatchesInsteadOfWaitingForThem() throws Exception {
+  void nodeStopFailsPendingWatchesWithoutWaiting() throws Exception {
     int forever = (int) Duration.ofHours(1).toMillis();
     try (ClientTransport client = nodes.network.client()) {
       Node node = Node.start(Nodes.config(directory, ""), nodes.parts());
@@ -228,7 +228,7 @@ class NodeTest {
   }
 
   @Test
-  void startFailsAndNamesTheDirectoryWhenItIsInUse() throws Exception {
+  void nodeStartFailsAndNamesADirectoryThatIsInUse() throws Exception {
     try (Node first = Node.start(Nodes.config(directory, ""), nodes.parts())) {
       assertThat(first.name()).isEqualTo("test");
       KvException failure =

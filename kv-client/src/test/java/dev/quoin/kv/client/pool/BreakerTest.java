@@ -124,7 +124,7 @@ class BreakerTest {
   }
 
   @Test
-  void halfOpenBreakerIgnoresCallsThatStartedBeforeItOpened() {
+  void halfOpenBreakerIgnoresLateResultsOfEarlierCalls() {
     BreakerOptions options = BreakerOptions.defaults().recovery(Duration.ofMillis(100), 2);
     for (ErrorCode late : List.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CANCELLED)) {
       NodeBreaker breaker = breaker(options);
@@ -235,7 +235,7 @@ class BreakerTest {
   }
 
   @Test
-  void callsAvoidADeadNodeUntilItRecovers() {
+  void callsAvoidADeadNodeAndReturnAfterRecovery() {
     ScriptedNode two = fixture.transport.node("two:7400");
     ScriptedNode three = fixture.transport.node("three:7400");
     fixture.builder.endpoints("two:7400", "three:7400").retry(RetryOptions.defaults());

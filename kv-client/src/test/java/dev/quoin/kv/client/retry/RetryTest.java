@@ -33,7 +33,7 @@ class RetryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "OVERLOADED", "DEADLINE_EXCEEDED"})
-  void readIsRetriedAfterRetryableErrorsUntilItSucceeds(ErrorCode code) {
+  void readIsRetriedAfterEachRetryableError(ErrorCode code) {
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     for (int i = 0; i < 3; i++) {
       fixture.advanceMillis(1_000);
@@ -191,7 +191,7 @@ class RetryTest {
   }
 
   @Test
-  void cancellingAnInFlightCallCancelsItOnTheTransport() {
+  void cancellingAnInFlightCallCancelsTheTransportRequest() {
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     fixture.advanceMillis(10);
     ScriptedCall call = fixture.node.take();

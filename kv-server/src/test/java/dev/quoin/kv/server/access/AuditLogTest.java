@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AuditLogTest {
   @Test
-  void auditLogCountsLinesThatItCannotWrite(@TempDir Path directory) throws IOException {
+  void auditLogCountsLinesLostToWriteFailures(@TempDir Path directory) throws IOException {
     Path logs = directory.resolve("logs");
     Path file = logs.resolve("audit.log");
     try (AuditLog log =

@@ -76,7 +76,7 @@ class JwksClientTest {
   }
 
   @Test
-  void jwksFetchRejectsAnUnknownCaUntilItIsAddedToTheCaFile() throws Exception {
+  void jwksFetchFailsUntilTheServersCaIsAddedToTheCaFile() throws Exception {
     X509Bundle issuerCa = newCa();
     try (JwksServer server = secure(issuerCa, "127.0.0.1")) {
       JwksClient client = client(server.url(), write("ca.pem", newCa().getCertificatePEM()), null);

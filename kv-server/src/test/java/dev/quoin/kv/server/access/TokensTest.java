@@ -233,7 +233,7 @@ class TokensTest {
   }
 
   @Test
-  void rolesClaimIsSplitOnlyWhenItIsAStringAndNotAList() throws Exception {
+  void rolesClaimStringIsSplitButListElementsAreNot() throws Exception {
     assertThat(isAdministrator(List.of("billing admin"))).isFalse();
     assertThat(isAdministrator(List.of("sales,admin"))).isFalse();
     assertThat(isAdministrator(List.of("billing", "admin"))).isTrue();

@@ -115,7 +115,7 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void forbiddenTransactionIsAuditedWithEveryKeyspaceItNames(@TempDir Path directory)
+  void forbiddenTransactionIsAuditedWithEveryRequestedKeyspace(@TempDir Path directory)
       throws IOException {
     KvException denial = KvException.notApplied(ErrorCode.FORBIDDEN, "no");
     assertThat(auditLines(directory, ALL, Response.Failed.of(denial)))

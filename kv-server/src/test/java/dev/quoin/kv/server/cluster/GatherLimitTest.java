@@ -33,7 +33,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void smallResultsRaiseReadConcurrencyAndLargeResultsLowerIt() {
+  void readConcurrencyRisesWithSmallResultsAndFallsWithLargeOnes() {
     for (int i = 0; i < 1_000; i++) {
       var unused = read();
     }

@@ -201,7 +201,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void foreignTopLevelKeysAreIgnoredUnlessTheyLookLikeATypo() {
+  void foreignTopLevelConfigKeysAreIgnoredExceptMisspellingsOfQuoin() {
     String text = "quoin.node.name = a\nother.directory = ${user.home}/other\ncoin = 1";
     assertThat(parse(text).name()).isEqualTo("a");
     assertThat(invalid(text + "\nqoin.node.name = b"))

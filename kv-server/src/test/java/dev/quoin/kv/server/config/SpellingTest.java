@@ -17,7 +17,7 @@ class SpellingTest {
   }
 
   @Test
-  void nearestNameIsSuggestedOnlyIfItIsCloseEnough() {
+  void spellingSuggestionIsTheNearestNameWithinASmallEditDistance() {
     List<String> known = List.of("threads", "queue", "queue-delay");
     assertThat(Spelling.nearest("quue", known)).contains("queue");
     assertThat(Spelling.nearest("queue_delay", known)).contains("queue-delay");

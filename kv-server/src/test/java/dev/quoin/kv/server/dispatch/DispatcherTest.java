@@ -117,7 +117,7 @@ class DispatcherTest {
   }
 
   @Test
-  void longRequestsRunOffTheEventLoopAndShortOnesOnIt() {
+  void onlyShortRequestsRunOnTheEventLoop() {
     start("event-loop");
     service.pause();
     List<FakeResponder> counts = new ArrayList<>();
@@ -292,7 +292,7 @@ class DispatcherTest {
   }
 
   @Test
-  void scanProducesPagesOnlyAsFastAsTheClientReadsThem() throws Exception {
+  void scanProducesPagesOnlyAsFastAsTheClientReads() throws Exception {
     Dispatcher dispatching = start("event-loop");
     FakeResponder responder = FakeResponder.withCredit(3);
     dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), responder);
