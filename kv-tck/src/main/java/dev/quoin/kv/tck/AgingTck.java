@@ -63,8 +63,8 @@ public abstract class AgingTck {
   }
 
   @Test
-  void resourceUsageLevelsOff(@TempDir(factory = MemoryDirectories.class) Path directory)
-      throws Exception {
+  void resourceUsageLevelsOffUnderALongWorkload(
+      @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
     Footprint tolerance = new Footprint(diskToleranceBytes(), 256 << 10, 256 << 10, 16, 4, 16);
     AgingRun run =
         new AgingRun(
@@ -76,13 +76,14 @@ public abstract class AgingTck {
   }
 
   @Test
-  void survivesAnErrorAtEveryPlatformCall(
+  void storeSurvivesAnErrorThrownAtEveryPlatformCall(
       @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
     new ErrorTrials(this, Seeds.next("injected errors")).run(directory);
   }
 
   @Test
-  void survivesBriefHeapExhaustion(@TempDir(factory = MemoryDirectories.class) Path directory) {
+  void storeSurvivesBriefHeapExhaustion(
+      @TempDir(factory = MemoryDirectories.class) Path directory) {
     Path store = directory.resolve("store");
     int rounds = Seeds.rounds("quoin.heap.rounds", 2);
     BatchLedger ledger;

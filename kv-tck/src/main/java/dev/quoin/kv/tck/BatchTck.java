@@ -28,7 +28,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @BeforeEach
-  void makeBatch() {
+  void createBatch() {
     batch = engine.newBatch();
     other = engine.table("other");
   }
@@ -72,7 +72,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void everyDurabilityIsAccepted() {
+  void aBatchCanBeWrittenWithEveryDurability() {
     for (Durability durability : Durability.values()) {
       batch.clear();
       batch.put(table, Bytes.utf8("k-" + durability), value(1));
@@ -82,7 +82,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void theLastWriteOfAKeyWins() {
+  void theLastWriteOfAKeyInABatchWins() {
     put(4);
     batch.put(table, key(1), value(1));
     batch.put(table, key(1), value(2));
@@ -106,7 +106,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void theSameKeyInTwoTablesIsTwoKeys() {
+  void batchWritesOfTheSameKeyInTwoTablesAreIndependent() {
     batch.put(table, key(1), value(1));
     batch.delete(other, key(1));
     batch.put(other, key(2), value(2));
@@ -160,7 +160,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchIsReusedManyTimes() {
+  void aBatchCanBeClearedAndReusedManyTimes() {
     for (int round = 0; round < 200; round++) {
       batch.clear();
       for (int i = 0; i < 10; i++) {
@@ -173,7 +173,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void countAndBytesTrackTheAddedWrites() {
+  void batchCountAndBytesTrackTheAddedWrites() {
     assertThat(batch.count()).isZero();
     long before = batch.bytes();
     batch.put(table, key(1), noise(1, 1000), noise(2, 500));
@@ -187,7 +187,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void splitValuesAndArraySlicesAreStoredCorrectly() {
+  void aBatchStoresTwoPartValuesAndArraySlicesCorrectly() {
     batch.put(table, view(key(1)), view(noise(1, 30)), view(noise(2, 40)));
     batch.put(table, view(key(2)), Bytes.EMPTY, view(noise(2, 40)));
     batch.put(table, view(key(3)), view(noise(1, 30)), Bytes.EMPTY);
@@ -219,9 +219,9 @@ abstract class BatchTck extends StorageSuite {
 
   @Test
   void theBatchOfAnotherEngineIsRefused() {
-    StorageEngine stranger = open(scratch.resolve("stranger"));
-    try (WriteBatch foreign = stranger.newBatch()) {
-      foreign.put(stranger.table("t"), key(1), value(1));
+    StorageEngine otherEngine = open(scratch.resolve("stranger"));
+    try (WriteBatch foreign = otherEngine.newBatch()) {
+      foreign.put(otherEngine.table("t"), key(1), value(1));
       assertRefused(ErrorCode.INVALID_ARGUMENT, () -> engine.write(foreign, Durability.BUFFERED));
     }
     assertThat(Samples.pairs(engine, table)).isEmpty();
@@ -257,7 +257,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aClosedBatchIsRefused() {
+  void everyCallOnAClosedBatchFailsWithClosed() {
     batch.put(table, key(1), value(1));
     batch.close();
     batch.close();
@@ -272,7 +272,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchOutlivesItsEngineButCannotBeWritten() {
+  void aBatchKeepsItsCountButCannotBeWrittenAfterEngineClose() {
     batch.put(table, key(1), value(1));
     engine.close();
     assertThat(batch.count()).isEqualTo(1);

@@ -149,7 +149,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void anExistingTargetIsRefused() throws IOException {
+  void checkpointToAnExistingPathIsRefused() throws IOException {
     put(1);
     Path empty = Files.createDirectory(scratch.resolve("empty"));
     Path full = Files.createDirectory(scratch.resolve("full"));
@@ -165,7 +165,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aTargetWithoutAParentIsRefused() {
+  void checkpointIntoAMissingParentDirectoryIsRefused() {
     Path orphan = scratch.resolve("nowhere").resolve("checkpoint");
     assertRefused(
         List.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.IO_ERROR), () -> engine.checkpoint(orphan));
@@ -201,10 +201,11 @@ abstract class CheckpointTck extends StorageSuite {
       engine.checkpoint(scratch.resolve("running-" + i));
       int after = acknowledged.get() + 1;
       StorageEngine copy = open(scratch.resolve("running-" + i));
-      int moment = counter(copy, "t");
-      assertThat(moment).as("counter in checkpoint %s", i).isBetween(before, after);
-      assertThat(counter(copy, "other")).isEqualTo(moment);
-      assertThat(copy.get(copy.table("t"), key(1 + moment % 1000))).isEqualTo(value(moment));
+      int checkpointed = counter(copy, "t");
+      assertThat(checkpointed).as("counter in checkpoint %s", i).isBetween(before, after);
+      assertThat(counter(copy, "other")).isEqualTo(checkpointed);
+      assertThat(copy.get(copy.table("t"), key(1 + checkpointed % 1000)))
+          .isEqualTo(value(checkpointed));
       copy.close();
     }
     done.set(true);
@@ -217,7 +218,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aLinkedCheckpointSharesItsFiles() throws IOException {
+  void aLinkedCheckpointHardLinksMostOfItsData() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.LINKED_CHECKPOINT),
         "the engine does not declare LINKED_CHECKPOINT");

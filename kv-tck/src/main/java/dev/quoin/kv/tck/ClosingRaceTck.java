@@ -33,13 +33,13 @@ abstract class ClosingRaceTck extends StorageSuite {
       int number = round;
       AtomicBoolean closed = new AtomicBoolean();
       SplittableRandom seed = new SplittableRandom(number);
-      CountDownLatch busy = new CountDownLatch(CALLS.size());
+      CountDownLatch started = new CountDownLatch(CALLS.size());
       Workers workers = new Workers();
       for (NamedCall call : CALLS) {
         SplittableRandom random = seed.split();
-        workers.start(() -> repeat(call, number, random, busy, closed));
+        workers.start(() -> repeat(call, number, random, started, closed));
       }
-      workers.await(busy);
+      workers.await(started);
       engine.close();
       closed.set(true);
       workers.join();
@@ -54,30 +54,30 @@ abstract class ClosingRaceTck extends StorageSuite {
       NamedCall call,
       int round,
       SplittableRandom random,
-      CountDownLatch busy,
+      CountDownLatch started,
       AtomicBoolean closed) {
     StorageEngine current = engine;
     Table handle = table;
-    for (int turn = 0; ; turn++) {
-      boolean mustRefuse = closed.get();
+    for (int iteration = 0; ; iteration++) {
+      boolean closedBeforeCall = closed.get();
       try {
-        call.action().on(this, current, handle, random.nextInt(500), round * 1_000_000 + turn);
-        assertThat(mustRefuse).as("%s succeeded after the engine was closed", call).isFalse();
+        call.action().on(this, current, handle, random.nextInt(500), round * 1_000_000 + iteration);
+        assertThat(closedBeforeCall).as("%s succeeded after the engine was closed", call).isFalse();
       } catch (KvException e) {
         if (e.code() != ErrorCode.CLOSED) {
           throw new AssertionError(call + " failed with a code other than CLOSED: " + e, e);
         }
         return;
       }
-      if (turn == 0) {
-        busy.countDown();
+      if (iteration == 0) {
+        started.countDown();
       }
       Workers.pauseBriefly();
     }
   }
 
   private interface Action {
-    void on(ClosingRaceTck suite, StorageEngine engine, Table table, int number, int turn);
+    void on(ClosingRaceTck suite, StorageEngine engine, Table table, int number, int iteration);
   }
 
   /** A named call that one thread repeats until it fails with CLOSED. */
@@ -90,21 +90,23 @@ abstract class ClosingRaceTck extends StorageSuite {
 
   private static final List<NamedCall> CALLS =
       List.of(
-          new NamedCall("get", (suite, engine, table, n, turn) -> engine.get(table, key(n))),
+          new NamedCall("get", (suite, engine, table, n, iteration) -> engine.get(table, key(n))),
           new NamedCall(
-              "put", (suite, engine, table, n, turn) -> put(engine, table, n, Durability.BUFFERED)),
+              "put",
+              (suite, engine, table, n, iteration) -> put(engine, table, n, Durability.BUFFERED)),
           new NamedCall(
               "put none",
-              (suite, engine, table, n, turn) -> put(engine, table, n, Durability.NONE)),
+              (suite, engine, table, n, iteration) -> put(engine, table, n, Durability.NONE)),
           new NamedCall(
               "put sync",
-              (suite, engine, table, n, turn) -> put(engine, table, n, Durability.SYNC)),
+              (suite, engine, table, n, iteration) -> put(engine, table, n, Durability.SYNC)),
           new NamedCall(
               "delete",
-              (suite, engine, table, n, turn) -> engine.delete(table, key(n), Durability.BUFFERED)),
+              (suite, engine, table, n, iteration) ->
+                  engine.delete(table, key(n), Durability.BUFFERED)),
           new NamedCall(
               "batch",
-              (suite, engine, table, n, turn) -> {
+              (suite, engine, table, n, iteration) -> {
                 try (WriteBatch batch = engine.newBatch()) {
                   for (int i = 0; i < 20; i++) {
                     batch.put(table, key(n + i), key(n + i));
@@ -112,15 +114,16 @@ abstract class ClosingRaceTck extends StorageSuite {
                   engine.write(batch, Durability.BUFFERED);
                 }
               }),
-          new NamedCall("scan", (suite, engine, table, n, turn) -> Samples.pairs(engine, table)),
+          new NamedCall(
+              "scan", (suite, engine, table, n, iteration) -> Samples.pairs(engine, table)),
           new NamedCall(
               "reverse",
-              (suite, engine, table, n, turn) ->
+              (suite, engine, table, n, iteration) ->
                   Samples.pairs(
                       engine, table, ScanRange.reverse(KeyRange.lessThan(key(n))).withoutValues())),
           new NamedCall(
               "snapshot",
-              (suite, engine, table, n, turn) -> {
+              (suite, engine, table, n, iteration) -> {
                 try (Snapshot snapshot = engine.snapshot()) {
                   Bytes before = snapshot.get(table, key(n));
                   Samples.pairs(snapshot, table);
@@ -129,20 +132,20 @@ abstract class ClosingRaceTck extends StorageSuite {
               }),
           new NamedCall(
               "tables",
-              (suite, engine, table, n, turn) -> {
-                Table own = engine.table("own-" + turn % 3);
+              (suite, engine, table, n, iteration) -> {
+                Table own = engine.table("own-" + iteration % 3);
                 put(engine, own, n, Durability.BUFFERED);
                 engine.dropTable(own);
                 assertThat(engine.tableNames()).contains("t");
               }),
-          new NamedCall("sync", (suite, engine, table, n, turn) -> engine.sync()),
-          new NamedCall("statistics", (suite, engine, table, n, turn) -> engine.statistics()),
-          new NamedCall("compact", (suite, engine, table, n, turn) -> engine.compact()),
-          new NamedCall("verify", (suite, engine, table, n, turn) -> engine.verify()),
+          new NamedCall("sync", (suite, engine, table, n, iteration) -> engine.sync()),
+          new NamedCall("statistics", (suite, engine, table, n, iteration) -> engine.statistics()),
+          new NamedCall("compact", (suite, engine, table, n, iteration) -> engine.compact()),
+          new NamedCall("verify", (suite, engine, table, n, iteration) -> engine.verify()),
           new NamedCall(
               "checkpoint",
-              (suite, engine, table, n, turn) ->
-                  engine.checkpoint(suite.scratch.resolve("hammer-" + turn))));
+              (suite, engine, table, n, iteration) ->
+                  engine.checkpoint(suite.scratch.resolve("checkpoint-" + iteration))));
 
   private static void put(StorageEngine engine, Table table, int n, Durability durability) {
     engine.put(table, key(n), key(n), durability);

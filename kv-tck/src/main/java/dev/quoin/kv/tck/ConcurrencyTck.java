@@ -45,10 +45,10 @@ abstract class ConcurrencyTck extends StorageSuite {
     return Integer.parseInt(text.substring(text.lastIndexOf('-') + 1));
   }
 
-  private static Durability durability(int turn) {
-    return turn % 500 == 0
+  private static Durability durability(int round) {
+    return round % 500 == 0
         ? Durability.SYNC
-        : turn % 3 == 0 ? Durability.NONE : Durability.BUFFERED;
+        : round % 3 == 0 ? Durability.NONE : Durability.BUFFERED;
   }
 
   /** Each key is a counter with one writer. No read may return less than was acknowledged. */
@@ -133,32 +133,32 @@ abstract class ConcurrencyTck extends StorageSuite {
 
   @Test
   void aCompletedWriteIsVisibleToOtherThreads() {
-    int turns = writes();
+    int rounds = writes();
     AtomicInteger written = new AtomicInteger();
     AtomicInteger checked = new AtomicInteger();
     Workers workers = new Workers();
     workers.start(
         () -> {
-          for (int turn = 1; turn <= turns; turn++) {
-            awaitValue(written, turn, workers);
-            assertThat(engine.get(table, key(turn % 5)))
+          for (int round = 1; round <= rounds; round++) {
+            awaitValue(written, round, workers);
+            assertThat(engine.get(table, key(round % 5)))
                 .as("overwritten key")
-                .isEqualTo(value(turn));
-            assertThat(engine.get(table, key(100 + turn))).as("new key").isEqualTo(value(turn));
-            assertThat(engine.get(table, key(100 + turn - 1))).as("deleted key").isNull();
-            if (turn % 20 == 0) {
+                .isEqualTo(value(round));
+            assertThat(engine.get(table, key(100 + round))).as("new key").isEqualTo(value(round));
+            assertThat(engine.get(table, key(100 + round - 1))).as("deleted key").isNull();
+            if (round % 20 == 0) {
               assertThat(Samples.keys(engine, table, KeyRange.atLeast(key(100))))
-                  .containsExactly(key(100 + turn));
+                  .containsExactly(key(100 + round));
             }
-            checked.set(turn);
+            checked.set(round);
           }
         });
-    for (int turn = 1; turn <= turns && !workers.hasFailed(); turn++) {
-      engine.put(table, key(turn % 5), value(turn), durability(turn));
-      engine.put(table, key(100 + turn), value(turn), Durability.BUFFERED);
-      engine.delete(table, key(100 + turn - 1), Durability.NONE);
-      written.set(turn);
-      awaitValue(checked, turn, workers);
+    for (int round = 1; round <= rounds && !workers.hasFailed(); round++) {
+      engine.put(table, key(round % 5), value(round), durability(round));
+      engine.put(table, key(100 + round), value(round), Durability.BUFFERED);
+      engine.delete(table, key(100 + round - 1), Durability.NONE);
+      written.set(round);
+      awaitValue(checked, round, workers);
     }
     workers.join();
   }
@@ -176,7 +176,7 @@ abstract class ConcurrencyTck extends StorageSuite {
 
   /** Several threads write the same keys. Each key must end with some thread's last write. */
   @Test
-  void concurrentWritesToAKeyEndWithALastWrite() {
+  void concurrentWritersLeaveAKeyWithOneWritersFinalValue() {
     int writes = writes() / 4;
     Workers workers = new Workers();
     for (int w = 0; w < 4; w++) {
@@ -192,11 +192,12 @@ abstract class ConcurrencyTck extends StorageSuite {
           });
     }
     workers.join();
-    List<Samples.Pair> ended = Samples.pairs(engine, table);
-    assertThat(ended).hasSize(4);
-    assertThat(ended).allSatisfy(pair -> assertThat(number(pair.value())).isEqualTo(writes - 1));
+    List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
+    assertThat(finalEntries).hasSize(4);
+    assertThat(finalEntries)
+        .allSatisfy(pair -> assertThat(number(pair.value())).isEqualTo(writes - 1));
     reopen();
-    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(ended);
+    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(finalEntries);
   }
 
   /** Every batch sets all keys of two tables to one number, so no read may see two numbers. */
@@ -249,10 +250,10 @@ abstract class ConcurrencyTck extends StorageSuite {
           }
         });
     workers.join();
-    List<Samples.Pair> ended = Samples.pairs(engine, table);
+    List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
     reopen();
     assertOneNumber(Samples.pairs(engine, table));
-    assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(ended);
+    assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(finalEntries);
   }
 
   private void writeNumber(Table other, int number) {
@@ -316,9 +317,9 @@ abstract class ConcurrencyTck extends StorageSuite {
           }
         });
     workers.join();
-    List<Samples.Pair> ended = Samples.pairs(engine, table);
+    List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
     reopen();
-    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(ended);
+    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(finalEntries);
   }
 
   private void assertOrderedAndComplete(ScanRange range) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class CrashTck {
   private static final List<CrashPoint> POINTS = List.of(CrashPoint.values());
-  private static final int FIRST_OPENINGS = 2;
+  private static final int CREATION_ROUNDS = 2;
 
   @TempDir Path scratch;
 
@@ -67,7 +67,7 @@ public abstract class CrashTck {
   @Test
   void anEngineRecoversFromACrashDuringCreation() {
     SplittableRandom random = new SplittableRandom(Seeds.next("crash during creation"));
-    for (int round = 0; round < rounds(FIRST_OPENINGS); round++) {
+    for (int round = 0; round < rounds(CREATION_ROUNDS); round++) {
       CrashPoint point = round % 2 == 0 ? CrashPoint.FILE_OPERATION : CrashPoint.OPENING;
       int at = round % 2 == 0 ? 1 + random.nextInt(25) : random.nextInt(30_000);
       CrashPlan plan =
@@ -86,8 +86,8 @@ public abstract class CrashTck {
     }
   }
 
-  private static int rounds(int usual) {
-    return Seeds.rounds("quoin.crash.rounds", usual);
+  private static int rounds(int defaultRounds) {
+    return Seeds.rounds("quoin.crash.rounds", defaultRounds);
   }
 
   /** Returns the recovered data. {@code round} counts the earlier crashes in this directory. */

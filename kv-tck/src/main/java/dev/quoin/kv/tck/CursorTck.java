@@ -34,13 +34,13 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void anEmptyTableHasNoEntries() {
+  void scanOfAnEmptyTableReturnsNoEntries() {
     assertThat(Samples.pairs(engine, table)).isEmpty();
     assertThat(Samples.pairs(engine, table, ScanRange.reverse(KeyRange.all()))).isEmpty();
   }
 
   @Test
-  void allBoundsAreRespectedInBothDirections() {
+  void scansRespectAllBoundsInBothDirections() {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 10; i < 60; i += 10) {
       keys.add(bytes(i));
@@ -73,7 +73,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void theLowerBoundIsInclusiveAndTheUpperExclusive() {
+  void scanIncludesTheLowerBoundAndExcludesTheUpperBound() {
     putAll(0, 10);
     KeyRange range = KeyRange.of(key(3), key(6));
     assertThat(Samples.keys(engine, table, range)).containsExactly(key(3), key(4), key(5));
@@ -93,7 +93,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void emptyRangesAreEmpty() {
+  void scanOfAnEmptyOrInvertedRangeReturnsNoEntries() {
     putAll(0, 5);
     List<KeyRange> ranges =
         List.of(
@@ -119,7 +119,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void prefixRangesHoldAllKeysWithThePrefix() {
+  void prefixScanReturnsExactlyTheKeysWithThePrefix() {
     List<Bytes> keys =
         List.of(
             bytes(0x01),
@@ -138,7 +138,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void boundsMayBeLongerThanAnyKey() {
+  void scanBoundsMayBeLongerThanAnyKey() {
     Bytes longest = noise(1, engine.limits().keyBytes() > 4096 ? 480 : engine.limits().keyBytes());
     put(longest, value(1));
     put(key(1), value(2));
@@ -155,7 +155,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void boundsMayBeArraySlices() {
+  void scanBoundsMayBeArraySlices() {
     putAll(0, 10);
     assertThat(Samples.keys(engine, table, KeyRange.of(view(key(3)), view(key(5)))))
         .containsExactly(key(3), key(4));
@@ -166,9 +166,9 @@ abstract class CursorTck extends StorageSuite {
     putAll(0, 300);
     for (boolean reverse : new boolean[] {false, true}) {
       ScanRange range = new ScanRange(KeyRange.of(key(10), key(290)), reverse, false);
-      List<Samples.Pair> bare = Samples.pairs(engine, table, range.withoutValues());
-      assertThat(bare).allSatisfy(pair -> assertThat(pair.value()).isEqualTo(Bytes.EMPTY));
-      assertThat(bare.stream().map(Samples.Pair::key))
+      List<Samples.Pair> keysOnly = Samples.pairs(engine, table, range.withoutValues());
+      assertThat(keysOnly).allSatisfy(pair -> assertThat(pair.value()).isEqualTo(Bytes.EMPTY));
+      assertThat(keysOnly.stream().map(Samples.Pair::key))
           .containsExactlyElementsOf(Samples.keys(engine, table, range));
     }
   }
@@ -187,7 +187,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void entriesOfVeryDifferentSizesAreScanned() {
+  void scanReturnsValuesOfVeryDifferentSizesIntact() {
     for (int i = 0; i < 60; i++) {
       put(key(i), noise(i, i % 10 == 0 ? 300_000 : i));
     }
@@ -203,7 +203,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void keyAndValueThrowBeforeTheFirstEntry() {
+  void cursorKeyAndValueThrowBeforeTheFirstEntry() {
     put(1);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThatThrownBy(cursor::key).isInstanceOf(IllegalStateException.class);
@@ -214,7 +214,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void keyAndValueThrowAndNextStaysFalseAfterTheLastEntry() {
+  void anExhaustedCursorStaysExhaustedAndThrowsOnKeyAndValue() {
     put(1);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThat(cursor.next()).isTrue();
@@ -228,7 +228,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void keyAndValueCanBeReadRepeatedly() {
+  void cursorKeyAndValueCanBeReadRepeatedly() {
     putAll(0, 3);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThat(cursor.next()).isTrue();
@@ -271,16 +271,16 @@ abstract class CursorTck extends StorageSuite {
 
   /** Reads from the second key to the end. Returns false if the cursor was closed meanwhile. */
   private static boolean readsAllUnlessClosed(Cursor cursor) {
-    int shown = 1;
+    int returned = 1;
     try {
       while (cursor.next()) {
-        shown++;
+        returned++;
       }
     } catch (KvException e) {
       assertThat(e.code()).as("%s", e).isEqualTo(ErrorCode.CLOSED);
       return false;
     }
-    assertThat(shown).isEqualTo(2000);
+    assertThat(returned).isEqualTo(2000);
     return true;
   }
 
@@ -291,8 +291,8 @@ abstract class CursorTck extends StorageSuite {
       ScanRange range = new ScanRange(KeyRange.of(key(100), key(1100)), reverse, false);
       List<Samples.Pair> expected = Samples.pairs(engine, table, range);
       try (Cursor cursor = engine.scan(table, range);
-          Cursor begun = engine.scan(table, range)) {
-        assertThat(begun.next()).isTrue();
+          Cursor advanced = engine.scan(table, range)) {
+        assertThat(advanced.next()).isTrue();
         writeInBatch(
             batch -> {
               for (int i = 100; i < 1100; i += 3) {
@@ -304,7 +304,7 @@ abstract class CursorTck extends StorageSuite {
         engine.sync();
         engine.compact();
         assertThat(Samples.rest(cursor)).as("reverse: %s", reverse).isEqualTo(expected);
-        assertThat(Samples.rest(begun))
+        assertThat(Samples.rest(advanced))
             .as("cursor advanced before the writes, reverse: %s", reverse)
             .isEqualTo(expected.subList(1, expected.size()));
       }
@@ -339,16 +339,16 @@ abstract class CursorTck extends StorageSuite {
       engine.dropTable(dropped);
       engine.compact();
       putIntoNewTable();
-      List<Samples.Pair> shown = new ArrayList<>();
+      List<Samples.Pair> returned = new ArrayList<>();
       assertRefusedOrDone(
           ErrorCode.NOT_FOUND,
           () -> {
             while (cursor.next()) {
-              shown.add(new Samples.Pair(cursor.key(), cursor.value()));
+              returned.add(new Samples.Pair(cursor.key(), cursor.value()));
             }
-            assertThat(shown).hasSize(2000);
+            assertThat(returned).hasSize(2000);
           });
-      assertThat(shown).isEqualTo(expected.subList(0, shown.size()));
+      assertThat(returned).isEqualTo(expected.subList(0, returned.size()));
     }
   }
 

@@ -66,95 +66,95 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void missingParentDirectoriesAreCreated() {
+  void openCreatesMissingParentDirectories() {
     Path deep = scratch.resolve("a").resolve("b").resolve("c");
     open(deep).table("t");
     assertThat(deep).isDirectory();
   }
 
   @Test
-  void anEmptyDirectoryBecomesAnEngine() throws IOException {
+  void openCreatesAnEmptyEngineInAnEmptyDirectory() throws IOException {
     Path empty = Files.createDirectory(scratch.resolve("empty"));
     assertThat(open(empty).tableNames()).isEmpty();
   }
 
   @Test
-  void aRegularFileIsRefused() throws IOException {
+  void openFailsWhenThePathIsARegularFile() throws IOException {
     Path file = Files.writeString(scratch.resolve("file"), "mine");
     assertRefused(List.of(ErrorCode.IO_ERROR, ErrorCode.INVALID_ARGUMENT), () -> open(file));
     assertThat(file).hasContent("mine");
   }
 
   @Test
-  void anotherEnginesDirectoryFailsWithWrongEngine() throws IOException {
+  void openFailsWithWrongEngineOnAnotherEnginesDirectory() throws IOException {
     put(1);
     engine.close();
-    byte[] mark = Files.readAllBytes(mark());
+    byte[] marker = Files.readAllBytes(markerFile());
     EngineDirectory.mark(files, home(), "othername", 1);
     assertRefused(ErrorCode.WRONG_ENGINE, () -> open(home()));
-    assertIntactWith(mark);
+    assertOpensWithMarker(marker);
   }
 
   @Test
-  void aNewerFormatFailsWithFormatTooNew() throws IOException {
+  void openFailsWithFormatTooNewWhenTheFormatIsNewer() throws IOException {
     put(1);
     engine.close();
-    byte[] mark = Files.readAllBytes(mark());
+    byte[] marker = Files.readAllBytes(markerFile());
     EngineDirectory.mark(files, home(), subject.factory().name(), FUTURE_FORMAT);
     assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> open(home()));
-    assertIntactWith(mark);
+    assertOpensWithMarker(marker);
   }
 
   @Test
-  void aCorruptMarkerFileFailsWithDamaged() throws IOException {
+  void openFailsWithDamagedWhenTheMarkerFileIsCorrupt() throws IOException {
     put(1);
     engine.close();
-    byte[] mark = Files.readAllBytes(mark());
-    for (int i = 0; i < mark.length; i++) {
-      byte[] flipped = mark.clone();
+    byte[] marker = Files.readAllBytes(markerFile());
+    for (int i = 0; i < marker.length; i++) {
+      byte[] flipped = marker.clone();
       flipped[i] ^= 0x04;
-      Files.write(mark(), flipped);
+      Files.write(markerFile(), flipped);
       assertRefused(ErrorCode.DAMAGED, () -> open(home()));
-      Files.write(mark(), Arrays.copyOf(mark, i));
+      Files.write(markerFile(), Arrays.copyOf(marker, i));
       assertRefused(ErrorCode.DAMAGED, () -> open(home()));
     }
-    assertIntactWith(mark);
+    assertOpensWithMarker(marker);
   }
 
-  private Path mark() {
+  private Path markerFile() {
     return home().resolve(EngineDirectory.MARK);
   }
 
-  private void assertIntactWith(byte[] mark) throws IOException {
-    Files.write(mark(), mark);
+  private void assertOpensWithMarker(byte[] marker) throws IOException {
+    Files.write(markerFile(), marker);
     engine = open(home());
     assertThat(engine.get(engine.table("t"), key(1))).isEqualTo(value(1));
   }
 
   @Test
   void aDirectoryWithForeignFilesIsRefusedAndUnchanged() throws IOException {
-    Path strange = Files.createDirectory(scratch.resolve("strange"));
-    Files.writeString(strange.resolve("letter.txt"), "mine");
-    assertRefused(ErrorCode.INVALID_ARGUMENT, () -> open(strange));
-    assertThat(strange.resolve("letter.txt")).hasContent("mine");
-    assertThat(strange.resolve(EngineDirectory.MARK)).doesNotExist();
+    Path foreign = Files.createDirectory(scratch.resolve("foreign"));
+    Files.writeString(foreign.resolve("letter.txt"), "mine");
+    assertRefused(ErrorCode.INVALID_ARGUMENT, () -> open(foreign));
+    assertThat(foreign.resolve("letter.txt")).hasContent("mine");
+    assertThat(foreign.resolve(EngineDirectory.MARK)).doesNotExist();
   }
 
   @Test
   void aDirectoryWithoutItsMarkerFileIsRefusedAndUnchanged() throws IOException {
     put(1);
     engine.close();
-    byte[] mark = Files.readAllBytes(mark());
-    Files.delete(mark());
+    byte[] marker = Files.readAllBytes(markerFile());
+    Files.delete(markerFile());
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> open(home()));
-    assertIntactWith(mark);
+    assertOpensWithMarker(marker);
   }
 
   @Test
   void aPartiallyCreatedEngineIsRecreated() throws IOException {
     put(1);
     engine.close();
-    Files.delete(mark());
+    Files.delete(markerFile());
     Files.write(home().resolve("QUOIN.making"), new byte[0]);
     Files.writeString(home().resolve("half-made"), "x");
     engine = open(home());
@@ -168,18 +168,18 @@ abstract class DirectoryTck extends StorageSuite {
   @Test
   void aFailedOpenReleasesTheDirectoryLock() throws IOException {
     engine.close();
-    byte[] mark = Files.readAllBytes(mark());
-    Files.write(mark(), new byte[3]);
+    byte[] marker = Files.readAllBytes(markerFile());
+    Files.write(markerFile(), new byte[3]);
     for (int i = 0; i < 5; i++) {
       assertRefused(ErrorCode.DAMAGED, () -> open(home()));
     }
-    Files.write(mark(), mark);
+    Files.write(markerFile(), marker);
     engine = open(home());
     assertThat(engine.tableNames()).containsExactly("t");
   }
 
   @Test
-  void aDirectoryCanBeMovedAndCopied() throws IOException {
+  void aMovedOrCopiedEngineDirectoryOpensWithAllItsData() throws IOException {
     putAll(0, 100);
     engine.close();
     Path moved = Files.move(home(), scratch.resolve("moved"));
@@ -189,10 +189,10 @@ abstract class DirectoryTck extends StorageSuite {
         Files.copy(file, copied.resolve(file.getFileName()));
       }
     }
-    for (Path place : List.of(moved, copied)) {
-      StorageEngine there = open(place);
-      assertThat(Samples.pairs(there, there.table("t"))).as("%s", place).hasSize(100);
-      there.verify();
+    for (Path directory : List.of(moved, copied)) {
+      StorageEngine reopened = open(directory);
+      assertThat(Samples.pairs(reopened, reopened.table("t"))).as("%s", directory).hasSize(100);
+      reopened.verify();
     }
   }
 

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests syncing and durability across a clean close. {@link CrashTck} covers crashes. */
 abstract class DurabilityTck extends StorageSuite {
-  private static final int GROUP = 64;
+  private static final int THREADS = 64;
 
   DurabilityTck(EngineUnderTest subject) {
     super(subject);
   }
 
   @Test
-  void bufferedAndSyncSurviveACleanClose() {
+  void bufferedAndSyncedWritesSurviveACleanClose() {
     for (Durability durability : List.of(Durability.BUFFERED, Durability.SYNC)) {
       for (int i = 0; i < 20; i++) {
         engine.put(table, Bytes.utf8(durability + "-" + i), value(i), durability);
@@ -62,9 +62,9 @@ abstract class DurabilityTck extends StorageSuite {
       }
     }
     reopen();
-    List<Samples.Pair> left = Samples.pairs(engine, table);
-    assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(left);
-    assertThat(left)
+    List<Samples.Pair> recovered = Samples.pairs(engine, table);
+    assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(recovered);
+    assertThat(recovered)
         .allSatisfy(
             pair ->
                 assertThat(pair.value().toUtf8())
@@ -85,7 +85,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void aLaterDurableWriteWinsOverEarlierOnesOfLessDurability() {
+  void theLastWriteOfAKeyWinsAfterReopenWhenDurabilitiesDiffer() {
     engine.put(table, key(1), value(1), Durability.NONE);
     engine.put(table, key(1), value(2), Durability.BUFFERED);
     engine.put(table, key(2), value(1), Durability.NONE);
@@ -161,11 +161,11 @@ abstract class DurabilityTck extends StorageSuite {
   void syncedWritesOfManyThreadsSurviveAReopen() {
     syncFromManyThreads(4);
     reopen();
-    assertThat(Samples.keys(engine, table, ScanRange.all())).hasSize(GROUP * 4);
+    assertThat(Samples.keys(engine, table, ScanRange.all())).hasSize(THREADS * 4);
   }
 
   @Test
-  void concurrentWritersShareASync() {
+  void concurrentSyncedWritesAreGroupCommitted() {
     put(1);
     long before = events.syncs();
     engine.sync();
@@ -174,8 +174,8 @@ abstract class DurabilityTck extends StorageSuite {
     syncFromManyThreads(8);
     // The size of a group commit depends on the device, so only require some grouping.
     assertThat(events.syncs() - before)
-        .as("syncs for %s SYNC writes from %s threads", GROUP * 8, GROUP)
-        .isLessThan(GROUP * 8 * 9 / 10);
+        .as("syncs for %s SYNC writes from %s threads", THREADS * 8, THREADS)
+        .isLessThan(THREADS * 8 * 9 / 10);
   }
 
   @Test
@@ -205,7 +205,7 @@ abstract class DurabilityTck extends StorageSuite {
           .as("%s", durability)
           .isNotNull();
     }
-    assertThat(reported.failures().stream().filter(trouble -> trouble.startsWith("device")))
+    assertThat(reported.failures().stream().filter(failure -> failure.startsWith("device")))
         .containsExactly("device failed: " + directory);
     closeQuietly(failing);
     try (StorageEngine again = subject.open(directory, events)) {
@@ -240,7 +240,7 @@ abstract class DurabilityTck extends StorageSuite {
   private void syncFromManyThreads(int writes) {
     CountDownLatch start = new CountDownLatch(1);
     Workers workers = new Workers();
-    for (int t = 0; t < GROUP; t++) {
+    for (int t = 0; t < THREADS; t++) {
       int thread = t;
       workers.start(
           () -> {

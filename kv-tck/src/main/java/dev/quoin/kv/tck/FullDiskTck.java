@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class FullDiskTck {
-  /** Few enough for the time after which {@link ChildJvm} kills a process. */
+  /** Small enough that a child finishes before the timeout of {@link ChildJvm}. */
   private static final int ROUNDS_PER_CHILD = 10;
 
   private static final String MOUNT =
@@ -58,22 +58,26 @@ public abstract class FullDiskTck {
 
   private void run(FullDiskChild.Scenario scenario) throws IOException, InterruptedException {
     Path disk = Files.createDirectory(scratch.resolve("disk"));
-    List<String> mounting =
+    List<String> mountCommand =
         List.of("unshare", "--map-root-user", "--mount", "sh", "-c", MOUNT, disk.toString());
-    assumeTrue(succeeds(mounting), "the current user cannot mount a private file system");
+    assumeTrue(succeeds(mountCommand), "the current user cannot mount a private file system");
     int rounds = Seeds.rounds("quoin.disk.rounds", 1);
     for (int from = 0; from < rounds; from += ROUNDS_PER_CHILD) {
       int to = Math.min(rounds, from + ROUNDS_PER_CHILD);
       runChild(
-          mounting, scenario.name(), disk.toString(), Integer.toString(from), Integer.toString(to));
+          mountCommand,
+          scenario.name(),
+          disk.toString(),
+          Integer.toString(from),
+          Integer.toString(to));
     }
   }
 
-  private void runChild(List<String> mounting, String... leading) {
+  private void runChild(List<String> mountCommand, String... leading) {
     List<String> arguments = new ArrayList<>(List.of(leading));
     arguments.addAll(new EngineUnderTest(factory(), settings(), List.of()).asArguments());
     Path errors = scratch.resolve("errors");
-    try (ChildJvm child = ChildJvm.start(mounting, FullDiskChild.class, arguments, errors)) {
+    try (ChildJvm child = ChildJvm.start(mountCommand, FullDiskChild.class, arguments, errors)) {
       String line = child.receiveOrEnd();
       while (line != null && !line.equals(FullDiskChild.DONE)) {
         line = child.receiveOrEnd();
@@ -83,8 +87,8 @@ public abstract class FullDiskTck {
     }
   }
 
-  private static boolean succeeds(List<String> mounting) throws InterruptedException {
-    List<String> command = new ArrayList<>(mounting);
+  private static boolean succeeds(List<String> mountCommand) throws InterruptedException {
+    List<String> command = new ArrayList<>(mountCommand);
     command.add("true");
     try {
       return new ProcessBuilder(command)

@@ -25,12 +25,12 @@ abstract class InterruptTck extends StorageSuite {
   }
 
   @AfterEach
-  void forgetInterrupt() {
+  void clearInterruptStatus() {
     Thread.interrupted();
   }
 
   /** Makes a call with the interrupt status set, and asserts that it is still set afterwards. */
-  private static void interrupted(String what, Runnable call) {
+  private static void runInterrupted(String what, Runnable call) {
     Thread.currentThread().interrupt();
     call.run();
     assertThat(Thread.interrupted()).as("interrupt status after " + what).isTrue();
@@ -41,10 +41,10 @@ abstract class InterruptTck extends StorageSuite {
     for (int tens = 0; tens < DURABILITIES.size(); tens++) {
       Durability durability = DURABILITIES.get(tens);
       int n = tens * 10;
-      interrupted("put", () -> engine.put(table, key(n), value(n), durability));
-      interrupted("put", () -> engine.put(table, key(n + 1), value(1), durability));
-      interrupted("delete", () -> engine.delete(table, key(n + 1), durability));
-      interrupted(
+      runInterrupted("put", () -> engine.put(table, key(n), value(n), durability));
+      runInterrupted("put", () -> engine.put(table, key(n + 1), value(1), durability));
+      runInterrupted("delete", () -> engine.delete(table, key(n + 1), durability));
+      runInterrupted(
           "write",
           () -> {
             try (WriteBatch batch = engine.newBatch()) {
@@ -53,13 +53,13 @@ abstract class InterruptTck extends StorageSuite {
             }
           });
     }
-    interrupted("sync", engine::sync);
+    runInterrupted("sync", engine::sync);
     for (int opening = 0; opening < 2; opening++) {
       for (int n : new int[] {0, 2, 10, 12, 20, 22}) {
-        interrupted("get", () -> assertThat(engine.get(table, key(n))).isEqualTo(value(n)));
+        runInterrupted("get", () -> assertThat(engine.get(table, key(n))).isEqualTo(value(n)));
       }
-      interrupted("scan", () -> assertThat(Samples.pairs(engine, table)).hasSize(6));
-      interrupted(
+      runInterrupted("scan", () -> assertThat(Samples.pairs(engine, table)).hasSize(6));
+      runInterrupted(
           "snapshot",
           () -> {
             try (Snapshot snapshot = engine.snapshot()) {
@@ -74,14 +74,14 @@ abstract class InterruptTck extends StorageSuite {
   @Test
   void anInterruptedThreadRunsMaintenanceOperations() {
     putAll(0, 100);
-    interrupted("table", () -> engine.put(engine.table("u"), key(1), value(1), Durability.SYNC));
-    interrupted("compact", engine::compact);
-    interrupted("verify", engine::verify);
-    interrupted("statistics", () -> assertThat(engine.statistics().entries()).isNotNegative());
-    interrupted("checkpoint", () -> engine.checkpoint(scratch.resolve("checkpoint")));
-    interrupted("dropTable", () -> engine.dropTable(engine.table("u")));
-    interrupted("close", engine::close);
-    interrupted("open", () -> engine = open(home()));
+    runInterrupted("table", () -> engine.put(engine.table("u"), key(1), value(1), Durability.SYNC));
+    runInterrupted("compact", engine::compact);
+    runInterrupted("verify", engine::verify);
+    runInterrupted("statistics", () -> assertThat(engine.statistics().entries()).isNotNegative());
+    runInterrupted("checkpoint", () -> engine.checkpoint(scratch.resolve("checkpoint")));
+    runInterrupted("dropTable", () -> engine.dropTable(engine.table("u")));
+    runInterrupted("close", engine::close);
+    runInterrupted("open", () -> engine = open(home()));
     table = engine.table("t");
     assertThat(engine.tableNames()).containsExactly("t");
     assertThat(Samples.pairs(engine, table)).hasSize(100);
@@ -92,8 +92,8 @@ abstract class InterruptTck extends StorageSuite {
 
   @Test
   void anInterruptDoesNotAffectOtherThreads() {
-    interrupted("put", () -> put(1));
-    interrupted("scan", () -> Samples.pairs(engine, table));
+    runInterrupted("put", () -> put(1));
+    runInterrupted("scan", () -> Samples.pairs(engine, table));
     Workers workers = new Workers();
     workers.start(
         () -> {
@@ -108,7 +108,7 @@ abstract class InterruptTck extends StorageSuite {
   /** Writers and readers are interrupted repeatedly, and all their calls must succeed. */
   @Test
   void interruptsDuringCallsLoseNoData() {
-    int each = 60;
+    int callsPerThread = 60;
     CountDownLatch begun = new CountDownLatch(4);
     AtomicInteger ended = new AtomicInteger();
     Workers workers = new Workers();
@@ -121,7 +121,7 @@ abstract class InterruptTck extends StorageSuite {
           workers.start(
               () -> {
                 begun.countDown();
-                for (int i = 0; i < each; i++) {
+                for (int i = 0; i < callsPerThread; i++) {
                   engine.put(own, key(base + i), value(base + i), durability);
                 }
                 ended.incrementAndGet();
@@ -131,7 +131,7 @@ abstract class InterruptTck extends StorageSuite {
         workers.start(
             () -> {
               begun.countDown();
-              for (int i = 0; i < each; i++) {
+              for (int i = 0; i < callsPerThread; i++) {
                 assertThat(engine.get(own, key(9999))).isNull();
                 Samples.pairs(engine, own);
               }
@@ -145,6 +145,6 @@ abstract class InterruptTck extends StorageSuite {
     workers.join();
     engine.sync();
     reopen();
-    assertThat(Samples.pairs(engine, table)).hasSize(3 * each);
+    assertThat(Samples.pairs(engine, table)).hasSize(3 * callsPerThread);
   }
 }

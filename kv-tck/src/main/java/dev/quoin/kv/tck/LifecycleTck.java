@@ -60,7 +60,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void constantPropertiesAreUnchangedOrRefusedAfterClose() {
+  void nameLimitsAndCapabilitiesAreUnchangedOrRefusedAfterClose() {
     var limits = engine.limits();
     var capabilities = engine.capabilities();
     engine.close();
@@ -81,7 +81,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void closingTheOldInstanceLeavesTheNewOneAlone() {
+  void closingAnOldInstanceAgainDoesNotAffectTheReopenedEngine() {
     put(1);
     StorageEngine old = engine;
     reopen();
@@ -96,22 +96,22 @@ abstract class LifecycleTck extends StorageSuite {
     putAll(0, 1000);
     Snapshot snapshot = engine.snapshot();
     Cursor fresh = engine.scan(table, ScanRange.all());
-    Cursor begun = engine.scan(table, ScanRange.all());
+    Cursor advanced = engine.scan(table, ScanRange.all());
     Cursor ofSnapshot = snapshot.scan(table, ScanRange.all());
-    assertThat(begun.next()).isTrue();
+    assertThat(advanced.next()).isTrue();
     assertThat(ofSnapshot.next()).isTrue();
     engine.close();
     assertRefused(ErrorCode.CLOSED, () -> snapshot.get(table, key(1)));
     assertRefused(ErrorCode.CLOSED, () -> snapshot.scan(table, ScanRange.all()).close());
     assertRefused(ErrorCode.CLOSED, fresh::next);
-    assertRefused(ErrorCode.CLOSED, begun::next);
+    assertRefused(ErrorCode.CLOSED, advanced::next);
     assertRefused(ErrorCode.CLOSED, ofSnapshot::next);
     ofSnapshot.close();
-    begun.close();
+    advanced.close();
     fresh.close();
     snapshot.close();
     snapshot.close();
-    begun.close();
+    advanced.close();
   }
 
   @Test
@@ -135,20 +135,20 @@ abstract class LifecycleTck extends StorageSuite {
   void leakedSnapshotsCursorsAndBatchesDoNotBlockClose() {
     for (int round = 0; round < 5; round++) {
       putAll(0, 100);
-      List<AutoCloseable> forgotten = new ArrayList<>();
+      List<AutoCloseable> leaked = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
-        forgotten.add(engine.snapshot());
-        forgotten.add(engine.scan(table, ScanRange.all()));
-        forgotten.add(engine.newBatch());
+        leaked.add(engine.snapshot());
+        leaked.add(engine.scan(table, ScanRange.all()));
+        leaked.add(engine.newBatch());
       }
-      assertThat(forgotten).hasSize(30);
+      assertThat(leaked).hasSize(30);
       reopen();
       assertThat(Samples.pairs(engine, table)).hasSize(100);
     }
   }
 
   @Test
-  void manyThreadsMayCloseAtOnce() {
+  void manyThreadsMayCloseAnEngineAtOnce() {
     put(1);
     StorageEngine closing = engine;
     Workers workers = new Workers();

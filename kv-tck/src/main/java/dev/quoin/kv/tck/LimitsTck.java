@@ -34,7 +34,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLimitsMeetTheGuaranteedMinimums() {
+  void declaredSizeLimitsMeetTheGuaranteedMinimums() {
     assertThat(limits.keyBytes()).isGreaterThanOrEqualTo(EngineLimits.GUARANTEED_KEY_BYTES);
     assertThat(limits.valueBytes()).isGreaterThanOrEqualTo(EngineLimits.GUARANTEED_VALUE_BYTES);
     assertThat(limits.batchBytes())
@@ -43,7 +43,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLongestKeyWorks() {
+  void aKeyOfMaximumLengthCanBeWrittenReadAndDeleted() {
     Bytes longest = longestKey();
     put(longest, value(1));
     try (WriteBatch batch = engine.newBatch()) {
@@ -58,7 +58,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void aLongerKeyIsRefused() {
+  void aKeyOverTheLengthLimitIsRefused() {
     Bytes longer = longestKey().concat(Samples.bytes(1));
     put(1);
     assertRefused(ErrorCode.TOO_LARGE, () -> put(longer, value(1)));
@@ -80,7 +80,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theGuaranteedValueWorksWithTheGuaranteedKey() {
+  void aKeyAndValueOfTheGuaranteedSizesSurviveAReopen() {
     Bytes key = noise(1, EngineLimits.GUARANTEED_KEY_BYTES);
     Bytes value = noise(2, EngineLimits.GUARANTEED_VALUE_BYTES);
     put(key, value);
@@ -91,7 +91,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLargestValueWorksAndALargerOneIsRefused() {
+  void aValueAtTheSizeLimitIsStoredAndALargerOneIsRefused() {
     assumeTrue(limits.valueBytes() < TESTED_BYTES, "the value size limit is too large to test");
     Bytes larger = noise(1, limits.valueBytes() + 1);
     Bytes largest = larger.slice(0, limits.valueBytes());
@@ -117,7 +117,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theGuaranteedBatchWorks() {
+  void aBatchOfTheGuaranteedSizeSurvivesAReopen() {
     writeBatchOf(EngineLimits.GUARANTEED_BATCH_BYTES, 64 << 10);
     reopen();
     assertThat(Samples.keys(engine, table, ScanRange.all().withoutValues())).hasSize(511);
@@ -142,7 +142,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLargestBatchWorksAndALargerOneIsRefusedEntirely() {
+  void aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely() {
     assumeTrue(limits.batchBytes() < TESTED_BYTES, "the batch size limit is too large to test");
     writeBatchOf(limits.batchBytes(), 1 << 20);
     int written = Samples.keys(engine, table, ScanRange.all().withoutValues()).size();

@@ -43,7 +43,7 @@ abstract class LogCrashTck extends LogSuite {
     int number;
 
     /** Checks a recovered log, and makes its contents the new expected state. */
-    void check(PhysicalLog log, String world) {
+    void check(PhysicalLog log, String description) {
       List<StoredRecord> found = all(log, 0);
       // The log may start later than this only if nothing was synced and all records were lost.
       long first = Math.min(log.firstPosition(), Math.max(droppedBefore, firstOf(appended, log)));
@@ -51,14 +51,14 @@ abstract class LogCrashTck extends LogSuite {
           appended.stream().filter(stored -> stored.position() >= first).toList();
       // The append that the crash interrupted may have survived, but only as a whole.
       int common = Math.min(found.size(), expected.size());
-      assertThat(found.subList(0, common)).as(world).isEqualTo(expected.subList(0, common));
-      assertThat(found.size()).as(world).isLessThanOrEqualTo(expected.size() + 1);
+      assertThat(found.subList(0, common)).as(description).isEqualTo(expected.subList(0, common));
+      assertThat(found.size()).as(description).isLessThanOrEqualTo(expected.size() + 1);
       if (found.size() > expected.size()) {
-        assertThat(found.get(common).record()).as(world).isEqualTo(record(number));
+        assertThat(found.get(common).record()).as(description).isEqualTo(record(number));
       }
       for (StoredRecord stored : expected) {
         if (stored.position() < synced) {
-          assertThat(found).as("%s: synced up to %s", world, synced).contains(stored);
+          assertThat(found).as("%s: synced up to %s", description, synced).contains(stored);
         }
       }
       appended.clear();
@@ -76,12 +76,12 @@ abstract class LogCrashTck extends LogSuite {
   private static void writeUntilCrash(
       PhysicalLog log, ExpectedState state, Random random, int steps) {
     for (int step = 0; step < steps; step++) {
-      int dice = random.nextInt(100);
-      if (dice < 80) {
+      int roll = random.nextInt(100);
+      if (roll < 80) {
         Bytes record = record(state.number);
         state.appended.add(new StoredRecord(append(log, record), record));
         state.number++;
-      } else if (dice < 96) {
+      } else if (roll < 96) {
         long end = log.endPosition();
         log.sync();
         state.synced = end;
@@ -93,7 +93,7 @@ abstract class LogCrashTck extends LogSuite {
     }
   }
 
-  private void crashRepeatedly(boolean power, long seed, int runs) {
+  private void crashRepeatedly(boolean withPowerLoss, long seed, int runs) {
     Random random = new Random(seed);
     CrashableFiles disk = new CrashableFiles();
     ExpectedState state = new ExpectedState();
@@ -109,8 +109,8 @@ abstract class LogCrashTck extends LogSuite {
       }
       assertThat(disk.isLost()).as("seed %s, run %s: the power failed", seed, run).isTrue();
       // Sometimes only kill the process, so that the next run must sync inherited writes.
-      boolean all = power && random.nextInt(4) > 0;
-      CrashableFiles next = all ? disk.afterPowerLoss(random.nextLong()) : disk.afterKill();
+      boolean losePower = withPowerLoss && random.nextInt(4) > 0;
+      CrashableFiles next = losePower ? disk.afterPowerLoss(random.nextLong()) : disk.afterKill();
       closeQuietly(current);
       disk = next;
     }
@@ -135,15 +135,15 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void appendedRecordsSurviveAKillAtAnyMoment() {
-    long seed = seed("appendedRecordsSurviveAKillAtAnyMoment");
+  void logRecoversSyncedRecordsAfterAProcessKillAtAnyMoment() {
+    long seed = seed("logRecoversSyncedRecordsAfterAProcessKillAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(10); round++) {
       crashRepeatedly(false, seed + round, 8);
     }
   }
 
   @Test
-  void everyAppendSurvivesAKill() {
+  void unsyncedAppendsSurviveAProcessKill() {
     CrashableFiles disk = new CrashableFiles();
     List<StoredRecord> records = new ArrayList<>();
     for (int run = 0; run < 5; run++) {
@@ -175,13 +175,15 @@ abstract class LogCrashTck extends LogSuite {
       append(current, record(i));
     }
     List<StoredRecord> everything = all(current, 0);
-    for (int world = 0; world < Seeds.rounds(100); world++) {
-      try (PhysicalLog found = openOn(disk.afterPowerLoss(seed + world))) {
-        List<StoredRecord> there = all(found, 0);
-        assertThat(there.size()).as("seed %s", seed + world).isGreaterThanOrEqualTo(synced.size());
-        assertThat(there)
-            .as("seed %s", seed + world)
-            .isEqualTo(everything.subList(0, there.size()));
+    for (int round = 0; round < Seeds.rounds(100); round++) {
+      try (PhysicalLog found = openOn(disk.afterPowerLoss(seed + round))) {
+        List<StoredRecord> recovered = all(found, 0);
+        assertThat(recovered.size())
+            .as("seed %s", seed + round)
+            .isGreaterThanOrEqualTo(synced.size());
+        assertThat(recovered)
+            .as("seed %s", seed + round)
+            .isEqualTo(everything.subList(0, recovered.size()));
       }
     }
     closeQuietly(current);
@@ -312,7 +314,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void roomBytesCanBeAppendedOnAFullDisk() {
+  void appendsUseThePreallocatedSpaceWhenTheDiskIsFull() {
     appendAll(0, 30);
     files.limitSpace(0);
     long room = log.roomBytes();

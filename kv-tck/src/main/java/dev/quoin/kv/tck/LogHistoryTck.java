@@ -74,7 +74,7 @@ abstract class LogHistoryTck extends LogSuite {
     log.dropBefore(records.get(300).position());
     long first = log.firstPosition();
     assertThat(first).isGreaterThan(records.get(0).position());
-    for (int turn = 0; turn < 2; turn++) {
+    for (int opening = 0; opening < 2; opening++) {
       assertThat(log.firstPosition()).isEqualTo(first);
       for (StoredRecord stored : records) {
         if (stored.position() < first) {
@@ -112,7 +112,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void droppingNothingChangesNothing() {
+  void dropBeforeAtOrBelowTheFirstPositionKeepsAllRecords() {
     log.dropBefore(log.endPosition());
     List<StoredRecord> records = appendAll(0, 50);
     log.dropBefore(0);
@@ -145,17 +145,17 @@ abstract class LogHistoryTck extends LogSuite {
     long dropped = 0;
     int number = 0;
     for (int step = 0; step < Seeds.rounds(3000); step++) {
-      int dice = random.nextInt(100);
-      if (dice < 70) {
+      int roll = random.nextInt(100);
+      if (roll < 70) {
         Bytes record = record(number++);
         model.add(new StoredRecord(append(log, record), record));
-      } else if (dice < 78) {
+      } else if (roll < 78) {
         log.sync();
         assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
-      } else if (dice < 81 && !model.isEmpty()) {
+      } else if (roll < 81 && !model.isEmpty()) {
         dropped = model.get(random.nextInt(model.size())).position();
         log.dropBefore(dropped);
-      } else if (dice < 82) {
+      } else if (roll < 82) {
         reopen();
       } else if (!model.isEmpty()) {
         StoredRecord stored = model.get(random.nextInt(model.size()));

@@ -26,7 +26,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void positionsArePositiveAndIncrease() {
+  void appendReturnsPositiveIncreasingPositions() {
     long last = 0;
     for (int i = 0; i < 200; i++) {
       long position = append(log, record(i));
@@ -75,7 +75,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aRecordMayBeLongerThanAFile() {
+  void aRecordMayBeLargerThanTheLogFileSize() {
     Bytes longer = Bytes.copyOf(new byte[5 * FILE_BYTES]);
     List<StoredRecord> around = appendAll(0, 3);
     long position = append(log, longer);
@@ -102,7 +102,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void positionsAtWhichNoRecordBeginsAreRefused() {
+  void readIsRefusedAtAPositionWhereNoRecordBegins() {
     List<StoredRecord> records = appendAll(0, 100);
     List<Long> positions = records.stream().map(StoredRecord::position).toList();
     for (long at = log.firstPosition() - 50; at < log.firstPosition() + 2000; at++) {
@@ -221,7 +221,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void anInterruptFailsNoCallAndStaysSet() {
+  void callsOnAnInterruptedThreadSucceedAndKeepTheInterruptStatus() {
     Thread.currentThread().interrupt();
     try {
       List<StoredRecord> records = appendAll(0, 100);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests concurrent use of a log. */
 abstract class LogThreadTck extends LogSuite {
   private static final int APPENDERS = 4;
-  private static final int EACH = 1500;
+  private static final int APPENDS_PER_THREAD = 1500;
 
   LogThreadTck(Opener opener) {
     super(opener);
@@ -30,11 +30,11 @@ abstract class LogThreadTck extends LogSuite {
     ConcurrentSkipListMap<Long, Bytes> appended = new ConcurrentSkipListMap<>();
     Workers workers = new Workers();
     for (int t = 0; t < APPENDERS; t++) {
-      int from = t * EACH;
+      int from = t * APPENDS_PER_THREAD;
       workers.start(
           () -> {
             long last = 0;
-            for (int i = from; i < from + EACH; i++) {
+            for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
               long position = append(log, record(i));
               assertThat(position).isGreaterThan(last);
               assertThat(appended.put(position, record(i))).isNull();
@@ -45,7 +45,7 @@ abstract class LogThreadTck extends LogSuite {
     workers.join();
     List<StoredRecord> expected =
         appended.entrySet().stream().map(e -> new StoredRecord(e.getKey(), e.getValue())).toList();
-    assertThat(expected).hasSize(APPENDERS * EACH);
+    assertThat(expected).hasSize(APPENDERS * APPENDS_PER_THREAD);
     assertThat(all(log, 0)).isEqualTo(expected);
     reopen();
     assertThat(all(log, 0)).isEqualTo(expected);
@@ -57,11 +57,11 @@ abstract class LogThreadTck extends LogSuite {
     AtomicInteger running = new AtomicInteger(2);
     Workers workers = new Workers();
     for (int t = 0; t < 2; t++) {
-      int from = t * 10 * EACH;
+      int from = t * 10 * APPENDS_PER_THREAD;
       workers.start(
           () -> {
             try {
-              for (int i = from; i < from + EACH; i++) {
+              for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
                 appended.put(append(log, record(i)), record(i));
                 if (i % 50 == 0) {
                   log.sync();
@@ -85,7 +85,7 @@ abstract class LogThreadTck extends LogSuite {
           () -> {
             while (running.get() > 0) {
               for (Map.Entry<Long, Bytes> entry : appended.entrySet()) {
-                readOrDropped(entry.getKey(), entry.getValue());
+                assertReadableOrDropped(entry.getKey(), entry.getValue());
               }
             }
           });
@@ -93,7 +93,7 @@ abstract class LogThreadTck extends LogSuite {
     workers.start(
         () -> {
           while (running.get() > 0) {
-            walkUntilDropped();
+            scanUntilDropped();
           }
         });
     workers.join();
@@ -104,7 +104,7 @@ abstract class LogThreadTck extends LogSuite {
             .toList());
   }
 
-  private void readOrDropped(long position, Bytes record) {
+  private void assertReadableOrDropped(long position, Bytes record) {
     try {
       assertThat(log.read(position)).isEqualTo(record);
     } catch (KvException e) {
@@ -113,7 +113,7 @@ abstract class LogThreadTck extends LogSuite {
     }
   }
 
-  private void walkUntilDropped() {
+  private void scanUntilDropped() {
     try (LogCursor cursor = log.cursor(0)) {
       long last = 0;
       while (cursor.next()) {
@@ -223,13 +223,13 @@ abstract class LogThreadTck extends LogSuite {
               () -> log.dropBefore(0),
               () -> log.diskBytes(),
               cursor::next);
-      CountDownLatch under = new CountDownLatch(calls.size());
+      CountDownLatch started = new CountDownLatch(calls.size());
       AtomicBoolean closed = new AtomicBoolean();
       Workers workers = new Workers();
       for (Workers.Work call : calls) {
         workers.start(
             () -> {
-              under.countDown();
+              started.countDown();
               while (!closed.get()) {
                 assertRefusedOrDone(ErrorCode.CLOSED, call::run);
               }
@@ -237,7 +237,7 @@ abstract class LogThreadTck extends LogSuite {
       }
       workers.start(
           () -> {
-            under.await();
+            started.await();
             log.close();
             closed.set(true);
           });

@@ -74,7 +74,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void compactionKeepsEverything() {
+  void compactionPreservesAllLiveEntries() {
     for (int round = 0; round < 3; round++) {
       int shift = round * 1000;
       putAll(0, 600, i -> noise(shift + i, 100));
@@ -137,7 +137,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void aHealthyEngineVerifies() {
+  void verifySucceedsOnAnUndamagedEngine() {
     engine.verify();
     for (int i = 0; i < 500; i++) {
       put(key(i), noise(i, 1000));
@@ -152,7 +152,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void statisticsAreSane() {
+  void statisticsApproximateTheEntryCountAndDataSize() {
     EngineStatistics empty = engine.statistics();
     putAll(0, 1000, i -> noise(i, 1000));
     engine.sync();
@@ -180,7 +180,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void limitsAndCapabilitiesDoNotChange() {
+  void limitsAndCapabilitiesAreUnchangedAfterAReopen() {
     assertThat(engine.limits()).isEqualTo(engine.limits());
     assertThat(engine.capabilities()).isEqualTo(engine.capabilities());
     var limits = engine.limits();

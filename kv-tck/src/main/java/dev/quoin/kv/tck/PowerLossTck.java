@@ -48,8 +48,7 @@ public abstract class PowerLossTck {
     SplittableRandom random = new SplittableRandom(Seeds.next("power loss"));
     EngineUnderTest subject = new EngineUnderTest(factory(), settings(), List.of());
     Path home = Files.createDirectory(scratch.resolve("engine"));
-    UnsyncedWrites writes =
-        UnsyncedWrites.of(home, Files.createDirectory(scratch.resolve("workshop")));
+    UnsyncedWrites writes = UnsyncedWrites.of(home, Files.createDirectory(scratch.resolve("work")));
     int[] synced = new int[PowerLossChild.THREADS];
     int rounds = Seeds.rounds("quoin.power.rounds", ROUNDS);
     for (int round = 0; round < rounds; round++) {

@@ -63,7 +63,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void anEmptyKeyIsRefusedEverywhere() {
+  void putGetAndDeleteRefuseAnEmptyKey() {
     put(1);
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> put(Bytes.EMPTY, value(1)));
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> delete(Bytes.EMPTY));
@@ -104,7 +104,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void headAndBodyAreConcatenated() {
+  void putConcatenatesTheHeadAndBodyOfATwoPartValue() {
     Bytes whole = noise(7, 300);
     for (int cut : new int[] {0, 1, 17, 299, 300}) {
       Bytes key = key(cut);
@@ -183,7 +183,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void keysOfEveryLengthAreKept() {
+  void keysOfEveryLengthUpTo480BytesSurviveAReopen() {
     for (int length = 1; length <= 480; length++) {
       put(noise(length, length), noise(-length, length));
     }
@@ -196,7 +196,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void valuesOfManySizesAreKept() {
+  void valuesOfManySizesSurviveAReopen() {
     int[] sizes = {1, 2, 127, 128, 255, 256, 4095, 4096, 4097, 16383, 65535, 65536, 1 << 20};
     for (int size : sizes) {
       put(key(size), noise(size, size));

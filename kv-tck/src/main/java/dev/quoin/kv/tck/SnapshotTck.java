@@ -165,7 +165,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aTableDroppedLaterIsCompleteOrNotFound() {
+  void snapshotReadsOfADroppedTableAreCompleteOrFailWithNotFound() {
     putAll(0, 300);
     Table dropped = table;
     try (Snapshot snapshot = engine.snapshot()) {
@@ -183,7 +183,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aClosedSnapshotIsRefusedWithItsCursors() {
+  void readsOfAClosedSnapshotAndItsCursorsFailWithClosed() {
     putAll(0, 1000);
     Snapshot snapshot = engine.snapshot();
     Cursor cursor = snapshot.scan(table, ScanRange.all());

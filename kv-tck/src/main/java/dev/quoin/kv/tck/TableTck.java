@@ -33,14 +33,14 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aTableKnowsItsName() {
+  void aTableReturnsItsNameEvenAfterEngineClose() {
     assertThat(table.name()).isEqualTo("t");
     engine.close();
     assertThat(table.name()).as("after close").isEqualTo("t");
   }
 
   @Test
-  void theSameNameIsTheSameTable() {
+  void tableHandlesWithTheSameNameShareTheirEntries() {
     put(1);
     assertThat(engine.get(engine.table("t"), key(1))).isEqualTo(value(1));
     engine.delete(engine.table("t"), key(1), Durability.BUFFERED);
@@ -49,7 +49,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void namesAreListedInOrder() {
+  void tableNamesAreListedInSortedOrder() {
     for (String name : List.of("b", "a10", "B", "a1", "a", "_", "-x", "0")) {
       assertThat(engine.table(name).name()).isEqualTo(name);
     }
@@ -62,12 +62,12 @@ abstract class TableTck extends StorageSuite {
 
   @ParameterizedTest
   @ValueSource(strings = {"default", ".", "..", "-", "0", "con", "QUOIN", "T", "a.b_c-d"})
-  void everyValidNameCanBeUsed(String name) {
+  void tablesWithUnusualButValidNamesSurviveAReopen(String name) {
     useTable(name);
   }
 
   @Test
-  void aNameMayHave64Characters() {
+  void aTableNameMayHave64Characters() {
     useTable(LONGEST_NAME);
   }
 
@@ -83,7 +83,7 @@ abstract class TableTck extends StorageSuite {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "a b", "a/b", "\\", "ä", "a\n", "\u0000", "a:b", "é", "t\u0000"})
-  void invalidNamesAreRefused(String name) {
+  void invalidTableNamesAreRefused(String name) {
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> engine.table(name));
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> engine.table(LONGEST_NAME + "n"));
     assertThat(engine.tableNames()).containsExactly("t");
@@ -106,7 +106,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void manyTablesAreKept() {
+  void manyTablesSurviveAReopen() {
     for (int i = 0; i < 40; i++) {
       engine.put(engine.table("table-" + i), key(i), value(i), Durability.BUFFERED);
     }
@@ -119,14 +119,14 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void anEmptyTableIsKept() {
+  void anEmptyTableSurvivesAReopen() {
     engine.table("empty");
     reopen();
     assertThat(engine.tableNames()).containsExactly("empty", "t");
   }
 
   @Test
-  void aDroppedTableIsGoneWithAllItsEntries() {
+  void dropTableRemovesOnlyThatTableAndSurvivesAReopen() {
     putAll(0, 100);
     Table other = engine.table("other");
     engine.put(other, key(1), value(1), Durability.BUFFERED);
@@ -180,7 +180,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aBatchForADroppedTableIsRefusedAndNothingOfItIsWritten() {
+  void aBatchThatWritesToADroppedTableIsRefusedEntirely() {
     Table other = engine.table("other");
     try (WriteBatch batch = engine.newBatch()) {
       batch.put(other, key(1), value(1));
@@ -203,7 +203,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aHandleFromBeforeAReopenIsRefused() {
+  void aTableHandleFromBeforeAReopenIsRefused() {
     Table old = table;
     reopen();
     put(1);
@@ -244,7 +244,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void concurrentCreationYieldsOneTable() {
+  void concurrentCreationOfTheSameTableYieldsOneTable() {
     Workers workers = new Workers();
     for (int i = 0; i < 8; i++) {
       int number = i;

@@ -44,17 +44,17 @@ final class LifeMutants {
         Mutant.opening(
             "the mark of another engine is overwritten",
             directories,
-            "anotherEnginesDirectoryFailsWithWrongEngine",
+            "openFailsWithWrongEngineOnAnotherEnginesDirectory",
             LifeMutants::remark),
         Mutant.opening(
             "a newer format is taken for ours",
             directories,
-            "aNewerFormatFailsWithFormatTooNew",
+            "openFailsWithFormatTooNewWhenTheFormatIsNewer",
             LifeMutants::remark),
         Mutant.opening(
             "a damaged mark is mended",
             directories,
-            "aCorruptMarkerFileFailsWithDamaged",
+            "openFailsWithDamagedWhenTheMarkerFileIsCorrupt",
             LifeMutants::remark),
         Mutant.opening(
             "files of others are swept away",
@@ -76,7 +76,8 @@ final class LifeMutants {
             maintenance,
             "withChecksumsDamageIsReportedAndNeverReturnedAsData",
             LifeMutants::forgetDamage),
-        Mutant.of("compaction drops a key", maintenance, "compactionKeepsEverything", Lossy::new),
+        Mutant.of(
+            "compaction drops a key", maintenance, "compactionPreservesAllLiveEntries", Lossy::new),
         Mutant.of(
             "a closed engine still reads",
             StorageEngineTck.Lifecycle.class,
@@ -95,7 +96,7 @@ final class LifeMutants {
         Mutant.of(
             "a checkpoint takes an existing directory",
             checkpoints,
-            "anExistingTargetIsRefused",
+            "checkpointToAnExistingPathIsRefused",
             Overwriting::new),
         Mutant.of("tables are mixed", tables, "tablesDoNotSeeEachOthersEntries", Mixed::new),
         Mutant.of(
@@ -103,7 +104,7 @@ final class LifeMutants {
         Mutant.of(
             "odd characters of names are replaced",
             tables,
-            "invalidNamesAreRefused",
+            "invalidTableNamesAreRefused",
             OddNames::new),
         Mutant.of(
             "the table of another engine is found by its name",

@@ -44,7 +44,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void isCaught(Mutant mutant) {
+  void kitDetectsEachDefectiveEngine(Mutant mutant) {
     boolean noticed = false;
     for (int attempt = 0; attempt < ATTEMPTS && !noticed; attempt++) {
       TestExecutionSummary summary = run(mutant.factory(), List.of(selector(mutant)));
@@ -58,7 +58,7 @@ class MutantsTest {
 
   /** What a mutant is wrapped in, without the defect: nothing may be wrong with it. */
   @Test
-  void whatIsNotBrokenIsNotCaught() {
+  void kitPassesAForwardingEngineWithoutDefects() {
     Mutant healthy = Mutant.of("none", MutantSubject.class, "", ForwardingEngine::new);
     List<DiscoverySelector> selectors =
         mutants().stream().map(MutantsTest::selector).distinct().toList();
@@ -66,7 +66,7 @@ class MutantsTest {
   }
 
   @Test
-  void aProcessThatKeepsWritesToItselfIsCaught() {
+  void crashKitDetectsAnEngineThatBuffersWritesInMemory() {
     // Where the crashes of one run all come right after a sync, nothing is missing.
     long noticed = 0;
     for (int run = 0; run < 4 && noticed == 0; run++) {

@@ -25,7 +25,7 @@ final class ReadMutants {
     Class<?> values = StorageEngineTck.Values.class;
     Class<?> cursors = StorageEngineTck.Cursors.class;
     Class<?> snapshots = StorageEngineTck.Snapshots.class;
-    String bounds = "theLowerBoundIsInclusiveAndTheUpperExclusive";
+    String bounds = "scanIncludesTheLowerBoundAndExcludesTheUpperBound";
     return List.of(
         Mutant.of(
             "keys are ordered as signed bytes",
@@ -55,12 +55,12 @@ final class ReadMutants {
         Mutant.of(
             "bounds are cut to the length of the longest key",
             cursors,
-            "boundsMayBeLongerThanAnyKey",
+            "scanBoundsMayBeLongerThanAnyKey",
             engine -> new Ranges(engine, range -> cut(range, engine.limits().keyBytes()))),
         Mutant.of(
             "an upside-down range is everything",
             cursors,
-            "emptyRangesAreEmpty",
+            "scanOfAnEmptyOrInvertedRangeReturnsNoEntries",
             engine ->
                 new Ranges(engine, range -> range.keys().isEmpty() ? ScanRange.all() : range)),
         Mutant.of(
@@ -89,7 +89,7 @@ final class ReadMutants {
         Mutant.of(
             "a cursor has a key before its first entry",
             cursors,
-            "keyAndValueThrowBeforeTheFirstEntry",
+            "cursorKeyAndValueThrowBeforeTheFirstEntry",
             EagerCursors::new),
         Mutant.of(
             "a closed cursor goes on", cursors, "aClosedCursorIsRefused", UnclosableCursors::new),

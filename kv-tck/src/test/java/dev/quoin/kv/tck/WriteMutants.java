@@ -24,9 +24,13 @@ final class WriteMutants {
     Class<?> batches = StorageEngineTck.Batches.class;
     Class<?> limits = StorageEngineTck.Limits.class;
     Class<?> durabilities = StorageEngineTck.Durabilities.class;
-    String survives = "bufferedAndSyncSurviveACleanClose";
+    String survives = "bufferedAndSyncedWritesSurviveACleanClose";
     return List.of(
-        Mutant.of("the head is lost", values, "headAndBodyAreConcatenated", LostHead::new),
+        Mutant.of(
+            "the head is lost",
+            values,
+            "putConcatenatesTheHeadAndBodyOfATwoPartValue",
+            LostHead::new),
         Mutant.of(
             "the offset of a view is ignored",
             values,
@@ -46,7 +50,7 @@ final class WriteMutants {
         Mutant.of(
             "an empty key is taken for a zero",
             values,
-            "anEmptyKeyIsRefusedEverywhere",
+            "putGetAndDeleteRefuseAnEmptyKey",
             EmptyKeys::new),
         Mutant.of(
             "a batch is applied write by write",
@@ -56,7 +60,7 @@ final class WriteMutants {
         Mutant.of(
             "the first write of a key in a batch wins",
             batches,
-            "theLastWriteOfAKeyWins",
+            "theLastWriteOfAKeyInABatchWins",
             engine -> new ChangedBatches(engine, Collections::reverse)),
         Mutant.of(
             "the last write of a batch is lost",
@@ -89,13 +93,17 @@ final class WriteMutants {
         Mutant.of(
             "every durable write has a sync of its own",
             durabilities,
-            "concurrentWritersShareASync",
+            "concurrentSyncedWritesAreGroupCommitted",
             LonelySyncs::new),
-        Mutant.of("a key that is too long is cut", limits, "aLongerKeyIsRefused", CutKeys::new),
+        Mutant.of(
+            "a key that is too long is cut",
+            limits,
+            "aKeyOverTheLengthLimitIsRefused",
+            CutKeys::new),
         Mutant.of(
             "a batch that is too large is applied until it is",
             limits,
-            "theLargestBatchWorksAndALargerOneIsRefusedEntirely",
+            "aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely",
             LateLimit::new));
   }
 

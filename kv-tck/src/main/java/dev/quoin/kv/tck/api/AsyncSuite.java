@@ -34,7 +34,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void everyOperationMatchesItsBlockingVariant() {
+  void asyncOperationsBehaveLikeTheirBlockingVariants() {
     AsyncKeyspace async = users.async();
     assertThat(async.name()).isEqualTo("users");
     assertThat(async.timeout()).isEqualTo(users.timeout());
@@ -56,7 +56,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void continuationsMayBlock() {
+  void futureCallbacksMayMakeBlockingCallsWithoutDeadlock() {
     users.put(utf8("a"), utf8("b"));
     users.put(utf8("b"), utf8("c"));
     AsyncKeyspace async = users.async();
@@ -90,7 +90,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void manyConcurrentCallsAllComplete() {
+  void manyConcurrentAsyncCallsAllComplete() {
     AsyncKeyspace async = users.async();
     List<CompletableFuture<Version>> writes = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
@@ -109,9 +109,9 @@ abstract class AsyncSuite extends KvSuite {
   @Test
   void cancellingAFutureLeavesTheStoreUsable() {
     AsyncKeyspace async = users.async();
-    CompletableFuture<Version> given = async.put(utf8("a"), utf8("1"));
-    given.cancel(false);
-    assertThat(given).isDone();
+    CompletableFuture<Version> cancelled = async.put(utf8("a"), utf8("1"));
+    cancelled.cancel(false);
+    assertThat(cancelled).isDone();
     Version version = async.put(utf8("b"), utf8("2")).join();
     assertThat(async.get(utf8("b")).join()).contains(new Entry(utf8("b"), utf8("2"), version));
   }

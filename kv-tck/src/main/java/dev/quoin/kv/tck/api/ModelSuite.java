@@ -32,7 +32,7 @@ abstract class ModelSuite extends KvSuite {
   }
 
   @Test
-  void agreesWithASortedMap() {
+  void randomKeyspaceOperationsMatchASortedMapModel() {
     long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("[tck] model test: repeat with -Dquoin.tck.seed=" + seed);
     random = new SplittableRandom(seed);
@@ -70,7 +70,7 @@ abstract class ModelSuite extends KvSuite {
     return part;
   }
 
-  private void wrote(Version version, Bytes key, Bytes value) {
+  private void recordWrite(Version version, Bytes key, Bytes value) {
     assertThat(version).isGreaterThanOrEqualTo(last);
     last = version;
     model.put(key, new Entry(key, value, version));
@@ -83,22 +83,22 @@ abstract class ModelSuite extends KvSuite {
       case 0 -> {
         Optional<Version> written = users.putIfAbsent(key, value);
         assertThat(written.isPresent()).isEqualTo(!model.containsKey(key));
-        written.ifPresent(version -> wrote(version, key, value));
+        written.ifPresent(version -> recordWrite(version, key, value));
       }
       case 1 -> {
-        Entry there = model.get(key);
-        Version expected = there != null ? there.version() : last;
+        Entry current = model.get(key);
+        Version expected = current != null ? current.version() : last;
         Optional<Version> written = users.compareAndSet(key, expected, value);
-        assertThat(written.isPresent()).isEqualTo(there != null);
-        written.ifPresent(version -> wrote(version, key, value));
+        assertThat(written.isPresent()).isEqualTo(current != null);
+        written.ifPresent(version -> recordWrite(version, key, value));
       }
       case 2 -> assertThat(users.delete(key)).isEqualTo(model.remove(key) != null);
       case 3 -> {
         if (random.nextInt(10) == 0) {
           KeyRange range = range();
-          NavigableMap<Bytes, Entry> doomed = within(range);
-          assertThat(users.deleteRange(range)).isEqualTo(doomed.size());
-          model.keySet().removeAll(doomed.keySet());
+          NavigableMap<Bytes, Entry> deleted = within(range);
+          assertThat(users.deleteRange(range)).isEqualTo(deleted.size());
+          model.keySet().removeAll(deleted.keySet());
         }
       }
       case 4 -> batch();
@@ -110,15 +110,15 @@ abstract class ModelSuite extends KvSuite {
       case 7 -> {
         Map<Bytes, Entry> expected = new TreeMap<>();
         List<Bytes> keys = List.of(key, key(), key());
-        for (Bytes asked : keys) {
-          if (model.containsKey(asked)) {
-            expected.put(asked, model.get(asked));
+        for (Bytes requested : keys) {
+          if (model.containsKey(requested)) {
+            expected.put(requested, model.get(requested));
           }
         }
         assertThat(users.getAll(keys)).isEqualTo(expected);
       }
       case 8 -> assertThat(users.get(key)).isEqualTo(Optional.ofNullable(model.get(key)));
-      default -> wrote(users.put(key, value), key, value);
+      default -> recordWrite(users.put(key, value), key, value);
     }
   }
 
@@ -135,7 +135,7 @@ abstract class ModelSuite extends KvSuite {
     Version version = users.batch(built);
     for (Batch.Write write : built.writes()) {
       if (write instanceof Batch.Put put) {
-        wrote(version, put.key(), put.value());
+        recordWrite(version, put.key(), put.value());
       } else {
         model.remove(write.key());
       }

@@ -50,7 +50,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void pagesAreBoundedByBytesAndHoldAtLeastOneEntry() {
+  void scanPagesAreBoundedByBytesAndHoldAtLeastOneEntry() {
     fill(100);
     Page page = users.scan(Scan.all().pageBytes(100));
     assertThat(page.entries()).hasSizeBetween(5, 20);
@@ -61,7 +61,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void aLimitAppliesAcrossPages() {
+  void aScanLimitAppliesAcrossPages() {
     fill(100);
     assertThat(keys(Scan.all().pageBytes(50).limit(33))).isEqualTo(keysFrom(0, 33));
     assertThat(keys(Scan.all().pageBytes(50).limit(3).reversed()))
@@ -70,7 +70,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void anEmptyRangeHoldsNothing() {
+  void scanCountAndDeleteRangeFindNothingInAnEmptyRange() {
     fill(10);
     KeyRange empty = KeyRange.of(key(5), key(5));
     KeyRange backwards = KeyRange.of(key(7), key(3));
@@ -83,7 +83,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void prefixesAndOpenRanges() {
+  void scansReturnTheKeysOfPrefixOpenEndedAndSingleKeyRanges() {
     fill(20);
     users.put(utf8("a"), utf8("1"));
     users.put(utf8("z"), utf8("1"));
@@ -101,14 +101,14 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void countsEntries() {
+  void countReturnsTheNumberOfEntriesInARange() {
     fill(50);
     assertThat(users.count(KeyRange.all())).isEqualTo(50);
     assertThat(users.count(KeyRange.of(key(10), key(20)))).isEqualTo(10);
   }
 
   @Test
-  void deletesRangesOfAnySize() {
+  void deleteRangeRemovesSmallAndLargeRangesAndReturnsTheCount() {
     fill(MANY);
     assertThat(users.deleteRange(KeyRange.of(key(10), key(20)))).isEqualTo(10);
     assertThat(users.deleteRange(KeyRange.of(key(10), key(20)))).isZero();

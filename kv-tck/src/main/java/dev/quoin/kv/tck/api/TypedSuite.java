@@ -66,7 +66,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void futuresCarryTypedResultsAndFailures() {
+  void asyncTypedKeyspaceReturnsDecodedResultsAndCodecFailures() {
     AsyncTypedKeyspace<String, Long> async = ages.async();
     Version first = async.put("Alice", 30L).join();
     TypedEntry<String, Long> alice = new TypedEntry<>("Alice", 30L, first);
@@ -112,7 +112,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void streamsReadPagesLazily() {
+  void scanStreamsFetchPagesLazily() {
     TypedKeyspace<Long, String> rows = users.typed(Codec.orderedInt64(), Codec.utf8());
     rows.batch(
         batch -> {
@@ -137,7 +137,7 @@ abstract class TypedSuite extends KvSuite {
 
   @Test
   @SuppressWarnings("NullAway") // Passes null on purpose.
-  void theMapRejectsANullFunctionEvenIfItWouldNotCallIt() {
+  void mapViewRejectsANullFunctionEvenWhenUnused() {
     ConcurrentMap<String, Long> map = ages.asMap();
     assertThatNullPointerException().isThrownBy(() -> map.replaceAll(null));
     assertThatNullPointerException().isThrownBy(() -> map.merge("a", 1L, null));
@@ -208,7 +208,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void theMapLosesNoUpdate() {
+  void concurrentMergeAndComputeOnTheMapViewLoseNoUpdate() {
     ConcurrentMap<String, Long> map = ages.asMap();
     List<CompletableFuture<Void>> counters = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

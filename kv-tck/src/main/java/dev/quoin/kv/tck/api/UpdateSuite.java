@@ -71,7 +71,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void aPutReplacesTheExpiryUnlessItIsKept() {
+  void putReplacesTheExpiryUnlessAskedToKeepIt() {
     Instant before = Instant.now();
     users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAfter(LONG));
     Instant expiry = users.expiry(A).orElseThrow();
@@ -102,7 +102,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void aCounterBeginsAtZeroAndIsDecimalText() {
+  void incrementStartsAtZeroAndStoresDecimalText() {
     assertThat(users.increment(A, 5)).isEqualTo(5);
     assertThat(users.increment(A, -7)).isEqualTo(-2);
     assertThat(value(A)).isEqualTo("-2");
@@ -128,7 +128,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void bytesAreAppended() {
+  void appendExtendsTheValueUpToTheSizeLimitAndKeepsTheExpiry() {
     assertThat(users.append(A, utf8("one"))).isEqualTo(3);
     users.expire(A, Expiry.after(LONG));
     assertThat(users.append(A, utf8(" two"))).isEqualTo(7);
@@ -148,7 +148,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void emptyKeysAreRefused() {
+  void incrementAppendAndExpiryOperationsRefuseAnEmptyKey() {
     refused(ErrorCode.INVALID_ARGUMENT, () -> users.increment(Bytes.EMPTY, 1));
     refused(ErrorCode.INVALID_ARGUMENT, () -> users.append(Bytes.EMPTY, A));
     refused(ErrorCode.INVALID_ARGUMENT, () -> users.expire(Bytes.EMPTY, Expiry.NEVER));

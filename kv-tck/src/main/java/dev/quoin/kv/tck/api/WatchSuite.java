@@ -68,7 +68,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void everyTypeOfWriteIsDelivered() {
+  void aWatchDeliversEveryTypeOfWrite() {
     try (Watch watch = users.watch(KeyRange.all())) {
       final Version put = users.put(A, utf8("1"));
       users.putIfAbsent(B, utf8("2"));
@@ -92,7 +92,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void onlyChangesInTheRangeAreDelivered() {
+  void aWatchDeliversOnlyChangesInItsRange() {
     try (Watch watch = users.watch(KeyRange.prefix(utf8("user:")))) {
       users.put(A, utf8("1"));
       users.put(utf8("user:1"), utf8("2"));
@@ -150,7 +150,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void previousValuesAreDeliveredOnRequest() {
+  void aWatchDeliversPreviousValuesOnRequest() {
     users.put(A, utf8("1"));
     try (Watch watch = users.watch(KeyRange.all(), WatchOptions.DEFAULT.withPrevious())) {
       users.put(A, utf8("2"));
@@ -165,7 +165,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void anExpiryIsDeliveredAsADeletion() {
+  void aWatchDeliversAnExpiryAsADeletion() {
     try (Watch watch = users.watch(KeyRange.all())) {
       users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(50)));
       assertThat(next(watch).isExpiry()).isFalse();
@@ -176,7 +176,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void concurrentWritesAreDeliveredOnceAndInOrder() throws Exception {
+  void aWatchDeliversConcurrentWritesOnceAndInOrder() throws Exception {
     int writers = 4;
     int writes = 500;
     ExecutorService threads = Executors.newFixedThreadPool(writers);
@@ -204,7 +204,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void closeUnblocksAWaitingReader() throws Exception {
+  void closingAWatchUnblocksAWaitingReader() throws Exception {
     Watch watch = users.watch(KeyRange.all());
     users.put(A, utf8("1"));
     List<String> received = new CopyOnWriteArrayList<>();
@@ -243,7 +243,7 @@ abstract class WatchSuite extends KvSuite {
 
           @Override
           public void onComplete() {
-            received.add("over");
+            received.add("completed");
           }
         });
     SecondSubscriber second = new SecondSubscriber();
@@ -258,7 +258,7 @@ abstract class WatchSuite extends KvSuite {
     Awaits.until("the third requested change", () -> received.size() == 3);
     watch.close();
     Awaits.until("onComplete", () -> received.size() == 4);
-    assertThat(received).containsExactly("a=1", "a=2", "a=3", "over");
+    assertThat(received).containsExactly("a=1", "a=2", "a=3", "completed");
   }
 
   /** A second subscriber, which the watch must reject through {@code onError}. */
@@ -272,8 +272,8 @@ abstract class WatchSuite extends KvSuite {
     public void onNext(Change change) {}
 
     @Override
-    public void onError(Throwable why) {
-      failure = why;
+    public void onError(Throwable cause) {
+      failure = cause;
     }
 
     @Override
@@ -281,7 +281,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void anInvalidTokenIsRefused() {
+  void resumingAWatchFromAnInvalidOrForeignTokenIsRefused() {
     kv.keyspace("others").put(A, utf8("1"));
     users.put(A, utf8("1"));
     String token = tokenOf("others");

@@ -48,7 +48,7 @@ abstract class HistorySuite extends ReplicationSuite {
     return keys;
   }
 
-  private Workload begin(List<Bytes> keys, SplittableRandom random) {
+  private Workload startWorkload(List<Bytes> keys, SplittableRandom random) {
     List<RandomClient> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(client("c" + i, connect(), keys, random.split()));
@@ -65,9 +65,10 @@ abstract class HistorySuite extends ReplicationSuite {
   }
 
   @Test
-  void historyIsConsistentWithoutFaults() throws Exception {
+  void concurrentClientHistoryIsConsistentWithoutFaults() throws Exception {
     List<Bytes> keys = keys();
-    try (Workload work = begin(keys, new SplittableRandom(Seeds.next("history without faults")))) {
+    try (Workload work =
+        startWorkload(keys, new SplittableRandom(Seeds.next("history without faults")))) {
       for (int i = 0; i < 10; i++) {
         work.awaitProgress();
       }
@@ -77,7 +78,7 @@ abstract class HistorySuite extends ReplicationSuite {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void historyIsConsistentUnderNodeFaults(Fault fault) throws Exception {
+  void concurrentClientHistoryIsConsistentUnderNodeFaults(Fault fault) throws Exception {
     List<String> victims = victims(fault);
     if (victims.isEmpty()) {
       return;
@@ -85,7 +86,7 @@ abstract class HistorySuite extends ReplicationSuite {
     SplittableRandom random = new SplittableRandom(Seeds.next("history with fault " + fault));
     List<Bytes> keys = keys();
     int rounds = Seeds.rounds(2);
-    try (Workload work = begin(keys, random)) {
+    try (Workload work = startWorkload(keys, random)) {
       work.awaitProgress();
       for (int round = 0; round < rounds; round++) {
         faults.inject(fault, victims.get(random.nextInt(victims.size())));
@@ -99,7 +100,7 @@ abstract class HistorySuite extends ReplicationSuite {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void unsupportedFaultsAreRefused(Fault fault) {
+  void injectingAnUndeclaredFaultFailsWithUnsupported(Fault fault) {
     if (!store.faults().contains(fault)) {
       Throwable refusal = catchThrowable(() -> faults.inject(fault, store.nodes().get(0)));
       assertThat(refusal).isInstanceOf(KvException.class);
@@ -119,14 +120,15 @@ abstract class HistorySuite extends ReplicationSuite {
 
   /** Waits until every replica has the latest data, which in-doubt writes may still change. */
   private void checkReplicas(List<Bytes> keys) throws Exception {
-    Keyspace truth = connect();
+    Keyspace cluster = connect();
     for (String node : store.nodes()) {
-      Keyspace own = connect(node);
+      Keyspace replica = connect(node);
       awaitDespiteFaults(
           "the replicas on " + node + " to converge",
           () ->
-              own.getAll(keys, ReadOptions.of(Consistency.EVENTUAL))
-                  .equals(truth.getAll(keys, ReadOptions.of(Consistency.LINEARIZABLE))));
+              replica
+                  .getAll(keys, ReadOptions.of(Consistency.EVENTUAL))
+                  .equals(cluster.getAll(keys, ReadOptions.of(Consistency.LINEARIZABLE))));
     }
   }
 

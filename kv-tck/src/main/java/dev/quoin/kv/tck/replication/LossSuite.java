@@ -81,7 +81,7 @@ abstract class LossSuite extends ReplicationSuite {
         keyspace.put(key, Bytes.utf8(name));
         acknowledged.put(key, Bytes.utf8(name));
       } catch (KvException e) {
-        expected(e);
+        assertAllowedError(e);
       }
     }
   }

@@ -30,23 +30,23 @@ abstract class OldLeaderSuite extends ReplicationSuite {
   /** The reads queue up at a paused node, so it sees them before it learns of a new leader. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PAUSE"})
-  void neverServesAStaleLinearizableRead(Fault fault) throws Exception {
+  void aPartitionedOrPausedNodeServesNoStaleLinearizableRead(Fault fault) throws Exception {
     Keyspace others = connect();
     for (String node : victims(fault)) {
-      Keyspace alone = connect(node).withTimeout(Duration.ofSeconds(1));
+      Keyspace isolated = connect(node).withTimeout(Duration.ofSeconds(1));
       List<Bytes> keys = new ArrayList<>();
       for (int i = 0; i < KEYS; i++) {
         Bytes key = key(node + "-" + i);
         keys.add(key);
         putWithRetries(others, key, OLD);
-        awaitDespiteFaults("a read at " + node, () -> alone.get(key).isPresent());
+        awaitDespiteFaults("a read at " + node, () -> isolated.get(key).isPresent());
       }
       faults.inject(fault, node);
       CountDownLatch begun = new CountDownLatch(KEYS);
       Workers readers = new Workers();
       for (Bytes key : keys) {
         putWithRetries(others, key, NEW);
-        readers.start(() -> readNew(alone, key, begun));
+        readers.start(() -> assertReadIsNotStale(isolated, key, begun));
       }
       readers.await(begun);
       if (fault == Fault.CUT) {
@@ -58,12 +58,12 @@ abstract class OldLeaderSuite extends ReplicationSuite {
   }
 
   /** Asserts that a read returns the new value or fails with an allowed error. */
-  private static void readNew(Keyspace keyspace, Bytes key, CountDownLatch begun) {
+  private static void assertReadIsNotStale(Keyspace keyspace, Bytes key, CountDownLatch begun) {
     begun.countDown();
     try {
       assertThat(keyspace.get(key).map(Entry::value)).as("a read of %s", key).contains(NEW);
     } catch (KvException e) {
-      expectedOfRead(e);
+      assertAllowedReadError(e);
     }
   }
 }

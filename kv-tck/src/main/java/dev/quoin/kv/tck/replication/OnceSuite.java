@@ -72,7 +72,7 @@ abstract class OnceSuite extends ReplicationSuite {
                     .isPresent();
                 writes.incrementAndGet();
               } catch (KvException e) {
-                expected(e);
+                assertAllowedError(e);
               }
             }
           });
@@ -84,10 +84,10 @@ abstract class OnceSuite extends ReplicationSuite {
   @Test
   void acknowledgedIncrementsAreAppliedExactlyOnce() throws Exception {
     Bytes key = key("counter");
-    putWithRetries(connect(), key, new Count(0, "nobody").toBytes());
+    putWithRetries(connect(), key, new Count(0, "initial").toBytes());
     Set<String> seen = ConcurrentHashMap.newKeySet();
     Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    Set<String> denied = ConcurrentHashMap.newKeySet();
+    Set<String> notApplied = ConcurrentHashMap.newKeySet();
     Workers clients = new Workers();
     for (int i = 0; i < CLIENTS; i++) {
       Keyspace keyspace = connect();
@@ -105,12 +105,12 @@ abstract class OnceSuite extends ReplicationSuite {
                   acknowledged.add(attempt);
                   writes.incrementAndGet();
                 } else {
-                  denied.add(attempt);
+                  notApplied.add(attempt);
                 }
               } catch (KvException e) {
-                expected(e);
+                assertAllowedError(e);
                 if (e.outcome() == Outcome.NOT_APPLIED) {
-                  denied.add(attempt);
+                  notApplied.add(attempt);
                 }
               }
             }
@@ -120,9 +120,11 @@ abstract class OnceSuite extends ReplicationSuite {
     Keyspace keyspace = connect();
     Count last = retry("a read of the counter", () -> Count.of(keyspace.get(key).orElseThrow()));
     seen.add(last.attempt);
-    seen.remove("nobody");
+    seen.remove("initial");
     assertThat(seen).as("increments that were applied").containsAll(acknowledged);
-    assertThat(denied).as("increments that were reported as not applied").noneMatch(seen::contains);
+    assertThat(notApplied)
+        .as("increments that were reported as not applied")
+        .noneMatch(seen::contains);
     assertThat(last.value).as("final value of the counter").isEqualTo(seen.size());
   }
 

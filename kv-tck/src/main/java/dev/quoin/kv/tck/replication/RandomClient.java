@@ -53,9 +53,9 @@ final class RandomClient {
       return choice < 9 ? read(choice, key, both) : write(choice, key, both);
     } catch (KvException e) {
       if (choice < 9) {
-        ReplicationSuite.expectedOfRead(e);
+        ReplicationSuite.assertAllowedReadError(e);
       } else {
-        ReplicationSuite.expected(e);
+        ReplicationSuite.assertAllowedError(e);
       }
       return null;
     }

@@ -34,7 +34,7 @@ abstract class ReplicationSuite {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** The error codes that faults may cause. Any other code is a bug. */
-  private static final Set<ErrorCode> EXPECTED =
+  private static final Set<ErrorCode> ALLOWED_ERRORS =
       EnumSet.of(
           ErrorCode.UNAVAILABLE,
           ErrorCode.DEADLINE_EXCEEDED,
@@ -118,22 +118,22 @@ abstract class ReplicationSuite {
           try {
             return condition.holds();
           } catch (KvException e) {
-            expected(e);
+            assertAllowedError(e);
             return false;
           }
         });
   }
 
   /** Asserts that this is an error that faults may cause. */
-  static void expected(KvException failure) {
-    if (!EXPECTED.contains(failure.code())) {
+  static void assertAllowedError(KvException failure) {
+    if (!ALLOWED_ERRORS.contains(failure.code())) {
       throw new AssertionError("unexpected error code " + failure.code() + ": " + failure, failure);
     }
   }
 
-  /** Like {@link #expected}, for a read, whose outcome must also be NOT_APPLIED. */
-  static void expectedOfRead(KvException failure) {
-    expected(failure);
+  /** Like {@link #assertAllowedError}, for a read, whose outcome must also be NOT_APPLIED. */
+  static void assertAllowedReadError(KvException failure) {
+    assertAllowedError(failure);
     assertThat(failure.outcome())
         .as("outcome of a read: %s", failure)
         .isEqualTo(Outcome.NOT_APPLIED);

@@ -39,7 +39,7 @@ abstract class RouteSuite extends ReplicationSuite {
   }
 
   @Test
-  void aBatchOverSeveralRoutesIsRefusedAsAWhole() {
+  void aBatchAcrossRoutingTagsFailsWithCrossShardAndWritesNothing() {
     Keyspace keyspace = connect();
     List<Bytes> keys = List.of(key("{a}1"), key("{a}2"), key("{b}1"));
     Throwable refusal = catchThrowable(() -> keyspace.batch(batch(keys, Bytes.EMPTY)));
@@ -71,7 +71,7 @@ abstract class RouteSuite extends ReplicationSuite {
       clients.start(
           () -> {
             while (!ended.get() && !clients.hasFailed()) {
-              LEVELS.forEach(level -> call(read, () -> readTogether(reader, keys, level)));
+              LEVELS.forEach(level -> call(read, () -> assertAtomicReads(reader, keys, level)));
             }
           });
     }
@@ -104,17 +104,17 @@ abstract class RouteSuite extends ReplicationSuite {
       call.run();
       count.incrementAndGet();
     } catch (KvException e) {
-      expected(e);
+      assertAllowedError(e);
     }
   }
 
-  private void readTogether(Keyspace keyspace, List<Bytes> keys, Consistency level) {
+  private void assertAtomicReads(Keyspace keyspace, List<Bytes> keys, Consistency level) {
     ReadOptions options = ReadOptions.of(level);
-    assertWhole(keyspace.getAll(keys, options).values(), level);
-    assertWhole(keyspace.scan(Scan.prefix(key("{t}")).with(options)).entries(), level);
+    assertAllOrNothing(keyspace.getAll(keys, options).values(), level);
+    assertAllOrNothing(keyspace.scan(Scan.prefix(key("{t}")).with(options)).entries(), level);
   }
 
-  private static void assertWhole(Collection<Entry> entries, Consistency level) {
+  private static void assertAllOrNothing(Collection<Entry> entries, Consistency level) {
     assertThat(entries)
         .as("entries of one batch, read at level %s", level)
         .satisfiesAnyOf(

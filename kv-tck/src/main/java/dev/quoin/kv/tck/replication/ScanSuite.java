@@ -47,9 +47,9 @@ abstract class ScanSuite extends ReplicationSuite {
     Collections.reverse(backwards);
     KeyRange all = KeyRange.prefix(key(""));
     Scan scan = Scan.range(all).pageBytes(500);
-    List<String> turns = new ArrayList<>(List.of("no node"));
-    turns.addAll(victims(Fault.KILL));
-    for (String down : turns) {
+    List<String> downNodes = new ArrayList<>(List.of("no node"));
+    downNodes.addAll(victims(Fault.KILL));
+    for (String down : downNodes) {
       if (!down.equals("no node")) {
         faults.inject(Fault.KILL, down);
       }

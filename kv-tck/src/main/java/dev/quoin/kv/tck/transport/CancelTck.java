@@ -23,15 +23,15 @@ abstract class CancelTck extends TransportSuite {
 
   @Test
   void aCancelledReadFailsOnceAndNotifiesTheServer() throws Exception {
-    cancelled(read(1), Outcome.NOT_APPLIED);
+    assertCancelFailsCall(read(1), Outcome.NOT_APPLIED);
   }
 
   @Test
-  void aCancelledWriteIsInDoubt() throws Exception {
-    cancelled(write(1), Outcome.IN_DOUBT);
+  void aCancelledWriteFailsWithOutcomeInDoubt() throws Exception {
+    assertCancelFailsCall(write(1), Outcome.IN_DOUBT);
   }
 
-  private void cancelled(Request request, Outcome outcome) throws Exception {
+  private void assertCancelFailsCall(Request request, Outcome outcome) throws Exception {
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), request, probe);
     TestNode.Arrival arrival = node.next();
@@ -60,7 +60,7 @@ abstract class CancelTck extends TransportSuite {
   }
 
   @Test
-  void cancellingOneLeavesTheOthersAlone() throws Exception {
+  void cancellingACallDoesNotAffectOtherCalls() throws Exception {
     List<CallProbe> probe = new ArrayList<>();
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -104,10 +104,10 @@ abstract class CancelTck extends TransportSuite {
   }
 
   @Test
-  void aListenerMayCancelItsOwnCall() throws Exception {
+  void aResponseCallbackMayCancelItsOwnCall() throws Exception {
     CallProbe probe = newProbe();
     CompletableFuture<Call> call = new CompletableFuture<>();
-    AnswerListener quitter =
+    AnswerListener cancelling =
         new AnswerListener() {
           @Override
           public void answered(Response response, boolean last) {
@@ -120,7 +120,7 @@ abstract class CancelTck extends TransportSuite {
             probe.failed(failure);
           }
         };
-    call.complete(connection.call(within(LONG), scan(), quitter));
+    call.complete(connection.call(within(LONG), scan(), cancelling));
     call.join().request(10);
     TestNode.Arrival arrival = node.next();
     arrival.responder().answer(new Response.Page(List.of(), true), false);

@@ -27,7 +27,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void clientAndServerHaveTheSameName() {
+  void clientAndServerReportTheSameTransportName() {
     assertThat(kit.server().name()).matches("[a-z0-9-]+");
     assertThat(client.name()).isEqualTo(kit.server().name());
   }
@@ -40,7 +40,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void connectionsAreCounted() throws Exception {
+  void aListenerCountsItsOpenConnections() throws Exception {
     Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
     List<Connection> more = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
@@ -175,21 +175,21 @@ abstract class ConnectTck extends TransportSuite {
   /** The transport may either reject an excess connection or accept and then close it. */
   @Test
   void theConnectionLimitIsEnforced() throws Exception {
-    Listener narrow = listen(options().maxConnections(2), node);
+    Listener limited = listen(options().maxConnections(2), node);
     node.echoes();
-    Connection first = connect(client, narrow.endpoint());
-    Connection second = connect(client, narrow.endpoint());
+    Connection first = connect(client, limited.endpoint());
+    Connection second = connect(client, limited.endpoint());
     assertUsable(first);
     assertUsable(second);
     for (int i = 0; i < 3; i++) {
-      assertUnusable(client.connect(narrow.endpoint(), LONG));
+      assertUnusable(client.connect(limited.endpoint(), LONG));
     }
-    assertThat(narrow.connections()).isEqualTo(2);
+    assertThat(limited.connections()).isEqualTo(2);
     assertUsable(first);
     assertUsable(second);
     first.close();
-    Awaits.until("the listener to count one connection", () -> narrow.connections() == 1);
-    assertUsable(connect(client, narrow.endpoint()));
+    Awaits.until("the listener to count one connection", () -> limited.connections() == 1);
+    assertUsable(connect(client, limited.endpoint()));
   }
 
   private void assertUnusable(CompletableFuture<Connection> connecting) throws Exception {
@@ -198,9 +198,9 @@ abstract class ConnectTck extends TransportSuite {
       assertThat(refusal(connecting).code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
       return;
     }
-    Connection taken = closing(connecting.get());
-    KvException failure = call(taken, within(LONG), write(1)).failure();
+    Connection accepted = closing(connecting.get());
+    KvException failure = call(accepted, within(LONG), write(1)).failure();
     assertThat(failure.code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
-    Awaits.until("the client to see the connection as closed", () -> !taken.isOpen());
+    Awaits.until("the client to see the connection as closed", () -> !accepted.isOpen());
   }
 }

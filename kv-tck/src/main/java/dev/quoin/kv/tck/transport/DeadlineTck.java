@@ -20,7 +20,7 @@ abstract class DeadlineTck extends TransportSuite {
   private static final Duration SHORT = Duration.ofMillis(400);
 
   /** How early a call may time out, to allow for coarse clocks and protocol time units. */
-  private static final long COARSE_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
 
   DeadlineTck(TransportTck kit) {
     super(kit);
@@ -35,22 +35,22 @@ abstract class DeadlineTck extends TransportSuite {
 
   @Test
   void aReadWithoutAResponseFailsAtItsDeadline() throws Exception {
-    failsAtItsDeadline(read(1), Outcome.NOT_APPLIED);
+    assertFailsAtDeadline(read(1), Outcome.NOT_APPLIED);
   }
 
   @Test
   void aWriteWithoutAResponseIsInDoubtAtItsDeadline() throws Exception {
-    failsAtItsDeadline(write(1), Outcome.IN_DOUBT);
+    assertFailsAtDeadline(write(1), Outcome.IN_DOUBT);
   }
 
-  private void failsAtItsDeadline(Request request, Outcome outcome) throws Exception {
+  private void assertFailsAtDeadline(Request request, Outcome outcome) throws Exception {
     long began = kit.clock().nanos();
     CallProbe probe = call(connection, within(SHORT), request);
     TestNode.Arrival arrival = node.next();
     assertFailed(probe.failure(), ErrorCode.DEADLINE_EXCEEDED, outcome);
     assertThat(kit.clock().nanos() - began)
         .as("nanoseconds until the failure")
-        .isGreaterThanOrEqualTo(SHORT.toNanos() - COARSE_NANOS)
+        .isGreaterThanOrEqualTo(SHORT.toNanos() - TOLERANCE_NANOS)
         .isLessThan(Duration.ofSeconds(10).toNanos());
     Awaits.until("the server to see the call as cancelled", arrival.responder()::isCancelled);
     assertThat(connection.callsUnderWay()).isZero();
@@ -98,13 +98,13 @@ abstract class DeadlineTck extends TransportSuite {
 
   @Test
   void eachOfManyCallsFailsAtItsOwnDeadline() throws Exception {
-    List<CallProbe> silent = new ArrayList<>();
-    List<CallProbe> patient = new ArrayList<>();
+    List<CallProbe> shortTimeout = new ArrayList<>();
+    List<CallProbe> longTimeout = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
-      silent.add(call(connection, within(Duration.ofMillis(100 + i)), read(i)));
-      patient.add(call(write(i)));
+      shortTimeout.add(call(connection, within(Duration.ofMillis(100 + i)), read(i)));
+      longTimeout.add(call(write(i)));
     }
-    for (CallProbe call : silent) {
+    for (CallProbe call : shortTimeout) {
       assertFailed(call.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
     Awaits.until("the timed-out calls to be released", () -> connection.callsUnderWay() == 300);
@@ -113,7 +113,7 @@ abstract class DeadlineTck extends TransportSuite {
       arrival.answer(TestNode.echoOf(arrival.request()));
     }
     for (int i = 0; i < 300; i++) {
-      assertThat(patient.get(i).answer()).isEqualTo(TestNode.echoOf(write(i)));
+      assertThat(longTimeout.get(i).answer()).isEqualTo(TestNode.echoOf(write(i)));
     }
   }
 
@@ -129,7 +129,7 @@ abstract class DeadlineTck extends TransportSuite {
   }
 
   @Test
-  void aStreamEndsAtItsDeadline() throws Exception {
+  void anUnfinishedStreamFailsAtItsDeadline() throws Exception {
     CallProbe probe = newProbe();
     connection.call(within(SHORT), scan(), probe).request(10);
     TestNode.Arrival arrival = node.next();

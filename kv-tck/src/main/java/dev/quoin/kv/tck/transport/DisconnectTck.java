@@ -65,9 +65,9 @@ abstract class DisconnectTck extends TransportSuite {
     listener.close();
     calls.assertFailedWith(ErrorCode.UNAVAILABLE);
     Awaits.until("closed() to complete", connection.closed()::isDone);
-    KvException why = connection.closed().get();
-    assertThat(why).as("result of closed() after the server stopped").isNotNull();
-    assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    KvException cause = connection.closed().get();
+    assertThat(cause).as("result of closed() after the server stopped").isNotNull();
+    assertThat(cause.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertRefusesCalls(connection, ErrorCode.UNAVAILABLE);
     calls.awaitCancelled();
     calls.answer();
@@ -152,13 +152,13 @@ abstract class DisconnectTck extends TransportSuite {
   }
 
   @Test
-  void stoppingOneServerDoesNotAffectOthers() throws Exception {
-    Listener dying = listen(options(), node);
-    Connection toDying = connect(client, dying.endpoint());
-    InFlight calls = inFlight(toDying);
+  void stoppingOneServerDoesNotAffectCallsToAnother() throws Exception {
+    Listener stopping = listen(options(), node);
+    Connection toStopping = connect(client, stopping.endpoint());
+    InFlight calls = inFlight(toStopping);
     CallProbe unaffected = call(write(9));
     TestNode.Arrival arrival = node.next();
-    dying.close();
+    stopping.close();
     calls.assertFailedWith(ErrorCode.UNAVAILABLE);
     arrival.answer(TestNode.echoOf(write(9)));
     assertThat(unaffected.answer()).isEqualTo(TestNode.echoOf(write(9)));

@@ -22,7 +22,7 @@ abstract class DrainTck extends TransportSuite {
     super(kit);
   }
 
-  private CompletableFuture<Boolean> draining(Duration timeout) {
+  private CompletableFuture<Boolean> startDrain(Duration timeout) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     Thread thread =
         new Thread(
@@ -39,7 +39,7 @@ abstract class DrainTck extends TransportSuite {
     return result;
   }
 
-  private static boolean end(CompletableFuture<Boolean> draining) throws Exception {
+  private static boolean awaitResult(CompletableFuture<Boolean> draining) throws Exception {
     Awaits.until("drain() to return", draining::isDone);
     return draining.get();
   }
@@ -47,7 +47,7 @@ abstract class DrainTck extends TransportSuite {
   @Test
   void anIdleServerDrainsImmediately() throws Exception {
     assertUsable(connection);
-    assertThat(end(draining(LONG))).as("result of drain()").isTrue();
+    assertThat(awaitResult(startDrain(LONG))).as("result of drain()").isTrue();
     assertThat(listener.connections()).isZero();
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     assertThat(refusal(client.connect(listener.endpoint(), LONG)).code())
@@ -56,12 +56,12 @@ abstract class DrainTck extends TransportSuite {
   }
 
   @Test
-  void inFlightCallsCompleteAndNewCallsAreRefused() throws Exception {
+  void drainCompletesInFlightCallsAndRefusesNewOnes() throws Exception {
     CallProbe read = call(read(1));
     CallProbe write = call(write(2));
     TestNode.Arrival first = node.next();
     TestNode.Arrival second = node.next();
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     Awaits.until("closed() to complete", connection.closed()::isDone);
     assertThat(connection.closed().get()).as("result of closed() during a drain").isNull();
@@ -76,18 +76,18 @@ abstract class DrainTck extends TransportSuite {
     assertThat(read.answer()).isEqualTo(TestNode.echoOf(read(1)));
     second.answer(TestNode.echoOf(write(2)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(2)));
-    assertThat(end(draining)).as("result of drain()").isTrue();
+    assertThat(awaitResult(draining)).as("result of drain()").isTrue();
     assertThat(node.kept()).as("new requests that reached the server").isZero();
     assertThat(listener.connections()).isZero();
   }
 
   @Test
-  void anInFlightStreamCompletes() throws Exception {
+  void drainLetsAnInFlightStreamComplete() throws Exception {
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     for (int page = 2; page <= 10; page++) {
       probe.awaitAnswers(page - 1);
@@ -96,7 +96,7 @@ abstract class DrainTck extends TransportSuite {
     }
     List<Response> pages = probe.all();
     assertThat(pages).hasSize(10);
-    assertThat(end(draining)).as("result of drain()").isTrue();
+    assertThat(awaitResult(draining)).as("result of drain()").isTrue();
   }
 
   @Test
@@ -105,7 +105,7 @@ abstract class DrainTck extends TransportSuite {
     CallProbe write = call(write(2));
     TestNode.Arrival readArrival = node.next();
     TestNode.Arrival writeArrival = node.next();
-    assertThat(end(draining(Duration.ofMillis(300)))).as("result of drain()").isFalse();
+    assertThat(awaitResult(startDrain(Duration.ofMillis(300)))).as("result of drain()").isFalse();
     assertFailed(read.failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     Awaits.until("the server to cancel the read", readArrival.responder()::isCancelled);
@@ -120,47 +120,47 @@ abstract class DrainTck extends TransportSuite {
     CallProbe cancelled = newProbe();
     Call call = connection.call(within(LONG), write(2), cancelled);
     node.next();
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     arrival.responder().fail(KvException.notApplied(ErrorCode.NO_SPACE, "full"));
     assertFailed(failing.failure(), ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
     call.cancel();
     assertFailed(cancelled.failure(), ErrorCode.CANCELLED, Outcome.IN_DOUBT);
-    assertThat(end(draining)).as("result of drain()").isTrue();
+    assertThat(awaitResult(draining)).as("result of drain()").isTrue();
   }
 
   @Test
   void closingADrainingConnectionEndsItsCalls() throws Exception {
     CallProbe write = call(write(1));
     node.next();
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     connection.close();
     assertFailed(write.failure(), ErrorCode.CLOSED, Outcome.IN_DOUBT);
-    assertThat(end(draining)).as("result of drain()").isTrue();
+    assertThat(awaitResult(draining)).as("result of drain()").isTrue();
   }
 
   @Test
   void closingADrainingServerEndsAllCalls() throws Exception {
     CallProbe write = call(write(1));
     node.next();
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     listener.close();
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    end(draining);
+    awaitResult(draining);
     assertThat(listener.connections()).isZero();
   }
 
   @Test
-  void allConnectionsAreDrained() throws Exception {
+  void drainAppliesToEveryConnectionOfTheListener() throws Exception {
     Connection second = connect(newClient(), listener.endpoint());
     CallProbe write = call(second, within(LONG), write(1));
     TestNode.Arrival arrival = node.next();
-    CompletableFuture<Boolean> draining = draining(LONG);
+    CompletableFuture<Boolean> draining = startDrain(LONG);
     Awaits.until("both connections to drain", () -> !connection.isOpen() && !second.isOpen());
     arrival.answer(TestNode.echoOf(write(1)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(1)));
-    assertThat(end(draining)).isTrue();
+    assertThat(awaitResult(draining)).isTrue();
   }
 }

@@ -18,7 +18,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void everyCodeAndOutcomeReachesTheClientWithItsMessage() throws Exception {
+  void everyErrorCodeAndOutcomeReachesTheClientWithItsMessage() throws Exception {
     for (Request request : List.of(read(1), write(1), new Request.Ping())) {
       for (ErrorCode code : ErrorCode.values()) {
         for (Outcome outcome : Outcome.values()) {
@@ -30,7 +30,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void anyMessageTextReachesTheClient() throws Exception {
+  void errorMessagesWithAnyCharactersReachTheClientUnchanged() throws Exception {
     for (String message :
         List.of("", " ", "ключ 🗝️ \u0001 %41 \"'", "two\nlines\r\n", "é".repeat(300))) {
       assertDelivered(write(1), new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, message));
@@ -39,23 +39,23 @@ abstract class FailureTck extends TransportSuite {
 
   private void assertDelivered(Request request, KvException sent) throws Exception {
     node.does((context, ignored, responder) -> responder.fail(sent));
-    KvException came = call(request).failure();
-    assertThat(came.code()).as("code of %s", sent).isEqualTo(sent.code());
-    assertThat(came.outcome()).as("outcome of %s", sent).isEqualTo(sent.outcome());
-    assertThat(came).hasMessage(sent.getMessage());
+    KvException received = call(request).failure();
+    assertThat(received.code()).as("code of %s", sent).isEqualTo(sent.code());
+    assertThat(received.outcome()).as("outcome of %s", sent).isEqualTo(sent.outcome());
+    assertThat(received).hasMessage(sent.getMessage());
   }
 
   /** A transport may truncate an excessively long message. */
   @Test
-  void aVeryLongMessageKeepsItsCodeOutcomeAndPrefix() throws Exception {
+  void anErrorWithAVeryLongMessageKeepsItsCodeOutcomeAndPrefix() throws Exception {
     String beginning = "key: 0x00ff ".repeat(10);
     KvException sent =
         new KvException(ErrorCode.NO_SPACE, Outcome.PARTIAL, beginning + "ß".repeat(100_000));
     node.does((context, request, responder) -> responder.fail(sent));
-    KvException came = call(write(1)).failure();
-    assertThat(came.code()).isEqualTo(ErrorCode.NO_SPACE);
-    assertThat(came.outcome()).isEqualTo(Outcome.PARTIAL);
-    assertThat(came.getMessage()).startsWith(beginning);
+    KvException received = call(write(1)).failure();
+    assertThat(received.code()).isEqualTo(ErrorCode.NO_SPACE);
+    assertThat(received.outcome()).isEqualTo(Outcome.PARTIAL);
+    assertThat(received.getMessage()).startsWith(beginning);
     assertUsable(connection);
   }
 
@@ -80,7 +80,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void anExceptionAfterTheResponseDoesNotFailTheCall() throws Exception {
+  void aHandlerThatThrowsAfterRespondingDoesNotFailTheCall() throws Exception {
     node.does(
         (context, request, responder) -> {
           TestNode.echo(context, request, responder);
@@ -118,7 +118,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void aFailedResponseIsDeliveredAsAFailure() throws Exception {
+  void anErrorResponseIsDeliveredToTheFailureCallback() throws Exception {
     node.does(
         (context, request, responder) ->
             responder.answer(
@@ -130,7 +130,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void aListenerThatThrowsAffectsOnlyItsOwnCall() throws Exception {
+  void aResponseCallbackThatThrowsAffectsOnlyItsOwnCall() throws Exception {
     AnswerListener broken =
         new AnswerListener() {
           @Override

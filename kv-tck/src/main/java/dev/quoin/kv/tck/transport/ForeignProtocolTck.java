@@ -107,13 +107,13 @@ abstract class ForeignProtocolTck extends TransportSuite {
 
   @Test
   void manyIdleSocketsDoNotLockOutClients() throws Exception {
-    List<RawSocket> crowd = new ArrayList<>();
+    List<RawSocket> idle = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
-      crowd.add(socket());
+      idle.add(socket());
     }
     assertUsable(connection);
     assertUsable(connect(client, listener.endpoint()));
-    for (RawSocket each : crowd) {
+    for (RawSocket each : idle) {
       each.close();
     }
     Awaits.until("the listener to count two connections", () -> listener.connections() == 2);

@@ -88,24 +88,24 @@ abstract class FrameTck extends TransportSuite {
   @Test
   void anOversizedRequestIsRefusedAndTheServerStaysUsable() throws Exception {
     Connection other = connect(newClient(), listener.endpoint());
-    refuses(connection, kit.largestFrameBytes() + 1);
+    assertTooLarge(connection, kit.largestFrameBytes() + 1);
     assertUsable(other);
   }
 
   @Test
   void eachListenerEnforcesItsOwnFrameLimit() throws Exception {
     var small = listen(super.options().maxFrameBytes(SMALL_FRAME), node);
-    Connection narrow = connect(client, small.endpoint());
-    CallProbe fits = call(narrow, within(LONG), put(noise(SMALL_FRAME - OVERHEAD_BYTES)));
+    Connection toSmall = connect(client, small.endpoint());
+    CallProbe fits = call(toSmall, within(LONG), put(noise(SMALL_FRAME - OVERHEAD_BYTES)));
     node.next().answer(new Response.Written(new Version(1, 1)));
     fits.answer();
-    refuses(narrow, SMALL_FRAME + 1);
-    refuses(connect(client, small.endpoint()), kit.largestFrameBytes() - OVERHEAD_BYTES);
+    assertTooLarge(toSmall, SMALL_FRAME + 1);
+    assertTooLarge(connect(client, small.endpoint()), kit.largestFrameBytes() - OVERHEAD_BYTES);
     assertUsable(connect(client, small.endpoint()));
   }
 
   /** Asserts that a put fails without reaching the handler. The connection may close as well. */
-  private void refuses(Connection on, int size) throws Exception {
+  private void assertTooLarge(Connection on, int size) throws Exception {
     KvException refusal = call(on, within(LONG), put(noise(size))).failure();
     assertFailed(refusal, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
     assertThat(node.kept()).as("requests that reached the server").isZero();

@@ -27,7 +27,7 @@ abstract class LeakTck extends TransportSuite {
     return new HashSet<>(Thread.getAllStackTraces().keySet());
   }
 
-  private static void assertFewSince(Set<Thread> before) throws Exception {
+  private static void assertNoThreadLeakSince(Set<Thread> before) throws Exception {
     Awaits.until("transport threads to exit", () -> since(before).size() <= UNRELATED_THREADS);
   }
 
@@ -38,7 +38,7 @@ abstract class LeakTck extends TransportSuite {
   }
 
   @Test
-  void clientsThatAreClosedLeaveNoThread() throws Exception {
+  void closedClientsLeakNoThreads() throws Exception {
     assertUsable(connection);
     Set<Thread> before = threads();
     for (int i = 0; i < 10; i++) {
@@ -48,19 +48,19 @@ abstract class LeakTck extends TransportSuite {
       }
       closing.close();
     }
-    assertFewSince(before);
+    assertNoThreadLeakSince(before);
     Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
   }
 
   @Test
-  void listenersThatAreClosedLeaveNoThread() throws Exception {
+  void closedListenersLeakNoThreads() throws Exception {
     node.echoes();
     listenAndClose();
     Set<Thread> before = threads();
     for (int i = 0; i < 10; i++) {
       listenAndClose();
     }
-    assertFewSince(before);
+    assertNoThreadLeakSince(before);
   }
 
   private void listenAndClose() throws Exception {
@@ -70,19 +70,19 @@ abstract class LeakTck extends TransportSuite {
   }
 
   @Test
-  void peersThatAreClosedLeaveNoThread() throws Exception {
+  void closedPeerTransportsLeakNoThreads() throws Exception {
     Set<Thread> before = threads();
     for (int i = 0; i < 5; i++) {
       Optional<PeerTransport> peers = kit.newPeer();
       if (peers.isPresent()) {
         PeerTransport closing = closing(peers.get());
-        Listener there = closing.listen(options(), (from, group, payload) -> {});
-        closing.link(there.endpoint(), "", "n1").send(1, key(1));
+        Listener peerListener = closing.listen(options(), (from, group, payload) -> {});
+        closing.link(peerListener.endpoint(), "", "n1").send(1, key(1));
         closing.close();
         closing.close();
       }
     }
-    assertFewSince(before);
+    assertNoThreadLeakSince(before);
   }
 
   @Test

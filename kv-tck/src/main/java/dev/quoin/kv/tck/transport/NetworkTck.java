@@ -54,11 +54,11 @@ abstract class NetworkTck extends TransportSuite {
     node.keeps();
   }
 
-  private CallProbe through(Request request) {
+  private CallProbe callThroughProxy(Request request) {
     return call(proxied, within(LONG), request);
   }
 
-  private void assertGone() throws Exception {
+  private void assertDisconnected() throws Exception {
     Awaits.until("the client to see the connection as closed", () -> !proxied.isOpen());
     Awaits.until("the server to drop the connection", () -> listener.connections() == 1);
     assertUsable(connection);
@@ -82,8 +82,8 @@ abstract class NetworkTck extends TransportSuite {
 
   @Test
   void aConnectionThatIsCutFailsItsCalls() throws Exception {
-    CallProbe read = through(read(1));
-    CallProbe write = through(write(2));
+    CallProbe read = callThroughProxy(read(1));
+    CallProbe write = callThroughProxy(write(2));
     TestNode.Arrival readArrival = node.next();
     TestNode.Arrival writeArrival = node.next();
     proxy.cut();
@@ -91,7 +91,7 @@ abstract class NetworkTck extends TransportSuite {
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     Awaits.until("the server to cancel the read", readArrival.responder()::isCancelled);
     Awaits.until("the server to cancel the write", writeArrival.responder()::isCancelled);
-    assertGone();
+    assertDisconnected();
   }
 
   @Test
@@ -99,9 +99,9 @@ abstract class NetworkTck extends TransportSuite {
     way.towardsNode().cutAfter(100_000);
     Request.Put large =
         new Request.Put("default", key(1), UnsafeBytes.wrap(new byte[1 << 20]), PutOptions.ALWAYS);
-    KvException failure = through(large).failure();
+    KvException failure = callThroughProxy(large).failure();
     assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertGone();
+    assertDisconnected();
     assertThat(node.kept()).as("requests that reached the server").isZero();
   }
 
@@ -110,16 +110,16 @@ abstract class NetworkTck extends TransportSuite {
     way.towardsCaller().hold();
     CallProbe write = call(proxied, within(SHORT), write(1));
     CallProbe read = call(proxied, within(SHORT), read(2));
-    CallProbe patient = through(write(3));
+    CallProbe longTimeout = callThroughProxy(write(3));
     for (int i = 0; i < 3; i++) {
       TestNode.Arrival arrival = node.next();
       arrival.answer(TestNode.echoOf(arrival.request()));
     }
     assertFailed(write.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
     assertFailed(read.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    assertThat(patient.hasEnded()).isFalse();
+    assertThat(longTimeout.hasEnded()).isFalse();
     way.towardsCaller().resume();
-    assertThat(patient.answer()).isEqualTo(TestNode.echoOf(write(3)));
+    assertThat(longTimeout.answer()).isEqualTo(TestNode.echoOf(write(3)));
     assertUsable(proxied);
   }
 
@@ -168,13 +168,13 @@ abstract class NetworkTck extends TransportSuite {
     way.towardsCaller().resume();
     KvException failure = probe.failure();
     assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertGone();
+    assertDisconnected();
   }
 
   /** The in-flight call may succeed or fail, but it must complete and the connection must close. */
   @Test
   void aHalfClosedConnectionIsClosed() throws Exception {
-    CallProbe read = through(read(1));
+    CallProbe read = callThroughProxy(read(1));
     TestNode.Arrival arrival = node.next();
     proxy.halfClose();
     arrival.answer(TestNode.echoOf(read(1)));
@@ -183,6 +183,6 @@ abstract class NetworkTck extends TransportSuite {
     if (failure != null) {
       assertFailed(failure, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     }
-    assertGone();
+    assertDisconnected();
   }
 }

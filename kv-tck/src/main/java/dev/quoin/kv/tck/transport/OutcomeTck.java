@@ -19,14 +19,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that reported outcomes are true while calls and connections end in various ways. Every call
- * must complete, and a write reported as NOT_APPLIED must never reach the handler.
+ * Tests that reported outcomes are accurate while calls and connections end in various ways. Every
+ * call must complete, and a write reported as NOT_APPLIED must never reach the handler.
  */
 abstract class OutcomeTck extends TransportSuite {
   private static final int THREADS = 3;
 
   private final Set<Long> handled = ConcurrentHashMap.newKeySet();
-  private final Map<Long, CallProbe> made = new ConcurrentHashMap<>();
+  private final Map<Long, CallProbe> calls = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean stopped;
 
@@ -54,7 +54,7 @@ abstract class OutcomeTck extends TransportSuite {
             for (int n = 0; !stopped && n < 200_000; n++) {
               long number = numbers.incrementAndGet();
               CallProbe probe = newProbe();
-              made.put(number, probe);
+              calls.put(number, probe);
               Call call = on.call(within(time), write(number), probe);
               if (cancelSome && n % 3 == 0) {
                 call.cancel();
@@ -76,9 +76,9 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   /** Checks every outcome against what the handler saw, and returns the number of successes. */
-  private int assertOutcomesAreTrue(Set<ErrorCode> codes) throws Exception {
+  private int assertOutcomesAreAccurate(Set<ErrorCode> codes) throws Exception {
     int answered = 0;
-    for (Map.Entry<Long, CallProbe> entry : made.entrySet()) {
+    for (Map.Entry<Long, CallProbe> entry : calls.entrySet()) {
       CallProbe probe = entry.getValue();
       probe.awaitEnd();
       KvException failure = probe.failureIfAny();
@@ -92,7 +92,7 @@ abstract class OutcomeTck extends TransportSuite {
     if (connection.isOpen()) {
       roundTrips(connection);
     }
-    for (Map.Entry<Long, CallProbe> entry : made.entrySet()) {
+    for (Map.Entry<Long, CallProbe> entry : calls.entrySet()) {
       KvException failure = entry.getValue().failureIfAny();
       if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
         assertThat(handled.contains(entry.getKey()))
@@ -104,48 +104,48 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void outcomesAreTrueWhenTheServerStops() throws Exception {
+  void reportedWriteOutcomesAreAccurateWhenTheServerStops() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     listener.close();
     writers.join();
-    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.UNAVAILABLE))).isPositive();
+    assertThat(assertOutcomesAreAccurate(Set.of(ErrorCode.UNAVAILABLE))).isPositive();
   }
 
   @Test
-  void outcomesAreTrueWhenTheClientClosesTheConnection() throws Exception {
+  void reportedWriteOutcomesAreAccurateWhenTheClientDisconnects() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     connection.close();
     writers.join();
-    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.CLOSED))).isPositive();
+    assertThat(assertOutcomesAreAccurate(Set.of(ErrorCode.CLOSED))).isPositive();
   }
 
   @Test
-  void outcomesAreTrueWhenTheServerDrains() throws Exception {
+  void reportedWriteOutcomesAreAccurateWhenTheServerDrains() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     assertThat(listener.drain(LONG)).as("result of drain()").isTrue();
     writers.join();
-    int answered = assertOutcomesAreTrue(Set.of(ErrorCode.UNAVAILABLE));
+    int answered = assertOutcomesAreAccurate(Set.of(ErrorCode.UNAVAILABLE));
     assertThat(answered).as("successful writes among those handled").isEqualTo(handled.size());
   }
 
   @Test
-  void outcomesAreTrueWhenCallsAreCancelled() throws Exception {
+  void reportedWriteOutcomesAreAccurateWhenCallsAreCancelled() throws Exception {
     Workers writers = writers(connection, LONG, true);
     awaitHandled(1_000);
     stopped = true;
     writers.join();
-    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.CANCELLED))).isPositive();
+    assertThat(assertOutcomesAreAccurate(Set.of(ErrorCode.CANCELLED))).isPositive();
   }
 
   @Test
-  void outcomesAreTrueWhenCallsTimeOut() throws Exception {
+  void reportedWriteOutcomesAreAccurateWhenCallsTimeOut() throws Exception {
     Workers writers = writers(connection, Duration.ofMillis(2), false);
-    Awaits.until("2000 writes to be sent", () -> made.size() >= 2_000);
+    Awaits.until("2000 writes to be sent", () -> calls.size() >= 2_000);
     stopped = true;
     writers.join();
-    assertOutcomesAreTrue(Set.of(ErrorCode.DEADLINE_EXCEEDED));
+    assertOutcomesAreAccurate(Set.of(ErrorCode.DEADLINE_EXCEEDED));
   }
 }

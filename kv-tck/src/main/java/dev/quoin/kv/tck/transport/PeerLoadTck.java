@@ -50,28 +50,28 @@ abstract class PeerLoadTck extends PeerSuite {
     closing(stuck::countDown);
     Listener slow =
         listenForPeers(
-            there,
+            remote,
             peerOptions(),
             (from, group, payload) -> {
               if (group == 13) {
                 blocked.countDown();
                 await(stuck);
               }
-              keep(from, group, payload);
+              enqueue(from, group, payload);
             });
     PeerLink link = link(slow.endpoint());
     greet(link);
     sendWithRetries(link, 13, key(13));
     blocked.await();
-    int taken = sendUntilDropped(link);
+    int accepted = sendUntilDropped(link);
     stuck.countDown();
     assertThat(next().group()).isEqualTo(13);
     sendWithRetries(link, 10, key(10));
-    int came = 0;
+    int received = 0;
     for (Message message = next(); message.group() != 10; message = next()) {
-      came++;
+      received++;
     }
-    assertThat(came).as("messages received of those that send() accepted").isEqualTo(taken);
+    assertThat(received).as("messages received of those that send() accepted").isEqualTo(accepted);
   }
 
   @Test
@@ -92,16 +92,16 @@ abstract class PeerLoadTck extends PeerSuite {
             sendWithRetries(bulk, 9, BULK);
           }
         });
-    int heavy = 0;
+    int bulkReceived = 0;
     for (int beat = 0; beat < 100; beat++) {
       assertThat(heartbeats.send(1, key(beat))).as("send() accepted the heartbeat").isTrue();
       Message message = next();
       for (; message.group() == 9; message = next()) {
-        heavy++;
+        bulkReceived++;
       }
       assertThat(message).isEqualTo(new Message(SELF, 1, key(beat)));
     }
-    for (; heavy < 500; heavy++) {
+    for (; bulkReceived < 500; bulkReceived++) {
       assertThat(next().group()).isEqualTo(9);
     }
     workers.join();
@@ -136,7 +136,7 @@ abstract class PeerLoadTck extends PeerSuite {
   }
 
   @Test
-  void manyThreadsMayShareALink() throws Exception {
+  void threadsSharingAPeerLinkEachKeepTheirMessageOrder() throws Exception {
     PeerLink link = connected();
     Workers workers = new Workers();
     for (int thread = 0; thread < 4; thread++) {

@@ -29,8 +29,8 @@ abstract class PeerSuite extends TransportSuite {
 
   final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
 
-  PeerTransport here;
-  PeerTransport there;
+  PeerTransport local;
+  PeerTransport remote;
   Listener peerListener;
 
   PeerSuite(TransportTck kit) {
@@ -39,9 +39,9 @@ abstract class PeerSuite extends TransportSuite {
 
   @BeforeEach
   void openPeers() {
-    here = newPeer();
-    there = newPeer();
-    peerListener = listenForPeers(there, peerOptions(), this::keep);
+    local = newPeer();
+    remote = newPeer();
+    peerListener = listenForPeers(remote, peerOptions(), this::enqueue);
   }
 
   private PeerTransport newPeer() {
@@ -51,7 +51,7 @@ abstract class PeerSuite extends TransportSuite {
   }
 
   /** Queues a received message for the test. */
-  void keep(String node, long group, Bytes payload) {
+  void enqueue(String node, long group, Bytes payload) {
     messages.add(new Message(node, group, payload));
   }
 
@@ -64,7 +64,7 @@ abstract class PeerSuite extends TransportSuite {
   }
 
   final PeerLink link(Endpoint to) {
-    return closing(here.link(to, CLUSTER, SELF));
+    return closing(local.link(to, CLUSTER, SELF));
   }
 
   /** Returns a link that has delivered a message and has none in flight. */

@@ -26,7 +26,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void aMessageCarriesItsSenderAndGroup() throws Exception {
+  void aPeerMessageCarriesItsSenderAndGroup() throws Exception {
     PeerLink link = connected();
     for (long group : new long[] {0, 1, -1, 300, Long.MAX_VALUE, Long.MIN_VALUE}) {
       Bytes payload = Bytes.utf8("to " + group);
@@ -36,7 +36,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void payloadsOfAllSizesArriveIntact() throws Exception {
+  void peerPayloadsOfAllSizesArriveIntact() throws Exception {
     PeerLink link = connected();
     for (int size : new int[] {0, 1, 100, 16_383, 16_384, 65_535, 65_536, 1 << 20, 8 << 20}) {
       byte[] noise = new byte[size + 9];
@@ -49,7 +49,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void messagesArriveOnceAndInOrder() throws Exception {
+  void peerMessagesArriveOnceAndInOrder() throws Exception {
     PeerLink link = connected();
     int count = 10_000;
     for (int i = 0; i < count; i++) {
@@ -65,8 +65,8 @@ abstract class PeerTck extends PeerSuite {
   void linksBetweenTheSameNodesAreIndependent() throws Exception {
     PeerLink heartbeats = connected();
     PeerLink bulk = connected();
-    var localListener = listenForPeers(here, peerOptions(), this::keep);
-    PeerLink back = closing(there.link(localListener.endpoint(), CLUSTER, "node-2"));
+    var localListener = listenForPeers(local, peerOptions(), this::enqueue);
+    PeerLink back = closing(remote.link(localListener.endpoint(), CLUSTER, "node-2"));
     greet(back);
     for (int i = 0; i < 200; i++) {
       sendWithRetries(heartbeats, 1, key(i));
@@ -84,17 +84,17 @@ abstract class PeerTck extends PeerSuite {
 
   @Test
   void messagesFromAnotherClusterAreDropped() throws Exception {
-    PeerLink socket = closing(here.link(peerListener.endpoint(), "cluster-2", "stranger"));
-    PeerLink nameless = closing(here.link(peerListener.endpoint(), "", "nameless"));
+    PeerLink foreign = closing(local.link(peerListener.endpoint(), "cluster-2", "foreign"));
+    PeerLink noClusterId = closing(local.link(peerListener.endpoint(), "", "no-cluster-id"));
     for (int i = 0; i < 20; i++) {
-      socket.send(1, key(i));
-      nameless.send(1, key(i));
+      foreign.send(1, key(i));
+      noClusterId.send(1, key(i));
       Thread.sleep(10);
     }
     PeerLink ours = connected();
     for (int i = 0; i < 20; i++) {
-      socket.send(1, key(i));
-      nameless.send(1, key(i));
+      foreign.send(1, key(i));
+      noClusterId.send(1, key(i));
       sendWithRetries(ours, 2, key(i));
       assertThat(next()).isEqualTo(new Message(SELF, 2, key(i)));
     }
@@ -103,9 +103,9 @@ abstract class PeerTck extends PeerSuite {
 
   @Test
   void aListenerWithoutAClusterIdAcceptsAllNodes() throws Exception {
-    var open = listenForPeers(there, ListenOptions.at(kit.anyPort()), this::keep);
-    greet(closing(here.link(open.endpoint(), "any", "a")));
-    greet(closing(here.link(open.endpoint(), "", "b")));
+    var open = listenForPeers(remote, ListenOptions.at(kit.anyPort()), this::enqueue);
+    greet(closing(local.link(open.endpoint(), "any", "a")));
+    greet(closing(local.link(open.endpoint(), "", "b")));
   }
 
   @Test
@@ -120,7 +120,7 @@ abstract class PeerTck extends PeerSuite {
       }
       messages.clear();
       peerListener =
-          listenForPeers(there, ListenOptions.at(endpoint).clusterId(CLUSTER), this::keep);
+          listenForPeers(remote, ListenOptions.at(endpoint).clusterId(CLUSTER), this::enqueue);
       Bytes back = Bytes.utf8("back " + i);
       Awaits.until(
           "a message to reach the restarted listener",
@@ -144,7 +144,8 @@ abstract class PeerTck extends PeerSuite {
     for (int i = 0; i < 100; i++) {
       link.send(1, key(i));
     }
-    peerListener = listenForPeers(there, ListenOptions.at(endpoint).clusterId(CLUSTER), this::keep);
+    peerListener =
+        listenForPeers(remote, ListenOptions.at(endpoint).clusterId(CLUSTER), this::enqueue);
     Awaits.until(
         "a message to reach the new listener",
         () -> {
@@ -158,13 +159,13 @@ abstract class PeerTck extends PeerSuite {
   void aHandlerThatThrowsStillReceivesLaterMessages() throws Exception {
     var broken =
         listenForPeers(
-            there,
+            remote,
             peerOptions(),
             (from, group, payload) -> {
               if (group == 13) {
                 throw new IllegalStateException("thrown by the test");
               }
-              keep(from, group, payload);
+              enqueue(from, group, payload);
             });
     PeerLink link = link(broken.endpoint());
     greet(link);
@@ -179,7 +180,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void aClosedLinkDropsEverything() throws Exception {
+  void aClosedPeerLinkDisconnectsAndRejectsMessages() throws Exception {
     PeerLink link = connected();
     PeerLink other = connected();
     Awaits.until("the listener to count two connections", () -> peerListener.connections() == 2);
@@ -197,14 +198,14 @@ abstract class PeerTck extends PeerSuite {
       KvException refusal =
           catchThrowableOfType(
               KvException.class,
-              () -> listenForPeers(there, ListenOptions.at(taken), this::keep).endpoint());
+              () -> listenForPeers(remote, ListenOptions.at(taken), this::enqueue).endpoint());
       assertThat(refusal).as("exception from listening at %s", taken).isNotNull();
       assertThat(refusal.code()).isEqualTo(ErrorCode.IN_USE);
     }
   }
 
   @Test
-  void drainingReturns() throws Exception {
+  void drainingAPeerListenerSucceedsAndDisconnectsItsLinks() throws Exception {
     PeerLink link = connected();
     assertThat(peerListener.drain(LONG)).isTrue();
     assertThat(peerListener.connections()).isZero();

@@ -62,8 +62,8 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void theContextArrivesIntact() throws Exception {
-    RandomRecords records = new RandomRecords(Seeds.next("theContextArrivesIntact"));
+  void theRequestContextArrivesIntact() throws Exception {
+    RandomRecords records = new RandomRecords(Seeds.next("theRequestContextArrivesIntact"));
     for (int round = 0; round < Seeds.rounds(200); round++) {
       long deadline = kit.clock().nanos() + LONG.toNanos();
       check(records.context(deadline), round % 2 == 0 ? write(round) : read(round));
@@ -71,7 +71,7 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void eachContextFieldArrivesWhenSetAlone() throws Exception {
+  void eachRequestContextFieldArrivesWhenSetAlone() throws Exception {
     long deadline = kit.clock().nanos() + LONG.toNanos();
     RequestContext none = RequestContext.until(deadline);
     String trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -107,7 +107,7 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void theRemainingTimeNeverGrowsInTransit() throws Exception {
+  void theTimeUntilARequestsDeadlineNeverGrowsInTransit() throws Exception {
     for (Duration time : List.of(Duration.ofSeconds(20), LONG, Duration.ofDays(365))) {
       CallProbe probe = call(connection, within(time), read(1));
       TestNode.Arrival arrival = node.next();

@@ -36,7 +36,7 @@ abstract class StreamTck extends TransportSuite {
   }
 
   /** Makes the server respond to scans with this many pages, and echo other requests. */
-  private void serves(int pages, Bytes value) {
+  private void servePages(int pages, Bytes value) {
     node.does(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.SCAN) {
@@ -50,7 +50,7 @@ abstract class StreamTck extends TransportSuite {
   }
 
   /** Makes the server queue scans for the test, and echo other requests. */
-  private void keepsScans() {
+  private void queueScans() {
     node.does(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.SCAN) {
@@ -77,7 +77,7 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void pagesRequestedOneByOneArriveInOrder() throws Exception {
-    serves(200, Bytes.utf8("v"));
+    servePages(200, Bytes.utf8("v"));
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     for (int page = 1; page < 200; page++) {
@@ -90,7 +90,7 @@ abstract class StreamTck extends TransportSuite {
   @Test
   void allPagesArriveWithUnboundedDemand() throws Exception {
     for (int pages : new int[] {1, 2, 3, 100}) {
-      serves(pages, Bytes.utf8("v"));
+      servePages(pages, Bytes.utf8("v"));
       CallProbe probe = newProbe();
       Call call = connection.call(within(LONG), scan(), probe);
       call.request(Integer.MAX_VALUE);
@@ -100,8 +100,8 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void deliveryRespectsDemandEvenIfTheServerIgnoresIt() throws Exception {
-    keepsScans();
+  void streamDeliveryRespectsDemandEvenIfTheServerIgnoresIt() throws Exception {
+    queueScans();
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
@@ -122,7 +122,7 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void aSlowReaderAppliesBackpressure() throws Exception {
-    serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
+    servePages(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     PageSource source = source();
@@ -143,7 +143,7 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void manyStreamsOnOneConnectionEachKeepTheirOrder() throws Exception {
-    serves(50, Bytes.utf8("v"));
+    servePages(50, Bytes.utf8("v"));
     List<CallProbe> probe = new ArrayList<>();
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -162,8 +162,8 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void theServerMayPauseBetweenResponses() throws Exception {
-    keepsScans();
+  void theServerMayPauseBetweenStreamResponses() throws Exception {
+    queueScans();
     CallProbe probe = newProbe();
     connection.call(within(LONG), scan(), probe).request(20);
     Responder responder = node.next().responder();
@@ -176,8 +176,8 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void aStreamThatIsCancelledStops() throws Exception {
-    serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
+  void aCancelledStreamDeliversNoMorePages() throws Exception {
+    servePages(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     call.request(2);
@@ -192,7 +192,7 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void theServerSeesWhenAStreamIsCancelled() throws Exception {
-    keepsScans();
+    queueScans();
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
@@ -207,14 +207,14 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void onReadyRunsWhenABlockedStreamIsCancelled() throws Exception {
-    keepsScans();
+    queueScans();
     Call call = connection.call(within(LONG), scan(), newProbe());
     assertWokenBy(call::cancel);
   }
 
   @Test
   void onReadyRunsWhenABlockedStreamLosesItsConnection() throws Exception {
-    keepsScans();
+    queueScans();
     Connection other = connect(client, listener.endpoint());
     other.call(within(LONG), scan(), newProbe());
     assertWokenBy(other::close);
@@ -236,8 +236,8 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void aStreamMayFailInTheMiddle() throws Exception {
-    keepsScans();
+  void aStreamDeliversEarlierPagesBeforeAMidStreamFailure() throws Exception {
+    queueScans();
     CallProbe probe = newProbe();
     connection.call(within(LONG), scan(), probe).request(10);
     Responder responder = node.next().responder();
@@ -262,8 +262,8 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void aStreamEndsWithItsConnection() throws Exception {
-    serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
+  void aStreamFailsWhenEitherSideClosesTheConnection() throws Exception {
+    servePages(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
     Connection other = connect(client, listener.endpoint());
     CallProbe probe = newProbe();
     other.call(within(LONG), scan(), probe).request(2);

@@ -42,7 +42,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void whatWasSyncedSurvivesInEveryWorld() throws IOException {
+  void syncedDataSurvivesEveryPowerLoss() throws IOException {
     makeDurably();
     for (int seed = 0; seed < WORLDS; seed++) {
       assertThat(files.afterPowerLoss(seed).readAll(FILE)).isEqualTo(filled(1024, 1).array());
@@ -50,7 +50,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void eachSectorIsOldOrNewAndAllMixturesComeUp() throws IOException {
+  void powerLossLeavesEachUnsyncedSectorOldOrNewInAllCombinations() throws IOException {
     makeDurably();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(1024, 2), 0);
@@ -67,7 +67,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void aNameIsNotDurableBeforeItsDirectoryIsSynced() throws IOException {
+  void aRenameIsNotDurableBeforeItsDirectoryIsSynced() throws IOException {
     makeDurably();
     Path other = DIRECTORY.resolve("g");
     files.rename(FILE, other);
@@ -81,7 +81,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void aDirectoryIsRenamedWithAllThatIsInIt() throws IOException {
+  void renamingADirectoryMovesAllItsFiles() throws IOException {
     makeDurably();
     Path fresh = DIRECTORY.resolve("fresh");
     files.open(fresh, OpenMode.CREATE).close();
@@ -98,7 +98,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void aKilledProcessLosesNothingButItsSuccessorMayStillLosePower() throws IOException {
+  void unsyncedWritesSurviveAProcessKillButNotAlwaysALaterPowerLoss() throws IOException {
     makeDurably();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(512, 2), 0);
@@ -113,7 +113,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void theChosenOperationIsTheLast() throws IOException {
+  void scheduledPowerLossFailsTheChosenOperationAndLaterOnes() throws IOException {
     makeDurably();
     files.losePowerAt(files.operations() + 2);
     StorageFile file = files.open(FILE, OpenMode.WRITE);
@@ -124,7 +124,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void aViewSeesLaterWritesAlsoAfterTheFileGrew() throws IOException {
+  void aMappedBufferSeesLaterWritesEvenAfterTheFileGrows() throws IOException {
     makeDurably();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     ByteBuffer view = file.map(512, 512);
@@ -134,7 +134,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void faultyFilesFailCountAndFillUp() throws IOException {
+  void faultyFilesLimitsSpaceInjectsFailuresAndCountsOperations() throws IOException {
     FaultyFiles faulty = new FaultyFiles(files);
     StorageFile file = faulty.open(FILE, OpenMode.CREATE);
     faulty.limitSpace(1000);
@@ -154,7 +154,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void filesOfADeletedDirectoryNeverReappearInItsSuccessor() throws IOException {
+  void aRecreatedDirectoryHasNoOldFilesAfterPowerLoss() throws IOException {
     makeDurably();
     files.delete(FILE);
     files.delete(DIRECTORY);

@@ -28,7 +28,7 @@ class FailStopFilesTest {
   }
 
   @Test
-  void afterAFailedSyncNoOtherSucceeds() throws IOException {
+  void aFailedSyncFailsAllLaterSyncsAndIsReportedOnce() throws IOException {
     for (FileOperation kind : List.of(FileOperation.SYNC, FileOperation.SYNC_DIRECTORY)) {
       FailStopFiles files = new FailStopFiles(disk);
       List<IOException> told = new ArrayList<>();
@@ -58,7 +58,7 @@ class FailStopFilesTest {
   }
 
   @Test
-  void aReserveGivesWayInPortionsAndIsMadeWholeAgain() throws IOException {
+  void spaceReserveShrinksInStepsOnAFullDiskAndRefillsLater() throws IOException {
     int bytes = 1 << 16;
     SpaceReserve reserve = new SpaceReserve(disk, HOME, bytes);
     assertThat(reserve.isWhole()).isTrue();

@@ -195,13 +195,13 @@ class HistoryTest {
 
   @ParameterizedTest
   @MethodSource("good")
-  void takesWhatCanBeTrue(Case given) {
+  void checkerAcceptsConsistentHistories(Case given) {
     assertThat(given.story.violations()).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("bad")
-  void showsWhatCannot(Case given) {
+  void checkerReportsTheOffendingCallsOfInconsistentHistories(Case given) {
     List<Violation> violations = given.story.violations();
     assertThat(violations).hasSize(1);
     assertThat(violations.get(0).evidence())
@@ -210,7 +210,7 @@ class HistoryTest {
   }
 
   @Test
-  void saysIt() {
+  void violationMessageListsTheOffendingCallsWithTheirTimes() {
     History history = new History();
     new Story()
         .put(1_000_000, 2_000_000, "a", 1)
@@ -232,7 +232,7 @@ class HistoryTest {
   }
 
   @Test
-  void valuesMustTellPutsApart() {
+  void checkerRejectsAHistoryThatPutsTheSameValueTwice() {
     assertThatThrownBy(() -> story().put(1, 2, "a", 1).put(3, 4, "a", 2).violations())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("key k: value a was put twice; use a unique value for each put");

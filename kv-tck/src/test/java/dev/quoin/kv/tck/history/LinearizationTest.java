@@ -22,7 +22,7 @@ class LinearizationTest {
   }
 
   @Test
-  void agreesWithTheTrialOfEveryOrder() {
+  void linearizabilityCheckerAgreesWithBruteForceOnSmallHistories() {
     SplittableRandom random = new SplittableRandom(Seeds.next("small histories"));
     int wrong = 0;
     int rounds = Seeds.rounds(6_000);
@@ -63,7 +63,7 @@ class LinearizationTest {
   }
 
   @Test
-  void goesThroughManyCallsWithManyInDoubtInTheTimeTheyTook() {
+  void checkerAcceptsLongHistoriesWithInDoubtWritesWithin20Seconds() {
     SplittableRandom random = new SplittableRandom(Seeds.next("long histories"));
     long began = System.nanoTime();
     for (int percentInDoubt : new int[] {0, 5, 50}) {
@@ -74,7 +74,7 @@ class LinearizationTest {
   }
 
   @Test
-  void findsTheNeedleInALongHistory() {
+  void checkerFindsASingleStaleReadInALongHistory() {
     SplittableRandom random = new SplittableRandom(Seeds.next("a needle"));
     List<Operation> operations = new ArrayList<>(SimulatedRegister.history(random, 8, 5_000, 5));
     Read first =

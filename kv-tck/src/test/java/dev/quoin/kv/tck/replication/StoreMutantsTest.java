@@ -38,26 +38,26 @@ class StoreMutantsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "STALE_READS, Histories, historyIsConsistentUnderNodeFaults",
-    "STALE_READS, OldLeaders, neverServesAStaleLinearizableRead",
-    "STALE_AFTER_PAUSE, OldLeaders, neverServesAStaleLinearizableRead",
-    "LOSES_WRITES, Histories, historyIsConsistentUnderNodeFaults",
+    "STALE_READS, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
+    "STALE_READS, OldLeaders, aPartitionedOrPausedNodeServesNoStaleLinearizableRead",
+    "STALE_AFTER_PAUSE, OldLeaders, aPartitionedOrPausedNodeServesNoStaleLinearizableRead",
+    "LOSES_WRITES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "LOSES_WRITES, Losses, writesSurviveKillingEachNodeInTurn",
     "LOSES_WITH_ALL, Losses, writesSurviveKillingAllNodesAtOnce",
-    "LOSES_REMOVALS, Histories, historyIsConsistentUnderNodeFaults",
-    "DOUBLES_WRITES, Histories, historyIsConsistentUnderNodeFaults",
+    "LOSES_REMOVALS, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
+    "DOUBLES_WRITES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "DOUBLES_WRITES, Once, aRetriedPutIfAbsentNeverConflictsWithItself",
-    "DENIES_WRITES, Histories, historyIsConsistentUnderNodeFaults",
+    "DENIES_WRITES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "DENIES_WRITES, Once, acknowledgedIncrementsAreAppliedExactlyOnce",
     "DIRTY_BATCHES, Routes, readsNeverSeeAPartialBatch",
-    "CROSSES_ROUTES, Routes, aBatchOverSeveralRoutesIsRefusedAsAWhole",
-    "FORGETS_SESSIONS, Histories, historyIsConsistentUnderNodeFaults",
-    "DIVERGES, Histories, historyIsConsistentUnderNodeFaults",
+    "CROSSES_ROUTES, Routes, aBatchAcrossRoutingTagsFailsWithCrossShardAndWritesNothing",
+    "FORGETS_SESSIONS, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
+    "DIVERGES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "SCANS_WITH_GAPS, Scans, scansAreOrderedAndCompleteWithAnyNodeDown",
-    "SAYS_INTERNAL, Histories, historyIsConsistentUnderNodeFaults",
-    "PRETENDS, Histories, unsupportedFaultsAreRefused",
+    "SAYS_INTERNAL, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
+    "PRETENDS, Histories, injectingAnUndeclaredFaultFailsWithUnsupported",
   })
-  void isCaught(Defect defect, String suite, String test) {
+  void kitDetectsEachDefectiveReplicatedStore(Defect defect, String suite, String test) {
     StoreMutantSubject.current = defect;
     long failed = 0;
     for (int attempt = 0; failed == 0 && attempt < ATTEMPTS; attempt++) {

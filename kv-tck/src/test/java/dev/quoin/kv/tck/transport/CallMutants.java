@@ -101,7 +101,7 @@ final class CallMutants {
         WireMutant.calls(
             "cancel does nothing",
             cancellations,
-            "aCancelledWriteIsInDoubt",
+            "aCancelledWriteFailsWithOutcomeInDoubt",
             (inner, context, request, listener) ->
                 new Forwarding.Calling(inner.call(context, request, listener)) {
                   @Override
@@ -110,17 +110,17 @@ final class CallMutants {
         WireMutant.hearing(
             "a cancelled write is said not to have happened",
             TransportTck.Outcomes.class,
-            "outcomesAreTrueWhenCallsAreCancelled",
+            "reportedWriteOutcomesAreAccurateWhenCallsAreCancelled",
             NeverInDoubt::new),
         WireMutant.connection(
             "cancelling one cancels all",
             cancellations,
-            "cancellingOneLeavesTheOthersAlone",
+            "cancellingACallDoesNotAffectOtherCalls",
             CancellingAll::new),
         WireMutant.calls(
             "credit is ignored",
             streams,
-            "deliveryRespectsDemandEvenIfTheServerIgnoresIt",
+            "streamDeliveryRespectsDemandEvenIfTheServerIgnoresIt",
             (inner, context, request, listener) -> {
               Call call = inner.call(context, request, listener);
               call.request(1_000);
@@ -165,7 +165,7 @@ final class CallMutants {
         WireMutant.responder(
             "a stream that fails ends as if all were well",
             streams,
-            "aStreamMayFailInTheMiddle",
+            "aStreamDeliversEarlierPagesBeforeAMidStreamFailure",
             inner ->
                 new Forwarding.Replying(inner) {
                   @Override

@@ -52,7 +52,7 @@ final class EndMutants {
         WireMutant.hearing(
             "a failure is told as an answer",
             failures,
-            "aFailedResponseIsDeliveredAsAFailure",
+            "anErrorResponseIsDeliveredToTheFailureCallback",
             inner ->
                 new Forwarding.Hearing(inner) {
                   @Override
@@ -159,7 +159,7 @@ final class EndMutants {
         WireMutant.listening(
             "draining does not wait",
             draining,
-            "inFlightCallsCompleteAndNewCallsAreRefused",
+            "drainCompletesInFlightCallsAndRefusesNewOnes",
             inner ->
                 new Forwarding.Listening(inner) {
                   @Override
@@ -181,7 +181,7 @@ final class EndMutants {
         WireMutant.connection(
             "a connection that drains counts as broken",
             draining,
-            "inFlightCallsCompleteAndNewCallsAreRefused",
+            "drainCompletesInFlightCallsAndRefusesNewOnes",
             inner ->
                 new Forwarding.Connected(inner) {
                   @Override
@@ -208,7 +208,7 @@ final class EndMutants {
         WireMutant.client(
             "each client leaves a thread",
             leaks,
-            "clientsThatAreClosedLeaveNoThread",
+            "closedClientsLeakNoThreads",
             EndMutants::leaving));
   }
 

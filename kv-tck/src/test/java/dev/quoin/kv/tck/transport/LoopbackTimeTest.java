@@ -34,7 +34,7 @@ class LoopbackTimeTest {
   }
 
   @Test
-  void nothingHappensUntilTheTestLetsIt() throws Exception {
+  void aCallCompletesOnlyWhenTheVirtualSchedulerRuns() throws Exception {
     node.echoes();
     Connection connection = connect();
     CallProbe heard = new CallProbe();
@@ -46,7 +46,7 @@ class LoopbackTimeTest {
   }
 
   @Test
-  void aDeadlineIsDueWhenTheClockSaysSo() throws Exception {
+  void aCallTimesOutWhenTheVirtualClockReachesItsDeadline() throws Exception {
     Connection connection = connect();
     CallProbe heard = new CallProbe();
     connection.call(
@@ -61,7 +61,7 @@ class LoopbackTimeTest {
   }
 
   @Test
-  void whoeverSaysNothingIsGivenUpInTime() {
+  void connectingToASilentServerFailsExactlyAtTheTimeout() {
     CompletableFuture<Connection> connecting =
         network.client().connect(network.silent(), Duration.ofSeconds(5));
     world.advance(Duration.ofMillis(4_999));

@@ -109,15 +109,15 @@ final class MessageMutants {
                     handler.handle(context, withShortName(request), responder)),
         contexts(
             "an empty principal is nobody",
-            "eachContextFieldArrivesWhenSetAlone",
+            "eachRequestContextFieldArrivesWhenSetAlone",
             context -> context(context, nullIfEmpty(context.principal()), context.hops())),
         contexts(
             "hops are not counted",
-            "theContextArrivesIntact",
+            "theRequestContextArrivesIntact",
             context -> context(context, context.principal(), 0)),
         contexts(
             "time begins anew at the node",
-            "theRemainingTimeNeverGrowsInTransit",
+            "theTimeUntilARequestsDeadlineNeverGrowsInTransit",
             context -> RequestContext.until(context.deadlineNanos() + 60_000_000_000L)),
         WireMutant.server(
             "the limit of a request is not looked at",
@@ -142,17 +142,17 @@ final class MessageMutants {
         failures(
             "all failures are in doubt",
             failures,
-            "everyCodeAndOutcomeReachesTheClientWithItsMessage",
+            "everyErrorCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), Outcome.IN_DOUBT, message(failure))),
         failures(
             "messages say the code only",
             failures,
-            "everyCodeAndOutcomeReachesTheClientWithItsMessage",
+            "everyErrorCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), failure.outcome(), failure.code().name())),
         failures(
             "messages are ASCII",
             failures,
-            "anyMessageTextReachesTheClient",
+            "errorMessagesWithAnyCharactersReachTheClientUnchanged",
             failure ->
                 new KvException(
                     failure.code(),

@@ -22,22 +22,22 @@ final class PeerMutants {
     return List.of(
         handlers(
             "nodes have no names",
-            "aMessageCarriesItsSenderAndGroup",
+            "aPeerMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received("", group, payload)),
         handlers(
             "groups are taken for ints",
-            "aMessageCarriesItsSenderAndGroup",
+            "aPeerMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received(node, group << 32 >> 32, payload)),
         handlers(
             "long payloads are cut",
-            "payloadsOfAllSizesArriveIntact",
+            "peerPayloadsOfAllSizesArriveIntact",
             inner ->
                 (node, group, payload) ->
                     inner.received(
                         node, group, payload.length() > CUT ? payload.slice(0, CUT) : payload)),
         handlers(
             "a message comes twice",
-            "messagesArriveOnceAndInOrder",
+            "peerMessagesArriveOnceAndInOrder",
             inner ->
                 (node, group, payload) -> {
                   inner.received(node, group, payload);
@@ -45,7 +45,7 @@ final class PeerMutants {
                     inner.received(node, group, payload);
                   }
                 }),
-        handlers("two messages are swapped", "messagesArriveOnceAndInOrder", Swapping::new),
+        handlers("two messages are swapped", "peerMessagesArriveOnceAndInOrder", Swapping::new),
         WireMutant.peer(
             "every cluster is heard",
             peers,
@@ -64,7 +64,11 @@ final class PeerMutants {
             peers,
             "aLinkConnectsToANodeThatStartsLater",
             Broken::new),
-        links("a closed link goes on", peers, "aClosedLinkDropsEverything", Endless::new),
+        links(
+            "a closed link goes on",
+            peers,
+            "aClosedPeerLinkDisconnectsAndRejectsMessages",
+            Endless::new),
         links(
             "nobody is told of what is dropped",
             load,

@@ -51,7 +51,7 @@ class WireMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void isCaught(WireMutant mutant) {
+  void kitDetectsEachDefectiveTransport(WireMutant mutant) {
     long failed = 0;
     for (int attempt = 0; failed == 0 && attempt < ATTEMPTS; attempt++) {
       TestExecutionSummary summary = run(mutant.wire(), List.of(selector(mutant)));
@@ -65,7 +65,7 @@ class WireMutantsTest {
 
   /** What mutants are wrapped in, without the defect: nothing may be wrong with it. */
   @Test
-  void whatIsNotBrokenIsNotCaught() {
+  void kitPassesAForwardingTransportWithoutDefects() {
     System.clearProperty(TIMEOUT);
     WireMutant.Wire healthy =
         new WireMutant.Wire(Forwarding.Server::new, Forwarding.Client::new, Forwarding.Peers::new);
