@@ -11,7 +11,7 @@ import dev.quoin.kv.spi.storage.Table;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Engines that take a failed device wrongly. */
+/** Engines that mishandle a device failure. */
 final class DeviceMutants {
   private static final String TEST = "aFailedSyncIsReportedOnceAndFailsLaterWrites";
 
@@ -20,16 +20,17 @@ final class DeviceMutants {
   static List<Mutant> all() {
     Class<?> durabilities = StorageEngineTck.Durabilities.class;
     return List.of(
-        Mutant.of("a failed sync is passed over", durabilities, TEST, PassedOver::new),
-        Mutant.of("a failed sync is called harmless", durabilities, TEST, Harmless::new),
+        Mutant.of("a failed sync is ignored", durabilities, TEST, IgnoresFailure::new),
+        Mutant.of(
+            "a failed sync is reported as NOT_APPLIED", durabilities, TEST, ClaimsNotApplied::new),
         Mutant.opening(
-            "a failed device is not told",
+            "a device failure is not reported",
             durabilities,
             TEST,
             (directory, platform, listener, settings) ->
                 Mutant.reference().open(directory, platform, StorageListener.NONE, settings)),
         Mutant.opening(
-            "a failed device is told twice",
+            "a device failure is reported twice",
             durabilities,
             TEST,
             (directory, platform, listener, settings) ->
@@ -37,11 +38,11 @@ final class DeviceMutants {
                     .open(
                         directory,
                         platform,
-                        StorageListener.both(listener, again(listener)),
+                        StorageListener.both(listener, deviceFailuresOnly(listener)),
                         settings)));
   }
 
-  private static StorageListener again(StorageListener listener) {
+  private static StorageListener deviceFailuresOnly(StorageListener listener) {
     return new StorageListener() {
       @Override
       public void deviceFailed(Path directory, KvException failure) {
@@ -50,8 +51,8 @@ final class DeviceMutants {
     };
   }
 
-  private static final class PassedOver extends ForwardingEngine {
-    PassedOver(StorageEngine engine) {
+  private static final class IgnoresFailure extends ForwardingEngine {
+    IgnoresFailure(StorageEngine engine) {
       super(engine);
     }
 
@@ -67,8 +68,8 @@ final class DeviceMutants {
     }
   }
 
-  private static final class Harmless extends ForwardingEngine {
-    Harmless(StorageEngine engine) {
+  private static final class ClaimsNotApplied extends ForwardingEngine {
+    ClaimsNotApplied(StorageEngine engine) {
       super(engine);
     }
 
@@ -77,7 +78,7 @@ final class DeviceMutants {
       try {
         engine.put(table, key, head, body, durability);
       } catch (KvException e) {
-        throw KvException.notApplied(ErrorCode.IO_ERROR, "it did not happen", e);
+        throw KvException.notApplied(ErrorCode.IO_ERROR, "write not applied", e);
       }
     }
   }

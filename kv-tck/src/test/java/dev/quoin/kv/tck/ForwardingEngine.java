@@ -12,21 +12,15 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that does what another one does: what mutants are made from. */
+/** An engine that forwards every call to another engine. Mutants override selected methods. */
 class ForwardingEngine implements StorageEngine {
   final StorageEngine engine;
 
   ForwardingEngine(StorageEngine engine) {
     this.engine = engine;
-  }
-
-  /** Returns a cursor over changed entries of the engine. */
-  final Cursor changed(Table table, ScanRange range, ListCursor.Change change) {
-    return new ListCursor(change.of(List.copyOf(Samples.pairs(engine, table, range))));
   }
 
   @Override

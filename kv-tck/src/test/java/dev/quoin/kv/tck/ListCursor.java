@@ -6,13 +6,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Cursor;
 import java.util.List;
 
-/** A cursor over entries that are known. */
+/** A cursor over a fixed list of entries. */
 class ListCursor implements Cursor {
-  /** What a mutant makes of what it should show. */
-  interface Change {
-    List<Samples.Pair> of(List<Samples.Pair> pairs);
-  }
-
   private final List<Samples.Pair> pairs;
   private int at = -1;
   private boolean closed;
@@ -42,7 +37,7 @@ class ListCursor implements Cursor {
 
   private Samples.Pair current() {
     if (at < 0 || at >= pairs.size()) {
-      throw new IllegalStateException("at no entry");
+      throw new IllegalStateException("the cursor is not on an entry");
     }
     return pairs.get(at);
   }

@@ -13,19 +13,19 @@ import java.util.function.UnaryOperator;
 /**
  * An engine with one defect.
  *
- * @param defect what is wrong with it
- * @param suite the suite that must notice
- * @param test the test that must notice
- * @param factory opens it
+ * @param defect a description of the defect
+ * @param suite the suite that contains the test
+ * @param test the name of the test that must fail
+ * @param factory the factory that opens the engine
  */
 record Mutant(String defect, Class<?> suite, String test, StorageEngineFactory factory) {
-  /** How a mutant opens its engine. */
-  interface Opening {
+  /** Opens the engine of a mutant. */
+  interface Opener {
     StorageEngine open(
         Path directory, Platform platform, StorageListener listener, Map<String, String> settings);
   }
 
-  /** Returns a reference engine that was changed after it was opened. */
+  /** Returns a mutant that wraps the opened reference engine. */
   static Mutant of(
       String defect, Class<?> suite, String test, UnaryOperator<StorageEngine> change) {
     return opening(
@@ -36,9 +36,9 @@ record Mutant(String defect, Class<?> suite, String test, StorageEngineFactory f
             change.apply(reference().open(directory, platform, listener, settings)));
   }
 
-  /** Returns a reference engine that is opened in a wrong way. */
-  static Mutant opening(String defect, Class<?> suite, String test, Opening opening) {
-    return new Mutant(defect, suite, test, new MutantFactory(opening));
+  /** Returns a mutant whose defect is in opening the engine. */
+  static Mutant opening(String defect, Class<?> suite, String test, Opener opener) {
+    return new Mutant(defect, suite, test, new MutantFactory(opener));
   }
 
   static StorageEngineFactory reference() {
@@ -50,7 +50,7 @@ record Mutant(String defect, Class<?> suite, String test, StorageEngineFactory f
     return defect;
   }
 
-  private record MutantFactory(Opening opening) implements StorageEngineFactory {
+  private record MutantFactory(Opener opener) implements StorageEngineFactory {
     @Override
     public String name() {
       return ReferenceEngine.NAME;
@@ -59,7 +59,7 @@ record Mutant(String defect, Class<?> suite, String test, StorageEngineFactory f
     @Override
     public StorageEngine open(
         Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-      return opening.open(directory, platform, listener, settings);
+      return opener.open(directory, platform, listener, settings);
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.quoin.kv.tck;
 
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 
-/** The kit as it is run against one mutant after the other. */
+/** The storage kit, applied to the current mutant. Run only by {@link MutantsTest}. */
 final class MutantSubject extends StorageEngineTck {
   static volatile StorageEngineFactory current = Mutant.reference();
 

@@ -15,9 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Engines that read wrongly. */
+/** Engines with defects in gets, scans and snapshots. */
 final class ReadMutants {
   private ReadMutants() {}
 
@@ -31,56 +32,58 @@ final class ReadMutants {
             "keys are ordered as signed bytes",
             values,
             "keysAreOrderedAsUnsignedBytesShorterFirst",
-            engine -> new Scans(engine, (range, pairs) -> signedOrder(pairs))),
+            engine -> new ChangedScans(engine, ReadMutants::signedOrder)),
         Mutant.of(
-            "the last bound is in",
+            "the upper bound is inclusive",
             cursors,
             bounds,
-            engine -> new Ranges(engine, range -> endIncluded(range, true))),
+            engine -> new ChangedRanges(engine, range -> endIncluded(range, true))),
         Mutant.of(
-            "in reverse the last bound is in",
+            "the upper bound is inclusive in reverse scans",
             cursors,
             bounds,
-            engine -> new Ranges(engine, range -> endIncluded(range, range.reverse()))),
+            engine -> new ChangedRanges(engine, range -> endIncluded(range, range.reverse()))),
         Mutant.of(
-            "the first bound is out",
+            "the lower bound is exclusive",
             cursors,
             bounds,
-            engine -> new Ranges(engine, ReadMutants::startExcluded)),
+            engine -> new ChangedRanges(engine, ReadMutants::startExcluded)),
         Mutant.of(
-            "reverse is forward",
+            "reverse scans run forward",
             cursors,
             bounds,
-            engine -> new Ranges(engine, range -> ScanRange.forward(range.keys()))),
+            engine -> new ChangedRanges(engine, range -> ScanRange.forward(range.keys()))),
         Mutant.of(
-            "bounds are cut to the length of the longest key",
+            "bounds are truncated to the key length limit",
             cursors,
             "scanBoundsMayBeLongerThanAnyKey",
-            engine -> new Ranges(engine, range -> cut(range, engine.limits().keyBytes()))),
+            engine ->
+                new ChangedRanges(engine, range -> truncate(range, engine.limits().keyBytes()))),
         Mutant.of(
-            "an upside-down range is everything",
+            "an empty or inverted range scans all keys",
             cursors,
             "scanOfAnEmptyOrInvertedRangeReturnsNoEntries",
             engine ->
-                new Ranges(engine, range -> range.keys().isEmpty() ? ScanRange.all() : range)),
+                new ChangedRanges(
+                    engine, range -> range.keys().isEmpty() ? ScanRange.all() : range)),
         Mutant.of(
-            "values are shown though only keys were wanted",
+            "a keys-only scan returns values",
             cursors,
             "aKeysOnlyScanReturnsEmptyValues",
             engine ->
-                new Ranges(engine, range -> new ScanRange(range.keys(), range.reverse(), false))),
+                new ChangedRanges(
+                    engine, range -> new ScanRange(range.keys(), range.reverse(), false))),
         Mutant.of(
-            "a scan ends with its first chunk",
+            "a scan stops after its first chunk",
             cursors,
             "longScansReturnEveryEntryOnceInOrder",
             engine ->
-                new Scans(
-                    engine, (range, pairs) -> pairs.subList(0, Math.min(1024, pairs.size())))),
+                new ChangedScans(engine, pairs -> pairs.subList(0, Math.min(1024, pairs.size())))),
         Mutant.of(
-            "an entry is shown twice where chunks meet",
+            "an entry is repeated at a chunk boundary",
             cursors,
             "longScansReturnEveryEntryOnceInOrder",
-            engine -> new Scans(engine, (range, pairs) -> repeated(pairs))),
+            engine -> new ChangedScans(engine, ReadMutants::withDuplicate)),
         Mutant.of(
             "a cursor sees later writes",
             cursors,
@@ -92,33 +95,36 @@ final class ReadMutants {
             "cursorKeyAndValueThrowBeforeTheFirstEntry",
             EagerCursors::new),
         Mutant.of(
-            "a closed cursor goes on", cursors, "aClosedCursorIsRefused", UnclosableCursors::new),
+            "a closed cursor still advances",
+            cursors,
+            "aClosedCursorIsRefused",
+            UnclosableCursors::new),
         Mutant.of(
             "a snapshot sees later writes",
             snapshots,
             "aSnapshotDoesNotSeeLaterWrites",
-            engine -> new Snapshots(engine, () -> new LiveSnapshot(engine))),
+            engine -> new ChangedSnapshots(engine, () -> new LiveSnapshot(engine))),
         Mutant.of(
             "a snapshot is taken when it is first read",
             snapshots,
             "aSnapshotIsConsistentAcrossTables",
-            engine -> new Snapshots(engine, () -> new LateSnapshot(engine))),
+            engine -> new ChangedSnapshots(engine, () -> new LateSnapshot(engine))),
         Mutant.of(
-            "values are handed out in a buffer that is used again",
+            "returned values share a reused buffer",
             values,
             "returnedValuesAreNeverModified",
             ReusedBuffer::new),
-        Mutant.of("an empty value is none", values, "aValueMayBeEmpty", EmptyIsAbsent::new),
+        Mutant.of("an empty value reads as absent", values, "aValueMayBeEmpty", EmptyIsAbsent::new),
         Mutant.of(
-            "a thread reads what it has read before",
+            "each thread caches its reads",
             StorageEngineTck.Concurrency.class,
             "aCompletedWriteIsVisibleToOtherThreads",
             StaleReads::new),
         Mutant.of(
-            "long keys with a common beginning are one key",
+            "long keys with a common prefix collide",
             StorageEngineTck.Model.class,
             "randomOperationsMatchASortedMapModel",
-            ShortKeys::new));
+            TruncatedKeys::new));
   }
 
   private static List<Samples.Pair> signedOrder(List<Samples.Pair> pairs) {
@@ -127,7 +133,7 @@ final class ReadMutants {
     return sorted;
   }
 
-  private static List<Samples.Pair> repeated(List<Samples.Pair> pairs) {
+  private static List<Samples.Pair> withDuplicate(List<Samples.Pair> pairs) {
     List<Samples.Pair> more = new ArrayList<>(pairs);
     if (more.size() > 256) {
       more.add(256, more.get(255));
@@ -155,50 +161,42 @@ final class ReadMutants {
             range.keysOnly());
   }
 
-  private static ScanRange cut(ScanRange range, int length) {
+  private static ScanRange truncate(ScanRange range, int length) {
     return new ScanRange(
-        new KeyRange(cut(range.keys().from(), length), cut(range.keys().to(), length)),
+        new KeyRange(truncate(range.keys().from(), length), truncate(range.keys().to(), length)),
         range.reverse(),
         range.keysOnly());
   }
 
-  private static @Nullable Bytes cut(@Nullable Bytes bound, int length) {
+  private static @Nullable Bytes truncate(@Nullable Bytes bound, int length) {
     return bound == null || bound.length() <= length ? bound : bound.slice(0, length);
   }
 
-  private interface RangeChange {
-    ScanRange of(ScanRange range);
-  }
+  private static final class ChangedRanges extends ForwardingEngine {
+    private final UnaryOperator<ScanRange> change;
 
-  private interface ScanChange {
-    List<Samples.Pair> of(ScanRange range, List<Samples.Pair> pairs);
-  }
-
-  private static final class Ranges extends ForwardingEngine {
-    private final RangeChange change;
-
-    Ranges(StorageEngine engine, RangeChange change) {
+    ChangedRanges(StorageEngine engine, UnaryOperator<ScanRange> change) {
       super(engine);
       this.change = change;
     }
 
     @Override
     public Cursor scan(Table table, ScanRange range) {
-      return engine.scan(table, change.of(range));
+      return engine.scan(table, change.apply(range));
     }
   }
 
-  private static final class Scans extends ForwardingEngine {
-    private final ScanChange change;
+  private static final class ChangedScans extends ForwardingEngine {
+    private final UnaryOperator<List<Samples.Pair>> change;
 
-    Scans(StorageEngine engine, ScanChange change) {
+    ChangedScans(StorageEngine engine, UnaryOperator<List<Samples.Pair>> change) {
       super(engine);
       this.change = change;
     }
 
     @Override
     public Cursor scan(Table table, ScanRange range) {
-      return changed(table, range, pairs -> change.of(range, pairs));
+      return new ListCursor(change.apply(Samples.pairs(engine, table, range)));
     }
   }
 
@@ -265,10 +263,10 @@ final class ReadMutants {
     }
   }
 
-  private static final class Snapshots extends ForwardingEngine {
+  private static final class ChangedSnapshots extends ForwardingEngine {
     private final Supplier<Snapshot> snapshots;
 
-    Snapshots(StorageEngine engine, Supplier<Snapshot> snapshots) {
+    ChangedSnapshots(StorageEngine engine, Supplier<Snapshot> snapshots) {
       super(engine);
       this.snapshots = snapshots;
     }
@@ -366,8 +364,8 @@ final class ReadMutants {
     }
   }
 
-  private static final class ShortKeys extends ForwardingEngine {
-    ShortKeys(StorageEngine engine) {
+  private static final class TruncatedKeys extends ForwardingEngine {
+    TruncatedKeys(StorageEngine engine) {
       super(engine);
     }
 

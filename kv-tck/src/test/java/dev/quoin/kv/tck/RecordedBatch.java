@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A batch that remembers its writes one by one, each as what adds it to another batch. */
+/** A batch that records its writes, so that a mutant can replay them into other batches. */
 final class RecordedBatch implements WriteBatch {
   final WriteBatch batch;
   final List<Consumer<WriteBatch>> writes = new ArrayList<>();

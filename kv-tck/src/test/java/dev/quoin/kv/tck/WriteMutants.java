@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Engines that write wrongly. */
+/** Engines with defects in puts, deletes, batches, durability and limits. */
 final class WriteMutants {
   private WriteMutants() {}
 
@@ -24,31 +24,31 @@ final class WriteMutants {
     Class<?> batches = StorageEngineTck.Batches.class;
     Class<?> limits = StorageEngineTck.Limits.class;
     Class<?> durabilities = StorageEngineTck.Durabilities.class;
-    String survives = "bufferedAndSyncedWritesSurviveACleanClose";
+    String cleanCloseTest = "bufferedAndSyncedWritesSurviveACleanClose";
     return List.of(
         Mutant.of(
-            "the head is lost",
+            "the head of a two-part value is lost",
             values,
             "putConcatenatesTheHeadAndBodyOfATwoPartValue",
             LostHead::new),
         Mutant.of(
-            "the offset of a view is ignored",
+            "the offset of an array slice is ignored",
             values,
             "arraySlicesAreStoredCorrectly",
             IgnoredOffset::new),
         Mutant.of("a delete is lost", values, "aDeletedKeyHasNoValue", LostDelete::new),
         Mutant.of(
-            "a deleted key is back after reopening",
+            "a deleted key reappears after a reopen",
             values,
             "aDeletedKeyHasNoValue",
-            BackFromTheDead::new),
+            UndoesDeletesOnClose::new),
         Mutant.of(
-            "now and then a delete is lost",
+            "every tenth delete is lost",
             StorageEngineTck.Model.class,
             "randomOperationsMatchASortedMapModel",
             RarelyLostDelete::new),
         Mutant.of(
-            "an empty key is taken for a zero",
+            "an empty key is stored as a zero byte",
             values,
             "putGetAndDeleteRefuseAnEmptyKey",
             EmptyKeys::new),
@@ -69,42 +69,43 @@ final class WriteMutants {
             engine ->
                 new ChangedBatches(
                     engine, writes -> writes.subList(writes.size() - 1, writes.size()).clear())),
-        Mutant.of("a batch is empty once written", batches, "aBatchCanBeWrittenAgain", Spent::new),
         Mutant.of(
-            "the batch of another engine is taken",
+            "writing a batch clears it", batches, "aBatchCanBeWrittenAgain", ClearedBatches::new),
+        Mutant.of(
+            "another engine's batch is accepted",
             batches,
             "theBatchOfAnotherEngineIsRefused",
             ForeignBatches::new),
         Mutant.of(
-            "BUFFERED is lost when the engine closes",
+            "BUFFERED writes are lost on close",
             durabilities,
-            survives,
-            engine -> new Forgetful(engine, Durability.BUFFERED::equals)),
+            cleanCloseTest,
+            engine -> new LosesPutsOnClose(engine, Durability.BUFFERED::equals)),
         Mutant.of(
-            "SYNC is lost when the engine closes",
+            "SYNC writes are lost on close",
             durabilities,
-            survives,
-            engine -> new Forgetful(engine, Durability.SYNC::equals)),
+            cleanCloseTest,
+            engine -> new LosesPutsOnClose(engine, Durability.SYNC::equals)),
         Mutant.of(
-            "NONE is lost though it was synced",
+            "NONE writes are lost despite a sync",
             durabilities,
             "syncPersistsWritesWithDurabilityNone",
-            engine -> new Forgetful(engine, Durability.NONE::equals)),
+            engine -> new LosesPutsOnClose(engine, Durability.NONE::equals)),
         Mutant.of(
-            "every durable write has a sync of its own",
+            "synced writes are not group-committed",
             durabilities,
             "concurrentSyncedWritesAreGroupCommitted",
-            LonelySyncs::new),
+            NoGroupCommit::new),
         Mutant.of(
-            "a key that is too long is cut",
+            "an oversized key is truncated",
             limits,
             "aKeyOverTheLengthLimitIsRefused",
-            CutKeys::new),
+            TruncatedKeys::new),
         Mutant.of(
-            "a batch that is too large is applied until it is",
+            "an oversized batch is applied before it is rejected",
             limits,
             "aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely",
-            LateLimit::new));
+            LateLimitCheck::new));
   }
 
   private static final class LostHead extends ForwardingEngine {
@@ -139,10 +140,10 @@ final class WriteMutants {
     public void delete(Table table, Bytes key, Durability durability) {}
   }
 
-  private static final class BackFromTheDead extends ForwardingEngine {
+  private static final class UndoesDeletesOnClose extends ForwardingEngine {
     private final List<Runnable> undo = Collections.synchronizedList(new ArrayList<>());
 
-    BackFromTheDead(StorageEngine engine) {
+    UndoesDeletesOnClose(StorageEngine engine) {
       super(engine);
     }
 
@@ -189,9 +190,9 @@ final class WriteMutants {
     }
   }
 
-  /** What batches do that are recorded. */
-  private abstract static class Batches extends ForwardingEngine {
-    Batches(StorageEngine engine) {
+  /** The base class of mutants that record their batches and change how they are written. */
+  private abstract static class RecordingEngine extends ForwardingEngine {
+    RecordingEngine(StorageEngine engine) {
       super(engine);
     }
 
@@ -215,7 +216,7 @@ final class WriteMutants {
     }
   }
 
-  private static final class SplitBatches extends Batches {
+  private static final class SplitBatches extends RecordingEngine {
     SplitBatches(StorageEngine engine) {
       super(engine);
     }
@@ -226,7 +227,7 @@ final class WriteMutants {
     }
   }
 
-  private static final class ChangedBatches extends Batches {
+  private static final class ChangedBatches extends RecordingEngine {
     private final Consumer<List<Consumer<WriteBatch>>> change;
 
     ChangedBatches(StorageEngine engine, Consumer<List<Consumer<WriteBatch>>> change) {
@@ -242,8 +243,8 @@ final class WriteMutants {
     }
   }
 
-  private static final class Spent extends Batches {
-    Spent(StorageEngine engine) {
+  private static final class ClearedBatches extends RecordingEngine {
+    ClearedBatches(StorageEngine engine) {
       super(engine);
     }
 
@@ -254,7 +255,7 @@ final class WriteMutants {
     }
   }
 
-  private static final class ForeignBatches extends Batches {
+  private static final class ForeignBatches extends RecordingEngine {
     ForeignBatches(StorageEngine engine) {
       super(engine);
     }
@@ -265,20 +266,20 @@ final class WriteMutants {
     }
   }
 
-  /** Undoes the puts of some durabilities when it is closed. */
-  private static final class Forgetful extends ForwardingEngine {
-    private final Predicate<Durability> forgotten;
+  /** Undoes, on close, the puts that had a matching durability. */
+  private static final class LosesPutsOnClose extends ForwardingEngine {
+    private final Predicate<Durability> lost;
     private final List<Runnable> undo = Collections.synchronizedList(new ArrayList<>());
 
-    Forgetful(StorageEngine engine, Predicate<Durability> forgotten) {
+    LosesPutsOnClose(StorageEngine engine, Predicate<Durability> lost) {
       super(engine);
-      this.forgotten = forgotten;
+      this.lost = lost;
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
       engine.put(table, key, head, body, durability);
-      if (forgotten.test(durability)) {
+      if (lost.test(durability)) {
         undo.add(() -> engine.delete(table, key, durability));
       }
     }
@@ -291,8 +292,8 @@ final class WriteMutants {
     }
   }
 
-  private static final class LonelySyncs extends ForwardingEngine {
-    LonelySyncs(StorageEngine engine) {
+  private static final class NoGroupCommit extends ForwardingEngine {
+    NoGroupCommit(StorageEngine engine) {
       super(engine);
     }
 
@@ -303,8 +304,8 @@ final class WriteMutants {
     }
   }
 
-  private static final class CutKeys extends ForwardingEngine {
-    CutKeys(StorageEngine engine) {
+  private static final class TruncatedKeys extends ForwardingEngine {
+    TruncatedKeys(StorageEngine engine) {
       super(engine);
     }
 
@@ -315,35 +316,35 @@ final class WriteMutants {
     }
   }
 
-  private static final class LateLimit extends ForwardingEngine {
-    LateLimit(StorageEngine engine) {
+  private static final class LateLimitCheck extends ForwardingEngine {
+    LateLimitCheck(StorageEngine engine) {
       super(engine);
     }
 
     @Override
     public WriteBatch newBatch() {
-      return new LateBatch(engine.newBatch());
+      return new MultipartBatch(engine.newBatch());
     }
 
     @Override
     public void write(WriteBatch batch, Durability durability) {
-      LateBatch late = (LateBatch) batch;
-      late.parts.add(late.current);
-      for (WriteBatch part : late.parts) {
+      MultipartBatch multipart = (MultipartBatch) batch;
+      multipart.parts.add(multipart.current);
+      for (WriteBatch part : multipart.parts) {
         engine.write(part, durability);
       }
-      if (late.parts.size() > 1) {
+      if (multipart.parts.size() > 1) {
         throw KvException.notApplied(ErrorCode.TOO_LARGE, "batch: too large");
       }
-      late.parts.clear();
+      multipart.parts.clear();
     }
 
-    /** A batch that begins another one when the engine takes no more. */
-    private final class LateBatch implements WriteBatch {
+    /** A batch that starts a new part whenever it reaches the size limit. */
+    private final class MultipartBatch implements WriteBatch {
       private final List<WriteBatch> parts = new ArrayList<>();
       private WriteBatch current;
 
-      LateBatch(WriteBatch first) {
+      MultipartBatch(WriteBatch first) {
         this.current = first;
       }
 

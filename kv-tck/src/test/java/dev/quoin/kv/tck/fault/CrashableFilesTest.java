@@ -16,14 +16,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CrashableFilesTest {
-  private static final int WORLDS = 200;
+  private static final int SEEDS = 200;
   private static final Path DIRECTORY = Path.of("/disk/d");
   private static final Path FILE = DIRECTORY.resolve("f");
 
   private final CrashableFiles files = new CrashableFiles();
 
   @BeforeEach
-  void makeDirectory() throws IOException {
+  void createDirectory() throws IOException {
     files.createDirectories(DIRECTORY);
   }
 
@@ -33,7 +33,7 @@ class CrashableFilesTest {
     return ByteBuffer.wrap(bytes);
   }
 
-  private void makeDurably() throws IOException {
+  private void createSyncedFile() throws IOException {
     try (StorageFile file = files.open(FILE, OpenMode.CREATE)) {
       file.write(filled(1024, 1), 0);
       file.sync();
@@ -43,36 +43,36 @@ class CrashableFilesTest {
 
   @Test
   void syncedDataSurvivesEveryPowerLoss() throws IOException {
-    makeDurably();
-    for (int seed = 0; seed < WORLDS; seed++) {
+    createSyncedFile();
+    for (int seed = 0; seed < SEEDS; seed++) {
       assertThat(files.afterPowerLoss(seed).readAll(FILE)).isEqualTo(filled(1024, 1).array());
     }
   }
 
   @Test
   void powerLossLeavesEachUnsyncedSectorOldOrNewInAllCombinations() throws IOException {
-    makeDurably();
+    createSyncedFile();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(1024, 2), 0);
-    Set<Integer> mixtures = new HashSet<>();
-    for (int seed = 0; seed < WORLDS; seed++) {
+    Set<Integer> combinations = new HashSet<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
       byte[] found = files.afterPowerLoss(seed).readAll(FILE);
       for (int sector = 0; sector < 2; sector++) {
         byte[] part = Arrays.copyOfRange(found, sector * 512, sector * 512 + 512);
         assertThat(part).isEqualTo(filled(512, part[0]).array());
       }
-      mixtures.add(found[0] * 10 + found[512]);
+      combinations.add(found[0] * 10 + found[512]);
     }
-    assertThat(mixtures).containsExactlyInAnyOrder(11, 12, 21, 22);
+    assertThat(combinations).containsExactlyInAnyOrder(11, 12, 21, 22);
   }
 
   @Test
   void aRenameIsNotDurableBeforeItsDirectoryIsSynced() throws IOException {
-    makeDurably();
+    createSyncedFile();
     Path other = DIRECTORY.resolve("g");
     files.rename(FILE, other);
     Set<Boolean> renamed = new HashSet<>();
-    for (int seed = 0; seed < WORLDS; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       CrashableFiles found = files.afterPowerLoss(seed);
       assertThat(found.exists(FILE)).isNotEqualTo(found.exists(other));
       renamed.add(found.exists(other));
@@ -82,14 +82,14 @@ class CrashableFilesTest {
 
   @Test
   void renamingADirectoryMovesAllItsFiles() throws IOException {
-    makeDurably();
+    createSyncedFile();
     Path fresh = DIRECTORY.resolve("fresh");
     files.open(fresh, OpenMode.CREATE).close();
     Path other = DIRECTORY.resolveSibling("other");
     files.rename(DIRECTORY, other);
     assertThat(files.exists(DIRECTORY)).isFalse();
     assertThat(files.list(other)).hasSize(2);
-    for (int seed = 0; seed < WORLDS; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       CrashableFiles found = files.afterPowerLoss(seed);
       assertThat(found.readAll(other.resolve(FILE.getFileName()))).hasSize(1024);
       assertThat(found.exists(FILE)).isFalse();
@@ -99,14 +99,14 @@ class CrashableFilesTest {
 
   @Test
   void unsyncedWritesSurviveAProcessKillButNotAlwaysALaterPowerLoss() throws IOException {
-    makeDurably();
+    createSyncedFile();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(512, 2), 0);
     CrashableFiles next = files.afterKill();
     assertThat(next.readAll(FILE)[0]).isEqualTo((byte) 2);
     assertThatThrownBy(() -> file.write(filled(1, 3), 0)).isInstanceOf(IOException.class);
     Set<Byte> found = new HashSet<>();
-    for (int seed = 0; seed < WORLDS; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       found.add(next.afterPowerLoss(seed).readAll(FILE)[0]);
     }
     assertThat(found).containsExactlyInAnyOrder((byte) 1, (byte) 2);
@@ -114,7 +114,7 @@ class CrashableFilesTest {
 
   @Test
   void scheduledPowerLossFailsTheChosenOperationAndLaterOnes() throws IOException {
-    makeDurably();
+    createSyncedFile();
     files.losePowerAt(files.operations() + 2);
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(1, 5), 0);
@@ -125,7 +125,7 @@ class CrashableFilesTest {
 
   @Test
   void aMappedBufferSeesLaterWritesEvenAfterTheFileGrows() throws IOException {
-    makeDurably();
+    createSyncedFile();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     ByteBuffer view = file.map(512, 512);
     file.write(filled(1 << 20, 7), 1024);
@@ -155,10 +155,10 @@ class CrashableFilesTest {
 
   @Test
   void aRecreatedDirectoryHasNoOldFilesAfterPowerLoss() throws IOException {
-    makeDurably();
+    createSyncedFile();
     files.delete(FILE);
     files.delete(DIRECTORY);
-    for (int seed = 0; seed < WORLDS; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       CrashableFiles later = files.afterPowerLoss(seed);
       later.createDirectories(DIRECTORY);
       assertThat(later.list(DIRECTORY)).isEmpty();

@@ -16,14 +16,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What kv-spi builds on a file system, on one that can fail. */
+/** Tests {@link FailStopFiles} and {@link SpaceReserve} on a file system with injected faults. */
 class FailStopFilesTest {
   private static final Path HOME = Path.of("/data");
 
   private final FaultyFiles disk = new FaultyFiles(new CrashableFiles());
 
   @BeforeEach
-  void makeHome() throws IOException {
+  void createHome() throws IOException {
     disk.createDirectories(HOME);
   }
 
@@ -31,8 +31,8 @@ class FailStopFilesTest {
   void aFailedSyncFailsAllLaterSyncsAndIsReportedOnce() throws IOException {
     for (FileOperation kind : List.of(FileOperation.SYNC, FileOperation.SYNC_DIRECTORY)) {
       FailStopFiles files = new FailStopFiles(disk);
-      List<IOException> told = new ArrayList<>();
-      files.onFailure(told::add);
+      List<IOException> reported = new ArrayList<>();
+      files.onFailure(reported::add);
       try (StorageFile one = files.open(HOME.resolve(kind + "-1"), OpenMode.CREATE);
           StorageFile other = files.open(HOME.resolve(kind + "-2"), OpenMode.CREATE)) {
         one.sync();
@@ -51,9 +51,9 @@ class FailStopFilesTest {
         one.write(ByteBuffer.allocate(8), 0);
         assertThat(one.size()).isEqualTo(8);
       }
-      assertThat(told).hasSize(1);
-      files.onFailure(told::add);
-      assertThat(told).as("told to who asks later").hasSize(2);
+      assertThat(reported).hasSize(1);
+      files.onFailure(reported::add);
+      assertThat(reported).as("failures, including the one for a late listener").hasSize(2);
     }
   }
 
@@ -72,12 +72,12 @@ class FailStopFilesTest {
     assertThat(reserve.isWhole()).isFalse();
     assertThat(disk.size(HOME.resolve(SpaceReserve.NAME))).isEqualTo(13 << 12);
     disk.limitSpace(bytes);
-    assertThat(reserve.restore()).as("there is room for it alone").isFalse();
-    SpaceReserve.Step never =
+    assertThat(reserve.restore()).as("restore() with no free space beyond the reserve").isFalse();
+    SpaceReserve.Step alwaysFull =
         () -> {
           throw new DiskFullException("full");
         };
-    assertThatThrownBy(() -> reserve.run(never)).isInstanceOf(DiskFullException.class);
+    assertThatThrownBy(() -> reserve.run(alwaysFull)).isInstanceOf(DiskFullException.class);
     assertThat(disk.size(HOME.resolve(SpaceReserve.NAME))).isZero();
     disk.heal();
     assertThat(new SpaceReserve(disk, HOME, bytes).isWhole()).isTrue();

@@ -2,7 +2,7 @@ package dev.quoin.kv.tck.history;
 
 import static dev.quoin.kv.Consistency.EVENTUAL;
 import static dev.quoin.kv.Consistency.SEQUENTIAL;
-import static dev.quoin.kv.tck.history.Story.version;
+import static dev.quoin.kv.tck.history.HistoryBuilder.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,209 +12,239 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Good histories are taken, and of bad ones exactly that part is shown that makes them bad. */
+/** Tests that consistent histories pass, and that a violation lists exactly the offending calls. */
 class HistoryTest {
-  record Case(String name, Story story, List<Integer> evidence) {
+  record Case(String name, HistoryBuilder builder, List<Integer> evidence) {
     @Override
     public String toString() {
       return name;
     }
   }
 
-  private static Case told(String name, Story story, Integer... evidence) {
-    return new Case(name, story, List.of(evidence));
+  private static Case example(String name, HistoryBuilder builder, Integer... evidence) {
+    return new Case(name, builder, List.of(evidence));
   }
 
-  private static Story story() {
-    return new Story();
+  private static HistoryBuilder history() {
+    return new HistoryBuilder();
   }
 
-  static List<Case> good() {
+  static List<Case> consistent() {
     return List.of(
-        told("nothing was ever there", story().getNothing(1, 2).delete(3, 4, false)),
-        told("one after the other", story().put(1, 2, "a", 1).get(3, 4, "a", 1)),
-        told(
+        example("a key that was never written", history().getAbsent(1, 2).delete(3, 4, false)),
+        example("a read after a write", history().put(1, 2, "a", 1).get(3, 4, "a", 1)),
+        example(
             "a read during a write finds the old or the new value",
-            story().put(1, 2, "a", 1).put(3, 9, "b", 2).get(4, 5, "a", 1).get(6, 7, "b", 2)),
-        told(
-            "writes at once are ordered by their versions",
-            story().put(1, 9, "a", 2).put(1, 9, "b", 1).get(10, 11, "a", 2)),
-        told("a removal", story().put(1, 2, "a", 1).delete(3, 4, true).getNothing(5, 6)),
-        told(
-            "two removals at once, one of which finds nothing",
-            story().put(1, 2, "a", 1).delete(3, 9, true).delete(4, 8, false)),
-        told(
-            "a write in doubt that happened late",
-            story().put(1, 2, "a", 1).doubtfulPut(3, "b").get(4, 5, "a", 1).get(90, 91, "b", 2)),
-        told(
-            "a write in doubt that never happened",
-            story().put(1, 2, "a", 1).doubtfulPut(3, "b").get(4, 5, "a", 1)),
-        told(
-            "a write in doubt that only a refusal tells of",
-            story().doubtfulPut(1, "a").getNothing(2, 3).refusedInsert(4, 5, "b")),
-        told(
-            "a write in doubt that changed the version",
-            story()
+            history().put(1, 2, "a", 1).put(3, 9, "b", 2).get(4, 5, "a", 1).get(6, 7, "b", 2)),
+        example(
+            "concurrent writes are ordered by their versions",
+            history().put(1, 9, "a", 2).put(1, 9, "b", 1).get(10, 11, "a", 2)),
+        example(
+            "a read after a delete",
+            history().put(1, 2, "a", 1).delete(3, 4, true).getAbsent(5, 6)),
+        example(
+            "two concurrent deletes, one of which finds nothing",
+            history().put(1, 2, "a", 1).delete(3, 9, true).delete(4, 8, false)),
+        example(
+            "an in-doubt write that is applied late",
+            history().put(1, 2, "a", 1).inDoubtPut(3, "b").get(4, 5, "a", 1).get(90, 91, "b", 2)),
+        example(
+            "an in-doubt write that is never applied",
+            history().put(1, 2, "a", 1).inDoubtPut(3, "b").get(4, 5, "a", 1)),
+        example(
+            "an in-doubt write that only a failed condition reveals",
+            history().inDoubtPut(1, "a").getAbsent(2, 3).refusedPutIfAbsent(4, 5, "b")),
+        example(
+            "an in-doubt write that changed the version",
+            history()
                 .put(1, 2, "a", 1)
-                .doubtful(3, "b", PutOptions.ifVersion(version(1)))
-                .refusedSwap(4, 5, 1, "c")),
-        told(
-            "a removal in doubt",
-            story().put(1, 2, "a", 1).doubtfulDelete(3).get(4, 5, "a", 1).getNothing(6, 7)),
-        told(
-            "each condition on what it found",
-            story()
-                .insert(1, 2, "a", 1)
-                .refusedInsert(3, 4, "b")
-                .swap(5, 6, 1, "c", 2)
-                .refusedSwap(7, 8, 1, "d")
+                .inDoubtPut(3, "b", PutOptions.ifVersion(version(1)))
+                .refusedCas(4, 5, 1, "c")),
+        example(
+            "an in-doubt delete",
+            history().put(1, 2, "a", 1).inDoubtDelete(3).get(4, 5, "a", 1).getAbsent(6, 7)),
+        example(
+            "conditional writes that match the current state",
+            history()
+                .putIfAbsent(1, 2, "a", 1)
+                .refusedPutIfAbsent(3, 4, "b")
+                .cas(5, 6, 1, "c", 2)
+                .refusedCas(7, 8, 1, "d")
                 .get(9, 10, "c", 2)),
-        told(
-            "another session may be behind",
-            story()
+        example(
+            "another session may read stale values",
+            history()
                 .put(1, 2, "a", 1)
                 .put(3, 4, "b", 2)
-                .by("t")
+                .session("t")
                 .get(SEQUENTIAL, 5, 6, "a", 1)
                 .get(SEQUENTIAL, 7, 8, "b", 2)
                 .get(EVENTUAL, 9, 10, "a", 1)
-                .getNothing(EVENTUAL, 11, 12)),
-        told(
-            "a session sees a removal by another one, and what comes after",
-            story()
+                .getAbsent(EVENTUAL, 11, 12)),
+        example(
+            "a session sees another session's delete, then its own write",
+            history()
                 .put(1, 2, "a", 1)
-                .by("t")
+                .session("t")
                 .delete(3, 4, true)
-                .by("s")
+                .session("s")
                 .get(SEQUENTIAL, 5, 6, "a", 1)
-                .getNothing(SEQUENTIAL, 7, 8)
+                .getAbsent(SEQUENTIAL, 7, 8)
                 .put(9, 10, "b", 2)
                 .get(SEQUENTIAL, 11, 12, "b", 2)));
   }
 
-  static List<Case> bad() {
+  static List<Case> inconsistent() {
     return List.of(
-        told("a stale read", story().put(1, 2, "a", 1).put(3, 4, "b", 2).get(5, 6, "a", 1), 1, 2),
-        told(
-            "a read that goes back",
-            story().put(1, 2, "a", 1).put(3, 20, "b", 2).get(4, 5, "b", 2).get(6, 7, "a", 1),
+        example(
+            "a stale read", history().put(1, 2, "a", 1).put(3, 4, "b", 2).get(5, 6, "a", 1), 1, 2),
+        example(
+            "non-monotonic reads",
+            history().put(1, 2, "a", 1).put(3, 20, "b", 2).get(4, 5, "b", 2).get(6, 7, "a", 1),
             2,
             3),
-        told("a lost write", story().put(1, 2, "a", 1).getNothing(3, 4), 0, 1),
-        told(
-            "a lost write over another one",
-            story().put(1, 2, "a", 1).put(3, 4, "b", 2).put(5, 6, "c", 3).get(7, 8, "b", 2),
+        example("a lost write", history().put(1, 2, "a", 1).getAbsent(3, 4), 0, 1),
+        example(
+            "a lost overwrite",
+            history().put(1, 2, "a", 1).put(3, 4, "b", 2).put(5, 6, "c", 3).get(7, 8, "b", 2),
             2,
             3),
-        told(
-            "a removal that was lost",
-            story().put(1, 2, "a", 1).delete(3, 4, true).get(5, 6, "a", 1),
+        example(
+            "a lost delete",
+            history().put(1, 2, "a", 1).delete(3, 4, true).get(5, 6, "a", 1),
             1,
             2),
-        told("a removal of nothing", story().getNothing(1, 2).delete(3, 4, true), 1),
-        told(
-            "an entry that is there no more, though nobody removed it",
-            story().put(1, 2, "a", 1).delete(3, 4, false),
+        example(
+            "a delete that finds a key that was never written",
+            history().getAbsent(1, 2).delete(3, 4, true),
+            1),
+        example(
+            "an entry that disappears without a delete",
+            history().put(1, 2, "a", 1).delete(3, 4, false),
             0,
             1),
-        told(
-            "one removal in doubt that happened twice",
-            story()
+        example(
+            "an in-doubt delete that is applied twice",
+            history()
                 .put(1, 2, "a", 1)
-                .doubtfulDelete(3)
-                .getNothing(4, 5)
+                .inDoubtDelete(3)
+                .getAbsent(4, 5)
                 .put(6, 7, "b", 2)
-                .getNothing(8, 9),
+                .getAbsent(8, 9),
             0,
             2,
             3,
             4),
-        told(
-            "two compare-and-sets of one version",
-            story().put(1, 2, "a", 1).swap(3, 9, 1, "b", 2).swap(3, 9, 1, "c", 3),
+        example(
+            "two successful compare-and-sets of one version",
+            history().put(1, 2, "a", 1).cas(3, 9, 1, "b", 2).cas(3, 9, 1, "c", 3),
             2),
-        told(
-            "a condition that did hold", story().put(1, 2, "a", 1).refusedSwap(3, 4, 1, "b"), 0, 1),
-        told("an insert that found nothing there", story().refusedInsert(1, 2, "a"), 0),
-        told("an insert over a value", story().put(1, 2, "a", 1).insert(3, 4, "b", 2), 0, 1),
-        told("versions against time", story().put(1, 2, "a", 2).put(3, 4, "b", 1), 0, 1),
-        told("a value from nowhere", story().get(1, 2, "a", 1), 0),
-        told("a value from the future", story().get(1, 2, "a", 1).put(3, 4, "a", 1), 0, 1),
-        told(
-            "a write that is said not to have happened",
-            story().failedPut(1, 2, "a").get(3, 4, "a", 1),
+        example(
+            "a compare-and-set that fails although the version matches",
+            history().put(1, 2, "a", 1).refusedCas(3, 4, 1, "b"),
             0,
             1),
-        told(
-            "a write that was done twice",
-            story().put(1, 2, "a", 1).put(3, 4, "b", 2).get(5, 6, "a", 3),
+        example(
+            "a putIfAbsent that fails on an absent key",
+            history().refusedPutIfAbsent(1, 2, "a"),
+            0),
+        example(
+            "a putIfAbsent that overwrites a value",
+            history().put(1, 2, "a", 1).putIfAbsent(3, 4, "b", 2),
+            0,
+            1),
+        example(
+            "versions that decrease over time",
+            history().put(1, 2, "a", 2).put(3, 4, "b", 1),
+            0,
+            1),
+        example("a read of a value that was never written", history().get(1, 2, "a", 1), 0),
+        example(
+            "a read of a value before it is written",
+            history().get(1, 2, "a", 1).put(3, 4, "a", 1),
+            0,
+            1),
+        example(
+            "a read of a write that was reported as not applied",
+            history().failedPut(1, 2, "a").get(3, 4, "a", 1),
+            0,
+            1),
+        example(
+            "a write that is applied twice",
+            history().put(1, 2, "a", 1).put(3, 4, "b", 2).get(5, 6, "a", 3),
             0,
             2),
-        told(
-            "a write in doubt that was done twice",
-            story().doubtfulPut(1, "a").get(2, 3, "a", 1).put(4, 5, "b", 2).get(6, 7, "a", 3),
+        example(
+            "an in-doubt write that is applied twice",
+            history().inDoubtPut(1, "a").get(2, 3, "a", 1).put(4, 5, "b", 2).get(6, 7, "a", 3),
             0,
             1,
             3),
-        told("one version for two", story().put(1, 2, "a", 1).put(3, 4, "b", 1), 0, 1),
-        told(
-            "one version for two, as read",
-            story().put(1, 2, "a", 1).doubtfulPut(3, "b").get(4, 5, "b", 1),
+        example(
+            "two writes with the same version",
+            history().put(1, 2, "a", 1).put(3, 4, "b", 1),
+            0,
+            1),
+        example(
+            "a read that shows two writes with the same version",
+            history().put(1, 2, "a", 1).inDoubtPut(3, "b").get(4, 5, "b", 1),
             0,
             1,
             2),
-        told(
-            "a session that does not read what it wrote",
-            story().put(1, 2, "a", 1).put(3, 4, "b", 2).get(SEQUENTIAL, 5, 6, "a", 1),
+        example(
+            "a session that does not read its own write",
+            history().put(1, 2, "a", 1).put(3, 4, "b", 2).get(SEQUENTIAL, 5, 6, "a", 1),
             1,
             2),
-        told(
-            "a session that goes back",
-            story()
+        example(
+            "a session with non-monotonic reads",
+            history()
                 .put(1, 2, "a", 1)
                 .put(3, 4, "b", 2)
-                .by("t")
+                .session("t")
                 .get(SEQUENTIAL, 5, 6, "b", 2)
                 .get(SEQUENTIAL, 7, 8, "a", 1),
             2,
             3),
-        told(
-            "a session that no longer finds what it wrote",
-            story().put(1, 2, "a", 1).getNothing(SEQUENTIAL, 3, 4),
+        example(
+            "a session that finds its own write absent",
+            history().put(1, 2, "a", 1).getAbsent(SEQUENTIAL, 3, 4),
             0,
             1),
-        told(
-            "a session that goes back before its removal",
-            story().put(1, 2, "a", 1).delete(3, 4, true).get(SEQUENTIAL, 5, 6, "a", 1),
+        example(
+            "a session that reads a value after deleting it",
+            history().put(1, 2, "a", 1).delete(3, 4, true).get(SEQUENTIAL, 5, 6, "a", 1),
             0,
             1,
             2),
-        told(
-            "a weak read of a value that was never there", story().get(EVENTUAL, 1, 2, "a", 1), 0));
+        example(
+            "an eventual read of a value that was never written",
+            history().get(EVENTUAL, 1, 2, "a", 1),
+            0));
   }
 
   @ParameterizedTest
-  @MethodSource("good")
+  @MethodSource("consistent")
   void checkerAcceptsConsistentHistories(Case given) {
-    assertThat(given.story.violations()).isEmpty();
+    assertThat(given.builder.violations()).isEmpty();
   }
 
   @ParameterizedTest
-  @MethodSource("bad")
+  @MethodSource("inconsistent")
   void checkerReportsTheOffendingCallsOfInconsistentHistories(Case given) {
-    List<Violation> violations = given.story.violations();
+    List<Violation> violations = given.builder.violations();
     assertThat(violations).hasSize(1);
     assertThat(violations.get(0).evidence())
         .as("%s", violations.get(0))
-        .isEqualTo(given.evidence.stream().map(given.story.operations::get).toList());
+        .isEqualTo(given.evidence.stream().map(given.builder.operations::get).toList());
   }
 
   @Test
   void violationMessageListsTheOffendingCallsWithTheirTimes() {
     History history = new History();
-    new Story()
+    new HistoryBuilder()
         .put(1_000_000, 2_000_000, "a", 1)
-        .by("t")
+        .session("t")
         .put(3_000_000, 4_000_000, "b", 2)
         .get(5_000_000, 6_500_000, "a", 1)
         .operations
@@ -233,7 +263,7 @@ class HistoryTest {
 
   @Test
   void checkerRejectsAHistoryThatPutsTheSameValueTwice() {
-    assertThatThrownBy(() -> story().put(1, 2, "a", 1).put(3, 4, "a", 2).violations())
+    assertThatThrownBy(() -> history().put(1, 2, "a", 1).put(3, 4, "a", 2).violations())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("key k: value a was put twice; use a unique value for each put");
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck.history;
 
+import static dev.quoin.kv.tck.history.HistoryBuilder.violations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Entry;
@@ -13,53 +14,52 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The search against histories of which it is known otherwise whether they can be true. */
+/** Tests the linearizability checker on histories whose verdict is known independently. */
 class LinearizationTest {
-  private static List<Violation> violations(List<Operation> operations) {
-    History history = new History();
-    operations.forEach(history::add);
-    return history.violations();
-  }
-
   @Test
   void linearizabilityCheckerAgreesWithBruteForceOnSmallHistories() {
     SplittableRandom random = new SplittableRandom(Seeds.next("small histories"));
-    int wrong = 0;
+    int notLinearizable = 0;
     int rounds = Seeds.rounds(6_000);
     for (int round = 0; round < rounds; round++) {
       List<Operation> operations =
           SimulatedRegister.history(random, 3, random.nextInt(1, 8), random.nextInt(60));
       assertThat(violations(operations)).as("%s", operations).isEmpty();
-      for (int lies = 0; lies < 3; lies++) {
-        lie(random, operations);
-        boolean explained = EveryOrder.explains(operations);
-        assertThat(violations(operations).isEmpty()).as("%s", operations).isEqualTo(explained);
-        wrong += explained ? 0 : 1;
+      for (int changes = 0; changes < 3; changes++) {
+        corruptResult(random, operations);
+        boolean linearizable = BruteForceChecker.isLinearizable(operations);
+        assertThat(violations(operations).isEmpty()).as("%s", operations).isEqualTo(linearizable);
+        notLinearizable += linearizable ? 0 : 1;
       }
     }
-    assertThat(wrong).as("histories that cannot be true").isBetween(rounds / 2, 3 * rounds);
+    assertThat(notLinearizable).as("non-linearizable histories").isBetween(rounds / 2, 3 * rounds);
   }
 
-  /** Changes an answer. */
-  private static void lie(SplittableRandom random, List<Operation> operations) {
+  /** Changes the result of a random call. */
+  private static void corruptResult(SplittableRandom random, List<Operation> operations) {
     int index = random.nextInt(operations.size());
-    Operation told = operations.get(index);
+    Operation original = operations.get(index);
     Operation other = operations.get(random.nextInt(operations.size()));
-    Operation.Call lie = told.call();
-    if (told.call() instanceof Read read) {
-      Entry found = other.call() instanceof Read there ? there.found() : null;
+    Operation.Call corrupted = original.call();
+    if (original.call() instanceof Read read) {
+      Entry found = other.call() instanceof Read otherRead ? otherRead.found() : null;
       if (other.call() instanceof Put put && put.version() != null) {
-        found = new Entry(told.key(), put.value(), put.version());
+        found = new Entry(original.key(), put.value(), put.version());
       }
-      lie = new Read(read.consistency(), found);
-    } else if (told.call() instanceof Delete delete && delete.existed() != null) {
-      lie = new Delete(delete.options(), Fate.DONE, !delete.existed());
-    } else if (told.call() instanceof Put put && put.fate() == Fate.DONE) {
-      lie = new Put(put.value(), put.options(), Fate.REFUSED, null);
+      corrupted = new Read(read.consistency(), found);
+    } else if (original.call() instanceof Delete delete && delete.existed() != null) {
+      corrupted = new Delete(delete.options(), Fate.DONE, !delete.existed());
+    } else if (original.call() instanceof Put put && put.fate() == Fate.DONE) {
+      corrupted = new Put(put.value(), put.options(), Fate.REFUSED, null);
     }
     operations.set(
         index,
-        new Operation(told.session(), told.key(), told.beganNanos(), told.endedNanos(), lie));
+        new Operation(
+            original.session(),
+            original.key(),
+            original.beganNanos(),
+            original.endedNanos(),
+            corrupted));
   }
 
   @Test
@@ -75,7 +75,7 @@ class LinearizationTest {
 
   @Test
   void checkerFindsASingleStaleReadInALongHistory() {
-    SplittableRandom random = new SplittableRandom(Seeds.next("a needle"));
+    SplittableRandom random = new SplittableRandom(Seeds.next("one stale read"));
     List<Operation> operations = new ArrayList<>(SimulatedRegister.history(random, 8, 5_000, 5));
     Read first =
         operations.stream()

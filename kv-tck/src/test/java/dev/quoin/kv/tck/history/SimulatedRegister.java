@@ -19,29 +19,29 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of one entry that does everything right, and clients whose calls overlap: each takes
- * effect at a random moment between its beginning and its end, those in doubt later or never.
+ * Generates histories of a correct single-key store with concurrent clients. Each call takes effect
+ * at a random moment between its start and its end; an in-doubt write does so later or never.
  */
 final class SimulatedRegister {
-  private static final Bytes KEY = Story.KEY;
+  private static final Bytes KEY = HistoryBuilder.KEY;
 
-  /** A call on its way. */
+  /** An in-flight call. */
   private final class Pending {
     final String session;
     final long began = now++;
-    final int verb = random.nextInt(8);
+    final int kind = random.nextInt(8);
     final Bytes value = utf8("v" + ++values);
-    final @Nullable Version expected = told;
-    final boolean doubtful = verb >= 3 && random.nextInt(100) < percentInDoubt;
-    @Nullable Call answer;
+    final @Nullable Version expected = lastObserved;
+    final boolean inDoubt = kind >= 3 && random.nextInt(100) < percentInDoubt;
+    @Nullable Call result;
 
     Pending(String session) {
       this.session = session;
     }
 
     void takeEffect() {
-      answer =
-          switch (verb) {
+      result =
+          switch (kind) {
             case 0, 1, 2 -> new Read(Consistency.LINEARIZABLE, entry);
             case 3, 4 -> put(PutOptions.ALWAYS, true);
             case 5 -> put(PutOptions.ifAbsent(), entry == null);
@@ -59,7 +59,7 @@ final class SimulatedRegister {
       if (holds) {
         entry = new Entry(KEY, value, new Version(++versions, 0));
       }
-      return doubtful
+      return inDoubt
           ? new Put(value, options, Fate.IN_DOUBT, null)
           : new Put(
               value,
@@ -72,16 +72,16 @@ final class SimulatedRegister {
       boolean existed = entry != null;
       entry = null;
       return new Delete(
-          DeleteOptions.ALWAYS, doubtful ? Fate.IN_DOUBT : Fate.DONE, doubtful ? null : existed);
+          DeleteOptions.ALWAYS, inDoubt ? Fate.IN_DOUBT : Fate.DONE, inDoubt ? null : existed);
     }
 
-    /** What is told of a write that never happens. */
-    private Call nothing() {
+    /** Returns this write as its client records it when the outcome is unknown. */
+    private Call asInDoubt() {
       PutOptions options =
-          verb == 5
+          kind == 5
               ? PutOptions.ifAbsent()
-              : verb == 6 && expected != null ? PutOptions.ifVersion(expected) : PutOptions.ALWAYS;
-      return verb == 7
+              : kind == 6 && expected != null ? PutOptions.ifVersion(expected) : PutOptions.ALWAYS;
+      return kind == 7
           ? new Delete(DeleteOptions.ALWAYS, Fate.IN_DOUBT, null)
           : new Put(value, options, Fate.IN_DOUBT, null);
     }
@@ -96,15 +96,15 @@ final class SimulatedRegister {
   private int versions;
   private @Nullable Entry entry;
 
-  /** The last version that anybody was told of. */
-  private @Nullable Version told;
+  /** The last version that a client observed. */
+  private @Nullable Version lastObserved;
 
   private SimulatedRegister(SplittableRandom random, int percentInDoubt) {
     this.random = random;
     this.percentInDoubt = percentInDoubt;
   }
 
-  /** Returns a history that can be true. */
+  /** Returns a linearizable history. */
   static List<Operation> history(
       SplittableRandom random, int clients, int calls, int percentInDoubt) {
     SimulatedRegister register = new SimulatedRegister(random, percentInDoubt);
@@ -123,17 +123,18 @@ final class SimulatedRegister {
       }
       if (pending == null) {
         inFlight[client] = begun++ < calls ? new Pending("c" + client) : null;
-      } else if (pending.doubtful) {
+      } else if (pending.inDoubt) {
         operations.add(
-            new Operation(pending.session, KEY, pending.began, Operation.NEVER, pending.nothing()));
+            new Operation(
+                pending.session, KEY, pending.began, Operation.NEVER, pending.asInDoubt()));
         if (random.nextBoolean()) {
           late.add(pending);
         }
         inFlight[client] = null;
-      } else if (pending.answer == null) {
+      } else if (pending.result == null) {
         pending.takeEffect();
       } else {
-        operations.add(new Operation(pending.session, KEY, pending.began, now++, pending.answer));
+        operations.add(new Operation(pending.session, KEY, pending.began, now++, pending.result));
         inFlight[client] = null;
       }
     }

@@ -18,164 +18,164 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The simplest store that keeps the promises of a replicated one: a single map behind three doors.
- * A door that is cut off keeps the map as it was then, for those who take what there is. While a
- * door is ill, some writes are in doubt.
+ * A minimal store with the guarantees of a replicated one: three nodes that share a single map. A
+ * partitioned node serves weak reads from a copy taken when it was cut off. While any node is
+ * faulty, some writes end in doubt.
  */
 final class SingleCopy implements ReplicatedStore {
-  /** What is wrong with a store. */
+  /** A defect to inject. */
   enum Defect {
     NONE,
-    /** Who is cut off serves linearizable reads from what he has. */
+    /** A partitioned node serves linearizable reads from its stale copy. */
     STALE_READS,
-    /** Who was held still answers as if no time had passed. */
+    /** A resumed node answers queued reads from its state before the pause. */
     STALE_AFTER_PAUSE,
-    /** A node that stops takes along what was written last. */
+    /** Killing a node loses the latest writes. */
     LOSES_WRITES,
-    /** What was written last is gone when all have stopped. */
-    LOSES_WITH_ALL,
-    /** A removal does not survive the end of a node. */
-    LOSES_REMOVALS,
-    /** A write whose answer was lost is done again. */
+    /** Killing all nodes loses the latest writes. */
+    LOSES_WRITES_IF_ALL_KILLED,
+    /** Killing a node undoes the latest deletes. */
+    LOSES_DELETES,
+    /** A write whose response was lost is applied again. */
     DOUBLES_WRITES,
-    /** The writes of a batch are seen one by one. */
+    /** The writes of a batch become visible one by one. */
     DIRTY_BATCHES,
-    /** A batch over several routes is taken. */
+    /** A batch across several routes is accepted. */
     CROSSES_ROUTES,
-    /** Sequential reads are served from what there is. */
+    /** Sequential reads ignore what the session has already seen. */
     FORGETS_SESSIONS,
-    /** A copy is never told what it has missed. */
+    /** A partitioned node never catches up. */
     DIVERGES,
-    /** An entry at the end of a page is left out while a node is away. */
+    /** A scan omits an entry at each page boundary while a node is faulty. */
     SCANS_WITH_GAPS,
-    /** Says that a write did not happen when it did. */
+    /** An applied write is reported as NOT_APPLIED. */
     DENIES_WRITES,
-    /** Tells clients that there is a defect in this software. */
-    SAYS_INTERNAL,
-    /** Does nothing, and does not say so, when it is to do what it cannot. */
-    PRETENDS
+    /** Some writes fail with INTERNAL while a node is faulty. */
+    FAILS_WITH_INTERNAL,
+    /** The store declares no faults, but does not reject their injection. */
+    ACCEPTS_UNDECLARED_FAULTS
   }
 
-  /** A way to the map. */
-  static final class Door {
+  /** The state of one node. */
+  static final class Node {
     boolean stopped;
     boolean cut;
     boolean paused;
 
-    /** What this node has of its own, if it is not the map itself. */
-    NavigableMap<Bytes, Entry> own = new TreeMap<>();
+    /** The copy of the map that was taken when this node was last cut off or paused. */
+    NavigableMap<Bytes, Entry> localCopy = new TreeMap<>();
 
-    long ownIndex;
+    long localIndex;
 
-    boolean isWell() {
+    boolean isHealthy() {
       return !stopped && !cut && !paused;
     }
   }
 
   final Defect defect;
-  private final Map<String, Door> doors = new TreeMap<>();
+  private final Map<String, Node> nodes = new TreeMap<>();
   private NavigableMap<Bytes, Entry> entries = new TreeMap<>();
-  private NavigableMap<Bytes, Entry> earlier = new TreeMap<>();
+  private NavigableMap<Bytes, Entry> olderEntries = new TreeMap<>();
   private long index;
   private long writes;
 
   SingleCopy(Defect defect) {
     this.defect = defect;
-    for (String node : List.of("n1", "n2", "n3")) {
-      doors.put(node, new Door());
+    for (String name : List.of("n1", "n2", "n3")) {
+      nodes.put(name, new Node());
     }
   }
 
   @Override
   public Set<Fault> faults() {
-    return defect == Defect.PRETENDS ? Set.of() : EnumSet.allOf(Fault.class);
+    return defect == Defect.ACCEPTS_UNDECLARED_FAULTS ? Set.of() : EnumSet.allOf(Fault.class);
   }
 
   @Override
   public List<String> nodes() {
-    return List.copyOf(doors.keySet());
+    return List.copyOf(nodes.keySet());
   }
 
   @Override
   public Kv client() {
-    return new SingleCopyKv(this, List.copyOf(doors.values()));
+    return new SingleCopyKv(this, List.copyOf(nodes.values()));
   }
 
   @Override
-  public Kv client(String node) {
-    return new SingleCopyKv(this, List.of(door(node)));
+  public Kv client(String name) {
+    return new SingleCopyKv(this, List.of(node(name)));
   }
 
-  private Door door(String node) {
-    Door door = doors.get(node);
-    if (door == null) {
-      throw new IllegalArgumentException("node: " + node + " (expected: " + nodes() + ")");
+  private Node node(String name) {
+    Node node = nodes.get(name);
+    if (node == null) {
+      throw new IllegalArgumentException("node: " + name + " (expected: " + nodes() + ")");
     }
-    return door;
+    return node;
   }
 
-  private void keepOwn(Door door) {
-    door.own = new TreeMap<>(entries);
-    door.ownIndex = index;
+  private void takeLocalCopy(Node node) {
+    node.localCopy = new TreeMap<>(entries);
+    node.localIndex = index;
   }
 
   @Override
-  public synchronized void kill(String node) {
-    door(node).stopped = true;
-    boolean all = doors.values().stream().allMatch(door -> door.stopped);
-    if (defect == Defect.LOSES_WRITES || (defect == Defect.LOSES_WITH_ALL && all)) {
-      entries = new TreeMap<>(earlier);
-    } else if (defect == Defect.LOSES_REMOVALS) {
-      earlier.forEach(entries::putIfAbsent);
+  public synchronized void kill(String name) {
+    node(name).stopped = true;
+    boolean all = nodes.values().stream().allMatch(node -> node.stopped);
+    if (defect == Defect.LOSES_WRITES || (defect == Defect.LOSES_WRITES_IF_ALL_KILLED && all)) {
+      entries = new TreeMap<>(olderEntries);
+    } else if (defect == Defect.LOSES_DELETES) {
+      olderEntries.forEach(entries::putIfAbsent);
     }
   }
 
   @Override
-  public synchronized void restart(String node) {
-    door(node).stopped = false;
+  public synchronized void restart(String name) {
+    node(name).stopped = false;
   }
 
   @Override
-  public synchronized void cut(String node) {
-    keepOwn(door(node));
-    door(node).cut = true;
+  public synchronized void cut(String name) {
+    takeLocalCopy(node(name));
+    node(name).cut = true;
   }
 
   @Override
-  public synchronized void heal(String node) {
-    door(node).cut = defect == Defect.DIVERGES;
+  public synchronized void heal(String name) {
+    node(name).cut = defect == Defect.DIVERGES;
   }
 
   @Override
-  public synchronized void pause(String node) {
-    keepOwn(door(node));
-    door(node).paused = true;
+  public synchronized void pause(String name) {
+    takeLocalCopy(node(name));
+    node(name).paused = true;
   }
 
   @Override
-  public synchronized void resume(String node) {
-    door(node).paused = false;
+  public synchronized void resume(String name) {
+    node(name).paused = false;
     notifyAll();
   }
 
-  /** Returns whether any door is not well. */
-  synchronized boolean isIll() {
-    return !doors.values().stream().allMatch(Door::isWell);
+  /** Returns whether any node is stopped, cut off or paused. */
+  synchronized boolean hasFaultyNode() {
+    return !nodes.values().stream().allMatch(Node::isHealthy);
   }
 
-  /** Returns a node to ask: one that is well, if the client knows any. */
-  private static Door choose(List<Door> known) {
-    return known.stream().filter(Door::isWell).findFirst().orElse(known.get(0));
+  /** Returns a healthy node if the client knows one, and otherwise its first node. */
+  private static Node choose(List<Node> known) {
+    return known.stream().filter(Node::isHealthy).findFirst().orElse(known.get(0));
   }
 
-  /** Returns whether the door had to be waited for. */
-  private boolean enter(Door door, long deadlineNanos) {
+  /** Waits while the node is paused, and returns whether it had to wait. */
+  private boolean awaitResumed(Node node, long deadlineNanos) {
     boolean waited = false;
-    while (door.paused) {
+    while (node.paused) {
       waited = true;
       long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       if (left <= 0) {
-        throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "nobody answered");
+        throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the node is paused");
       }
       try {
         wait(left);
@@ -183,82 +183,83 @@ final class SingleCopy implements ReplicatedStore {
         throw KvException.notApplied(ErrorCode.CANCELLED, "interrupted", e);
       }
     }
-    if (door.stopped) {
-      throw KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there");
+    if (node.stopped) {
+      throw KvException.notApplied(ErrorCode.UNAVAILABLE, "the node is stopped");
     }
     return waited;
   }
 
-  /** Whether a node may read what it has of its own, without asking anybody. */
-  private boolean isRecent(Door door, SingleCopyKv client, Consistency consistency) {
+  /** Returns whether the node may serve this read from its local copy. */
+  private boolean mayReadLocally(Node node, SingleCopyKv client, Consistency consistency) {
     return switch (consistency) {
       case LINEARIZABLE -> defect == Defect.STALE_READS;
-      case SEQUENTIAL -> defect == Defect.FORGETS_SESSIONS || client.seen <= door.ownIndex;
+      case SEQUENTIAL -> defect == Defect.FORGETS_SESSIONS || client.seen <= node.localIndex;
       default -> true;
     };
   }
 
-  /** Reads what some node has that is recent enough. */
+  /** Reads from a partitioned node if its copy is recent enough, and otherwise from any node. */
   synchronized <T> T read(
       SingleCopyKv client,
       Consistency consistency,
       long deadlineNanos,
       Function<NavigableMap<Bytes, Entry>, T> read) {
-    Door door =
-        client.doors.stream()
-            .filter(each -> each.cut && !each.stopped && isRecent(each, client, consistency))
+    Node node =
+        client.nodes.stream()
+            .filter(each -> each.cut && !each.stopped && mayReadLocally(each, client, consistency))
             .findFirst()
-            .orElse(choose(client.doors));
-    boolean late = enter(door, deadlineNanos) && defect == Defect.STALE_AFTER_PAUSE;
-    boolean alone = door.cut || late;
-    if (door.cut && !isRecent(door, client, consistency)) {
+            .orElse(choose(client.nodes));
+    boolean late = awaitResumed(node, deadlineNanos) && defect == Defect.STALE_AFTER_PAUSE;
+    boolean local = node.cut || late;
+    if (node.cut && !mayReadLocally(node, client, consistency)) {
       throw KvException.notApplied(ErrorCode.UNAVAILABLE, "cut off");
     }
-    client.seen = Math.max(client.seen, alone ? door.ownIndex : index);
-    return read.apply(alone ? door.own : entries);
+    client.seen = Math.max(client.seen, local ? node.localIndex : index);
+    return read.apply(local ? node.localCopy : entries);
   }
 
   /**
-   * A write's hold on the map.
+   * The state on which a write operates.
    *
    * @param entries the map
-   * @param version the version of what is written
+   * @param version the version of the write
    */
-  record Change(NavigableMap<Bytes, Entry> entries, Version version) {}
+  record WriteContext(NavigableMap<Bytes, Entry> entries, Version version) {}
 
-  synchronized <T> T write(SingleCopyKv client, long deadlineNanos, Function<Change, T> write) {
-    Door door = choose(client.doors);
-    enter(door, deadlineNanos);
-    if (door.cut) {
+  synchronized <T> T write(
+      SingleCopyKv client, long deadlineNanos, Function<WriteContext, T> write) {
+    Node node = choose(client.nodes);
+    awaitResumed(node, deadlineNanos);
+    if (node.cut) {
       throw KvException.notApplied(ErrorCode.UNAVAILABLE, "cut off");
     }
     writes++;
     if (writes % 10 == 0) {
-      earlier = new TreeMap<>(entries);
+      olderEntries = new TreeMap<>(entries);
     }
-    boolean unlucky = writes % 7 == 0 && isIll();
-    if (unlucky && defect == Defect.SAYS_INTERNAL) {
-      throw KvException.notApplied(ErrorCode.INTERNAL, "what was that?");
+    boolean injectFault = writes % 7 == 0 && hasFaultyNode();
+    if (injectFault && defect == Defect.FAILS_WITH_INTERNAL) {
+      throw KvException.notApplied(ErrorCode.INTERNAL, "injected internal error");
     }
-    if (unlucky && writes % 2 == 0) {
-      throw new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "lost on the way there");
+    if (injectFault && writes % 2 == 0) {
+      throw new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the request was lost");
     }
-    T answer = write.apply(new Change(entries, new Version(++index, 0)));
-    if (unlucky && defect == Defect.DOUBLES_WRITES) {
-      answer = write.apply(new Change(entries, new Version(++index, 0)));
-    } else if (unlucky) {
+    T answer = write.apply(new WriteContext(entries, new Version(++index, 0)));
+    if (injectFault && defect == Defect.DOUBLES_WRITES) {
+      answer = write.apply(new WriteContext(entries, new Version(++index, 0)));
+    } else if (injectFault) {
       throw new KvException(
           ErrorCode.UNAVAILABLE,
           defect == Defect.DENIES_WRITES ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT,
-          "lost on the way back");
+          "the response was lost");
     }
     client.seen = index;
     return answer;
   }
 
-  /** Lets others in, in the middle of a write. */
-  @SuppressWarnings("WaitNotInLoop") // Nothing is waited for.
-  synchronized void letOthersIn() {
+  /** Briefly releases the lock, so that other calls can see an incomplete write. */
+  @SuppressWarnings("WaitNotInLoop") // There is no condition to wait for.
+  synchronized void yieldLock() {
     try {
       wait(1);
     } catch (InterruptedException e) {

@@ -17,9 +17,9 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.tck.replication.SingleCopy.Change;
 import dev.quoin.kv.tck.replication.SingleCopy.Defect;
-import dev.quoin.kv.tck.replication.SingleCopy.Door;
+import dev.quoin.kv.tck.replication.SingleCopy.Node;
+import dev.quoin.kv.tck.replication.SingleCopy.WriteContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,17 +33,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A client of a {@link SingleCopy}, with the one keyspace there is. */
+/** A client of a {@link SingleCopy}, which has only one keyspace. */
 final class SingleCopyKv implements Kv {
   private final SingleCopy store;
-  final List<Door> doors;
+  final List<Node> nodes;
 
-  /** Up to where this session has come; guarded by the store. */
+  /** The highest write index that this session has seen. Guarded by the store. */
   long seen;
 
-  SingleCopyKv(SingleCopy store, List<Door> doors) {
+  SingleCopyKv(SingleCopy store, List<Node> nodes) {
     this.store = store;
-    this.doors = doors;
+    this.nodes = nodes;
   }
 
   @Override
@@ -85,7 +85,7 @@ final class SingleCopyKv implements Kv {
 
     @Override
     public AsyncKeyspace async() {
-      throw new UnsupportedOperationException("only calls that block");
+      throw new UnsupportedOperationException("only blocking calls are supported");
     }
 
     private <T> T read(ReadOptions options, Function<NavigableMap<Bytes, Entry>, T> read) {
@@ -97,7 +97,7 @@ final class SingleCopyKv implements Kv {
           read);
     }
 
-    private <T> T write(Function<Change, T> write) {
+    private <T> T write(Function<WriteContext, T> write) {
       return store.write(SingleCopyKv.this, System.nanoTime() + timeout.toNanos(), write);
     }
 
@@ -122,25 +122,25 @@ final class SingleCopyKv implements Kv {
     @Override
     public Version put(Bytes key, Bytes value, PutOptions options) {
       return write(
-          change -> {
-            check(change, key, options.mustBeAbsent(), options.expectedVersion());
-            return put(change, key, value);
+          context -> {
+            check(context, key, options.mustBeAbsent(), options.expectedVersion());
+            return put(context, key, value);
           });
     }
 
     private static void check(
-        Change change, Bytes key, boolean mustBeAbsent, @Nullable Version expected) {
-      Entry there = change.entries().get(key);
+        WriteContext context, Bytes key, boolean mustBeAbsent, @Nullable Version expected) {
+      Entry current = context.entries().get(key);
       if (mustBeAbsent
-          ? there != null
-          : expected != null && (there == null || !there.version().equals(expected))) {
-        throw KvException.notApplied(ErrorCode.CONDITION_FAILED, "key " + key + ": " + there);
+          ? current != null
+          : expected != null && (current == null || !current.version().equals(expected))) {
+        throw KvException.notApplied(ErrorCode.CONDITION_FAILED, "key " + key + ": " + current);
       }
     }
 
-    private static Version put(Change change, Bytes key, Bytes value) {
-      change.entries().put(key, new Entry(key, value, change.version()));
-      return change.version();
+    private static Version put(WriteContext context, Bytes key, Bytes value) {
+      context.entries().put(key, new Entry(key, value, context.version()));
+      return context.version();
     }
 
     @Override
@@ -167,19 +167,19 @@ final class SingleCopyKv implements Kv {
     @Override
     public boolean delete(Bytes key, DeleteOptions options) {
       return write(
-          change -> {
-            check(change, key, false, options.expectedVersion());
-            return change.entries().remove(key) != null;
+          context -> {
+            check(context, key, false, options.expectedVersion());
+            return context.entries().remove(key) != null;
           });
     }
 
     @Override
     public long deleteRange(KeyRange range) {
       return write(
-          change -> {
-            long before = change.entries().size();
-            change.entries().keySet().removeIf(range::contains);
-            return before - change.entries().size();
+          context -> {
+            long before = context.entries().size();
+            context.entries().keySet().removeIf(range::contains);
+            return before - context.entries().size();
           });
     }
 
@@ -191,18 +191,18 @@ final class SingleCopyKv implements Kv {
         }
       }
       return write(
-          change -> {
+          context -> {
             for (Batch.Write each : batch.writes()) {
               if (each instanceof Batch.Put put) {
-                put(change, put.key(), put.value());
+                put(context, put.key(), put.value());
               } else {
-                change.entries().remove(each.key());
+                context.entries().remove(each.key());
               }
               if (store.defect == Defect.DIRTY_BATCHES) {
-                store.letOthersIn();
+                store.yieldLock();
               }
             }
-            return change.version();
+            return context.version();
           });
     }
 
@@ -218,7 +218,7 @@ final class SingleCopyKv implements Kv {
         if (scan.range().contains(entry.key()) && page.size() < scan.limit()) {
           if (bytes >= scan.pageBytes()) {
             Scan next = scan.after(page.get(page.size() - 1).key(), page.size());
-            boolean gap = store.defect == Defect.SCANS_WITH_GAPS && store.isIll();
+            boolean gap = store.defect == Defect.SCANS_WITH_GAPS && store.hasFaultyNode();
             return new Page(gap ? page.subList(1, page.size()) : page, next);
           }
           page.add(entry);

@@ -2,9 +2,7 @@ package dev.quoin.kv.tck.replication;
 
 import java.nio.file.Path;
 
-/**
- * A store of a single copy keeps all promises. Its mutants do not: see {@link StoreMutantsTest}.
- */
+/** Runs the replication kit on a store without defects. See also {@link StoreMutantsTest}. */
 class SingleCopyTest extends ReplicationTck {
   @Override
   protected ReplicatedStore open(Path directory) {

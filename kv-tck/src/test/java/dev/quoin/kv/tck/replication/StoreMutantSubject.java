@@ -2,7 +2,7 @@ package dev.quoin.kv.tck.replication;
 
 import java.nio.file.Path;
 
-/** The kit as it is run against one mutant after the other. */
+/** The replication kit, applied to the current mutant. Run only by {@link StoreMutantsTest}. */
 final class StoreMutantSubject extends ReplicationTck {
   static volatile SingleCopy.Defect current = SingleCopy.Defect.NONE;
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Wires on which calls are mixed up, forgotten, hurried or told wrongly. */
+/** Transports with defects in pipelining, deadlines, cancellation and streams. */
 final class CallMutants {
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
@@ -30,68 +30,69 @@ final class CallMutants {
     Class<?> streams = TransportTck.Streams.class;
     return List.of(
         WireMutant.handler(
-            "two answers are swapped",
+            "two responses are swapped",
             pipelines,
             "aThousandInFlightCallsMayCompleteInAnyOrder",
             Swapping::new),
         WireMutant.connection(
-            "a request is overtaken",
+            "two requests are reordered",
             pipelines,
             "requestsOfOneThreadArriveInTheirOrder",
-            Overtaking::new),
+            Reordering::new),
         WireMutant.connection(
-            "calls under way are not counted",
+            "in-flight calls are not counted",
             pipelines,
             "aThousandInFlightCallsMayCompleteInAnyOrder",
             inner ->
-                new Forwarding.Connected(inner) {
+                new Forwarding.ClientConnection(inner) {
                   @Override
                   public int callsUnderWay() {
                     return 0;
                   }
                 }),
         WireMutant.calls(
-            "a call waits for its answer and tells it then and there",
+            "a call blocks and delivers its response on the calling thread",
             pipelines,
             "aResponseIsNotDeliveredOnTheCallingThread",
             CallMutants::waitForAnswer),
         WireMutant.calls(
-            "deadlines are forgotten",
+            "deadlines are ignored",
             deadlines,
             "aReadWithoutAResponseFailsAtItsDeadline",
-            (inner, context, request, listener) -> inner.call(later(context), request, listener)),
+            (inner, context, request, listener) ->
+                inner.call(extendDeadline(context), request, listener)),
         WireMutant.calls(
-            "time that is up begins anew",
+            "an expired deadline is extended",
             deadlines,
             "aCallPastItsDeadlineFailsWithoutReachingTheServer",
             (inner, context, request, listener) ->
                 inner.call(
                     context.remainingNanos(Platform.system().clock().nanos()) > 0
                         ? context
-                        : later(context),
+                        : extendDeadline(context),
                     request,
                     listener)),
-        WireMutant.hearing(
+        WireMutant.callback(
             "a write is never in doubt",
             deadlines,
             "aWriteWithoutAResponseIsInDoubtAtItsDeadline",
             NeverInDoubt::new),
         WireMutant.responder(
-            "the node is not told that time is up",
+            "the server does not see a timeout",
             deadlines,
             "aReadWithoutAResponseFailsAtItsDeadline",
-            NotTold::new),
+            NeverCancelled::new),
         WireMutant.responder(
-            "the node is not told that a call was cancelled",
+            "the server does not see a cancellation",
             cancellations,
             "aCancelledReadFailsOnceAndNotifiesTheServer",
-            NotTold::new),
+            NeverCancelled::new),
         WireMutant.calls(
-            "each cancel is told",
+            "every cancel() reports another failure",
             cancellations,
             "aCancelledReadFailsOnceAndNotifiesTheServer",
             (inner, context, request, listener) ->
-                new Forwarding.Calling(inner.call(context, request, listener)) {
+                new Forwarding.ClientCall(inner.call(context, request, listener)) {
                   @Override
                   public void cancel() {
                     inner.cancel();
@@ -103,22 +104,22 @@ final class CallMutants {
             cancellations,
             "aCancelledWriteFailsWithOutcomeInDoubt",
             (inner, context, request, listener) ->
-                new Forwarding.Calling(inner.call(context, request, listener)) {
+                new Forwarding.ClientCall(inner.call(context, request, listener)) {
                   @Override
                   public void cancel() {}
                 }),
-        WireMutant.hearing(
-            "a cancelled write is said not to have happened",
+        WireMutant.callback(
+            "a cancelled write is reported as NOT_APPLIED",
             TransportTck.Outcomes.class,
             "reportedWriteOutcomesAreAccurateWhenCallsAreCancelled",
             NeverInDoubt::new),
         WireMutant.connection(
-            "cancelling one cancels all",
+            "cancelling one call cancels all calls",
             cancellations,
             "cancellingACallDoesNotAffectOtherCalls",
             CancellingAll::new),
         WireMutant.calls(
-            "credit is ignored",
+            "the client's demand is ignored",
             streams,
             "streamDeliveryRespectsDemandEvenIfTheServerIgnoresIt",
             (inner, context, request, listener) -> {
@@ -127,31 +128,31 @@ final class CallMutants {
               return call;
             }),
         WireMutant.responder(
-            "more may always be sent",
+            "isReady() is always true",
             streams,
             "aSlowReaderAppliesBackpressure",
             inner ->
-                new Forwarding.Replying(inner) {
+                new Forwarding.ServerResponder(inner) {
                   @Override
                   public boolean isReady() {
                     return true;
                   }
                 }),
         WireMutant.responder(
-            "nobody says when more may be sent",
+            "onReady never runs",
             streams,
             "pagesRequestedOneByOneArriveInOrder",
             inner ->
-                new Forwarding.Replying(inner) {
+                new Forwarding.ServerResponder(inner) {
                   @Override
                   public void onReady(Runnable task) {}
                 }),
         WireMutant.responder(
-            "a stream that waits for room is not told that nobody waits for it",
+            "onReady does not run on cancellation",
             streams,
             "onReadyRunsWhenABlockedStreamIsCancelled",
             inner ->
-                new Forwarding.Replying(inner) {
+                new Forwarding.ServerResponder(inner) {
                   @Override
                   public void onReady(Runnable task) {
                     inner.onReady(
@@ -163,24 +164,27 @@ final class CallMutants {
                   }
                 }),
         WireMutant.responder(
-            "a stream that fails ends as if all were well",
+            "a failed stream completes normally",
             streams,
             "aStreamDeliversEarlierPagesBeforeAMidStreamFailure",
             inner ->
-                new Forwarding.Replying(inner) {
+                new Forwarding.ServerResponder(inner) {
                   @Override
                   public void fail(KvException failure) {
                     inner.answer(new Response.Page(List.of(), false), true);
                   }
                 }),
-        WireMutant.hearing(
-            "a page is lost", streams, "allPagesArriveWithUnboundedDemand", LosingOne::new),
-        WireMutant.hearing(
-            "the end of a stream is told twice",
+        WireMutant.callback(
+            "a page is lost",
+            streams,
+            "allPagesArriveWithUnboundedDemand",
+            DropsSecondResponse::new),
+        WireMutant.callback(
+            "the last page is delivered twice",
             streams,
             "allPagesArriveWithUnboundedDemand",
             inner ->
-                new Forwarding.Hearing(inner) {
+                new Forwarding.Callback(inner) {
                   @Override
                   public void answered(Response response, boolean last) {
                     inner.answered(response, last);
@@ -191,7 +195,7 @@ final class CallMutants {
                 }));
   }
 
-  private static RequestContext later(RequestContext context) {
+  private static RequestContext extendDeadline(RequestContext context) {
     return context.withDeadline(context.deadlineNanos() + HOUR_NANOS);
   }
 
@@ -217,7 +221,7 @@ final class CallMutants {
     return call;
   }
 
-  /** Gives every second request the way back of the one before it. */
+  /** Swaps the responders of each pair of requests. */
   private static final class Swapping implements RequestHandler {
     private record Waiting(RequestContext context, Request request, Responder responder) {}
 
@@ -242,11 +246,11 @@ final class CallMutants {
   }
 
   /** Sends the fifth request after the sixth. */
-  private static final class Overtaking extends Forwarding.Connected {
+  private static final class Reordering extends Forwarding.ClientConnection {
     private int calls;
     private @Nullable Runnable held;
 
-    Overtaking(Connection inner) {
+    Reordering(Connection inner) {
       super(inner);
     }
 
@@ -273,7 +277,7 @@ final class CallMutants {
     public void cancel() {}
   }
 
-  private static final class NeverInDoubt extends Forwarding.Hearing {
+  private static final class NeverInDoubt extends Forwarding.Callback {
     NeverInDoubt(AnswerListener inner) {
       super(inner);
     }
@@ -286,8 +290,8 @@ final class CallMutants {
     }
   }
 
-  private static final class NotTold extends Forwarding.Replying {
-    NotTold(Responder inner) {
+  private static final class NeverCancelled extends Forwarding.ServerResponder {
+    NeverCancelled(Responder inner) {
       super(inner);
     }
 
@@ -297,7 +301,7 @@ final class CallMutants {
     }
   }
 
-  private static final class CancellingAll extends Forwarding.Connected {
+  private static final class CancellingAll extends Forwarding.ClientConnection {
     private final List<Call> calls = new ArrayList<>();
 
     CancellingAll(Connection inner) {
@@ -308,7 +312,7 @@ final class CallMutants {
     public Call call(RequestContext context, Request request, AnswerListener listener) {
       Call call = inner.call(context, request, listener);
       calls.add(call);
-      return new Forwarding.Calling(call) {
+      return new Forwarding.ClientCall(call) {
         @Override
         public void cancel() {
           calls.forEach(Call::cancel);
@@ -317,10 +321,10 @@ final class CallMutants {
     }
   }
 
-  private static final class LosingOne extends Forwarding.Hearing {
+  private static final class DropsSecondResponse extends Forwarding.Callback {
     private int answers;
 
-    LosingOne(AnswerListener inner) {
+    DropsSecondResponse(AnswerListener inner) {
       super(inner);
     }
 

@@ -22,11 +22,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a wire, each handing everything on to another; mutants change a method or two. */
+/** Forwarding implementations of the transport interfaces. Mutants override selected methods. */
 final class Forwarding {
   private Forwarding() {}
 
-  /** A server. */
   static class Server implements ServerTransport {
     final ServerTransport inner;
 
@@ -45,11 +44,10 @@ final class Forwarding {
     }
   }
 
-  /** Somebody who listens. */
-  static class Listening implements Listener {
+  static class ServerListener implements Listener {
     final Listener inner;
 
-    Listening(Listener inner) {
+    ServerListener(Listener inner) {
       this.inner = inner;
     }
 
@@ -64,8 +62,8 @@ final class Forwarding {
     }
 
     @Override
-    public boolean drain(Duration patience) {
-      return inner.drain(patience);
+    public boolean drain(Duration timeout) {
+      return inner.drain(timeout);
     }
 
     @Override
@@ -74,11 +72,10 @@ final class Forwarding {
     }
   }
 
-  /** The way back to a caller. */
-  static class Replying implements Responder {
+  static class ServerResponder implements Responder {
     final Responder inner;
 
-    Replying(Responder inner) {
+    ServerResponder(Responder inner) {
       this.inner = inner;
     }
 
@@ -108,7 +105,6 @@ final class Forwarding {
     }
   }
 
-  /** A client. */
   static class Client implements ClientTransport {
     final ClientTransport inner;
 
@@ -132,11 +128,10 @@ final class Forwarding {
     }
   }
 
-  /** A connection. */
-  static class Connected implements Connection {
+  static class ClientConnection implements Connection {
     final Connection inner;
 
-    Connected(Connection inner) {
+    ClientConnection(Connection inner) {
       this.inner = inner;
     }
 
@@ -171,11 +166,10 @@ final class Forwarding {
     }
   }
 
-  /** Who is told what comes back. */
-  static class Hearing implements AnswerListener {
+  static class Callback implements AnswerListener {
     final AnswerListener inner;
 
-    Hearing(AnswerListener inner) {
+    Callback(AnswerListener inner) {
       this.inner = inner;
     }
 
@@ -190,11 +184,10 @@ final class Forwarding {
     }
   }
 
-  /** A call under way. */
-  static class Calling implements Call {
+  static class ClientCall implements Call {
     final Call inner;
 
-    Calling(Call inner) {
+    ClientCall(Call inner) {
       this.inner = inner;
     }
 
@@ -209,7 +202,6 @@ final class Forwarding {
     }
   }
 
-  /** What nodes talk over. */
   static class Peers implements PeerTransport {
     final PeerTransport inner;
 
@@ -233,11 +225,10 @@ final class Forwarding {
     }
   }
 
-  /** A link between nodes. */
-  static class Linked implements PeerLink {
+  static class Link implements PeerLink {
     final PeerLink inner;
 
-    Linked(PeerLink inner) {
+    Link(PeerLink inner) {
       this.inner = inner;
     }
 

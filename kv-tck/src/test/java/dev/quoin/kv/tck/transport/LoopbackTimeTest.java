@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The transport within one process, on one thread and on a clock that the test turns. */
+/** Tests the loopback transport on a single thread with virtual time. */
 class LoopbackTimeTest {
-  private final VirtualTime world = new VirtualTime(1);
+  private final VirtualTime time = new VirtualTime(1);
   private final LoopbackTransport network =
-      LoopbackTransport.in(Platform.system().withClock(world).withScheduler(world));
+      LoopbackTransport.in(Platform.system().withClock(time).withScheduler(time));
   private final TestNode node = new TestNode();
 
   private Connection connect() {
@@ -29,7 +29,7 @@ class LoopbackTimeTest {
     CompletableFuture<Connection> connecting =
         network.client().connect(listener.endpoint(), Duration.ofSeconds(1));
     assertThat(connecting).isNotDone();
-    world.run();
+    time.run();
     return connecting.join();
   }
 
@@ -37,36 +37,36 @@ class LoopbackTimeTest {
   void aCallCompletesOnlyWhenTheVirtualSchedulerRuns() throws Exception {
     node.echoes();
     Connection connection = connect();
-    CallProbe heard = new CallProbe();
-    connection.call(RequestContext.until(world.nanos() + 1), new Request.Ping(), heard);
-    assertThat(heard.hasEnded()).isFalse();
-    world.run();
-    assertThat(heard.answer()).isEqualTo(Response.Done.INSTANCE);
-    assertThat(heard.endedBy()).isSameAs(Thread.currentThread());
+    CallProbe probe = new CallProbe();
+    connection.call(RequestContext.until(time.nanos() + 1), new Request.Ping(), probe);
+    assertThat(probe.hasEnded()).isFalse();
+    time.run();
+    assertThat(probe.answer()).isEqualTo(Response.Done.INSTANCE);
+    assertThat(probe.endedBy()).isSameAs(Thread.currentThread());
   }
 
   @Test
   void aCallTimesOutWhenTheVirtualClockReachesItsDeadline() throws Exception {
     Connection connection = connect();
-    CallProbe heard = new CallProbe();
+    CallProbe probe = new CallProbe();
     connection.call(
-        RequestContext.until(world.nanos() + Duration.ofHours(1).toNanos()),
+        RequestContext.until(time.nanos() + Duration.ofHours(1).toNanos()),
         TransportSuite.write(1),
-        heard);
-    world.advance(Duration.ofMinutes(59));
-    assertThat(heard.hasEnded()).isFalse();
+        probe);
+    time.advance(Duration.ofMinutes(59));
+    assertThat(probe.hasEnded()).isFalse();
     assertThat(node.kept()).isEqualTo(1);
-    world.advance(Duration.ofMinutes(1));
-    TransportSuite.assertFailed(heard.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
+    time.advance(Duration.ofMinutes(1));
+    TransportSuite.assertFailed(probe.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
   }
 
   @Test
   void connectingToASilentServerFailsExactlyAtTheTimeout() {
     CompletableFuture<Connection> connecting =
         network.client().connect(network.silent(), Duration.ofSeconds(5));
-    world.advance(Duration.ofMillis(4_999));
+    time.advance(Duration.ofMillis(4_999));
     assertThat(connecting).isNotDone();
-    world.advance(Duration.ofMillis(1));
+    time.advance(Duration.ofMillis(1));
     assertThat(connecting).isCompletedExceptionally();
   }
 }

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Wires that lose or change something of what they carry. */
+/** Transports that drop or change parts of requests, responses, contexts and errors. */
 final class MessageMutants {
-  private static final int CUT = 1 << 20;
+  private static final int MAX_VALUE_BYTES = 1 << 20;
 
   private MessageMutants() {}
 
@@ -45,14 +45,14 @@ final class MessageMutants {
                 (context, request, responder) ->
                     handler.handle(context, withoutExpiry(request), responder)),
         WireMutant.handler(
-            "a transaction loses what it does otherwise",
+            "a transaction loses its else branch",
             records,
             "everyRequestAndResponseArrivesIntact",
             handler ->
                 (context, request, responder) ->
-                    handler.handle(context, withoutAlternative(request), responder)),
+                    handler.handle(context, withoutElseBranch(request), responder)),
         responses(
-            "which check of a transaction did not hold is dropped",
+            "the index of a transaction's failed check is dropped",
             "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Transacted transacted
@@ -60,14 +60,14 @@ final class MessageMutants {
                         Math.min(transacted.failedCheck(), 0), transacted.responses())
                     : response),
         responses(
-            "a sum is taken for unsigned",
+            "a counter loses its sign",
             "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Updated updated
                     ? new Response.Updated(updated.version(), Math.abs(updated.number()))
                     : response),
         responses(
-            "versions are taken for signed",
+            "a version loses its sign",
             "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Written written
@@ -83,74 +83,74 @@ final class MessageMutants {
                     ? new Response.Described(new TreeMap<>(described.facts()).descendingMap())
                     : response),
         responses(
-            "an absent version is taken for version 0",
+            "an absent version becomes version 0",
             "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.ConditionFailed failed && failed.found() == null
                     ? new Response.ConditionFailed(new Version(0, 0))
                     : response),
         responses(
-            "how far an answer has seen is dropped",
+            "the read token of a response is dropped",
             "everyRequestAndResponseArrivesIntact",
             response -> response instanceof Response.Seen seen ? seen.response() : response),
         responses(
-            "who leads instead is dropped",
+            "the leader hint of a redirect is dropped",
             "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Moved moved
                     ? new Response.Moved(moved.group(), null, moved.epoch())
                     : response),
         WireMutant.handler(
-            "names are cut at 255",
+            "keyspace names are truncated to 255 characters",
             records,
             "keysAndNamesOfAnyLengthArriveIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withShortName(request), responder)),
         contexts(
-            "an empty principal is nobody",
+            "an empty principal becomes null",
             "eachRequestContextFieldArrivesWhenSetAlone",
             context -> context(context, nullIfEmpty(context.principal()), context.hops())),
         contexts(
-            "hops are not counted",
+            "the hop count is dropped",
             "theRequestContextArrivesIntact",
             context -> context(context, context.principal(), 0)),
         contexts(
-            "time begins anew at the node",
+            "the deadline is extended on the server",
             "theTimeUntilARequestsDeadlineNeverGrowsInTransit",
             context -> RequestContext.until(context.deadlineNanos() + 60_000_000_000L)),
         WireMutant.server(
-            "the limit of a request is not looked at",
+            "the frame size limit is ignored",
             frames,
             "anOversizedRequestIsRefusedAndTheServerStaysUsable",
             MessageMutants::unlimited),
         WireMutant.server(
-            "all nodes have the same limit",
+            "a listener's own frame size limit is ignored",
             frames,
             "eachListenerEnforcesItsOwnFrameLimit",
             MessageMutants::unlimited),
         failures(
-            "a request that is too large is in doubt",
+            "an oversized request is reported as IN_DOUBT",
             frames,
             "anOversizedRequestIsRefusedAndTheServerStaysUsable",
             failure -> new KvException(failure.code(), Outcome.IN_DOUBT, message(failure))),
         responses(
-            "long values are cut",
+            "long values are truncated",
             frames,
             "valuesOfAllSizesArriveIntactInBothDirections",
-            MessageMutants::withCutValue),
+            MessageMutants::withTruncatedValue),
         failures(
             "all failures are in doubt",
             failures,
             "everyErrorCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), Outcome.IN_DOUBT, message(failure))),
         failures(
-            "messages say the code only",
+            "error messages contain only the code",
             failures,
             "everyErrorCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), failure.outcome(), failure.code().name())),
         failures(
-            "messages are ASCII",
+            "error messages lose non-ASCII characters",
             failures,
             "errorMessagesWithAnyCharactersReachTheClientUnchanged",
             failure ->
@@ -175,7 +175,7 @@ final class MessageMutants {
         suite,
         test,
         inner ->
-            new Forwarding.Replying(inner) {
+            new Forwarding.ServerResponder(inner) {
               @Override
               public void answer(Response response, boolean last) {
                 inner.answer(change.apply(response), last);
@@ -185,12 +185,12 @@ final class MessageMutants {
 
   private static WireMutant failures(
       String defect, Class<?> suite, String test, UnaryOperator<KvException> change) {
-    return WireMutant.hearing(
+    return WireMutant.callback(
         defect,
         suite,
         test,
         inner ->
-            new Forwarding.Hearing(inner) {
+            new Forwarding.Callback(inner) {
               @Override
               public void failed(KvException failure) {
                 inner.failed(change.apply(failure));
@@ -240,7 +240,7 @@ final class MessageMutants {
         : request;
   }
 
-  private static Request withoutAlternative(Request request) {
+  private static Request withoutElseBranch(Request request) {
     return request instanceof Request.Transact transact
         ? new Request.Transact(transact.checks(), transact.then(), List.of())
         : request;
@@ -252,14 +252,14 @@ final class MessageMutants {
         : request;
   }
 
-  private static Response withCutValue(Response response) {
+  private static Response withTruncatedValue(Response response) {
     if (!(response instanceof Response.Found found) || found.entry() == null) {
       return response;
     }
     Entry entry = found.entry();
     Bytes value = entry.value();
-    Bytes cut = value.length() > CUT ? value.slice(0, CUT) : value;
-    return new Response.Found(new Entry(entry.key(), cut, entry.version()));
+    Bytes truncated = value.length() > MAX_VALUE_BYTES ? value.slice(0, MAX_VALUE_BYTES) : value;
+    return new Response.Found(new Entry(entry.key(), truncated, entry.version()));
   }
 
   private static ServerTransport unlimited(ServerTransport inner) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Wires on which nodes misunderstand each other. */
+/** Peer transports with defects in delivery, reconnection and backpressure. */
 final class PeerMutants {
-  private static final int CUT = 1 << 20;
+  private static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
   private PeerMutants() {}
 
@@ -21,22 +21,26 @@ final class PeerMutants {
     Class<?> load = TransportTck.PeerLoad.class;
     return List.of(
         handlers(
-            "nodes have no names",
+            "the sender's name is dropped",
             "aPeerMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received("", group, payload)),
         handlers(
-            "groups are taken for ints",
+            "group IDs are truncated to 32 bits",
             "aPeerMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received(node, group << 32 >> 32, payload)),
         handlers(
-            "long payloads are cut",
+            "long payloads are truncated",
             "peerPayloadsOfAllSizesArriveIntact",
             inner ->
                 (node, group, payload) ->
                     inner.received(
-                        node, group, payload.length() > CUT ? payload.slice(0, CUT) : payload)),
+                        node,
+                        group,
+                        payload.length() > MAX_PAYLOAD_BYTES
+                            ? payload.slice(0, MAX_PAYLOAD_BYTES)
+                            : payload)),
         handlers(
-            "a message comes twice",
+            "a message is delivered twice",
             "peerMessagesArriveOnceAndInOrder",
             inner ->
                 (node, group, payload) -> {
@@ -47,7 +51,7 @@ final class PeerMutants {
                 }),
         handlers("two messages are swapped", "peerMessagesArriveOnceAndInOrder", Swapping::new),
         WireMutant.peer(
-            "every cluster is heard",
+            "messages from other clusters are accepted",
             peers,
             "messagesFromAnotherClusterAreDropped",
             inner ->
@@ -58,23 +62,26 @@ final class PeerMutants {
                   }
                 }),
         links(
-            "a broken link is never mended", peers, "aLinkReconnectsToARestartedNode", Broken::new),
+            "a broken link never reconnects",
+            peers,
+            "aLinkReconnectsToARestartedNode",
+            NeverReconnects::new),
         links(
-            "a node that is not there at first is never found",
+            "a link never connects to a node that starts later",
             peers,
             "aLinkConnectsToANodeThatStartsLater",
-            Broken::new),
+            NeverReconnects::new),
         links(
-            "a closed link goes on",
+            "a closed link still sends",
             peers,
             "aClosedPeerLinkDisconnectsAndRejectsMessages",
-            Endless::new),
+            Unclosable::new),
         links(
-            "nobody is told of what is dropped",
+            "send() returns true for dropped messages",
             load,
             "sendReturnsFalseWhenTheBacklogIsFull",
             inner ->
-                new Forwarding.Linked(inner) {
+                new Forwarding.Link(inner) {
                   @Override
                   public boolean send(long group, Bytes payload) {
                     inner.send(group, payload);
@@ -82,11 +89,11 @@ final class PeerMutants {
                   }
                 }),
         links(
-            "what is sent to a node that is not there is kept",
+            "send() accepts unlimited messages for an unreachable node",
             load,
             "theBacklogForAnUnreachableNodeIsBounded",
             inner ->
-                new Forwarding.Linked(inner) {
+                new Forwarding.Link(inner) {
                   @Override
                   public boolean send(long group, Bytes payload) {
                     return inner.send(group, payload) || !payload.isEmpty();
@@ -146,10 +153,10 @@ final class PeerMutants {
     }
   }
 
-  private static final class Broken extends Forwarding.Linked {
+  private static final class NeverReconnects extends Forwarding.Link {
     private boolean broken;
 
-    Broken(PeerLink inner) {
+    NeverReconnects(PeerLink inner) {
       super(inner);
     }
 
@@ -160,8 +167,8 @@ final class PeerMutants {
     }
   }
 
-  private static final class Endless extends Forwarding.Linked {
-    Endless(PeerLink inner) {
+  private static final class Unclosable extends Forwarding.Link {
+    Unclosable(PeerLink inner) {
       super(inner);
     }
 

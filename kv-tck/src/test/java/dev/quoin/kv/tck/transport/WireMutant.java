@@ -18,53 +18,62 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * A wire with one defect.
+ * A transport with one defect.
  *
- * @param defect what is wrong with it
- * @param suite the suite that must notice
- * @param test the test that must notice
- * @param wire the three ends, one of which is changed
+ * @param defect a description of the defect
+ * @param suite the suite that contains the test
+ * @param test the name of the test that must fail
+ * @param decorators the decorators, one of which adds the defect
  */
-record WireMutant(String defect, Class<?> suite, String test, Wire wire) {
+record WireMutant(String defect, Class<?> suite, String test, Decorators decorators) {
   /**
-   * How the ends of a wire are changed.
+   * Decorators for the three parts of a transport.
    *
-   * @param server the answering end
-   * @param client the calling end
-   * @param peer the end of nodes
+   * @param server decorates the server transport
+   * @param client decorates the client transport
+   * @param peer decorates the peer transport
    */
-  record Wire(
+  record Decorators(
       UnaryOperator<ServerTransport> server,
       UnaryOperator<ClientTransport> client,
       UnaryOperator<PeerTransport> peer) {
-    /** The wire as it is. */
-    static final Wire SOUND = new Wire(each -> each, each -> each, each -> each);
+    /** Leaves the transport unchanged. */
+    static final Decorators UNCHANGED = new Decorators(each -> each, each -> each, each -> each);
   }
 
-  /** How a call is made. */
-  interface Calls {
+  /** Replaces {@link Connection#call}. */
+  interface CallInterceptor {
     Call call(Connection inner, RequestContext context, Request request, AnswerListener listener);
   }
 
   static WireMutant server(
       String defect, Class<?> suite, String test, UnaryOperator<ServerTransport> change) {
     return new WireMutant(
-        defect, suite, test, new Wire(change, Wire.SOUND.client(), Wire.SOUND.peer()));
+        defect,
+        suite,
+        test,
+        new Decorators(change, Decorators.UNCHANGED.client(), Decorators.UNCHANGED.peer()));
   }
 
   static WireMutant client(
       String defect, Class<?> suite, String test, UnaryOperator<ClientTransport> change) {
     return new WireMutant(
-        defect, suite, test, new Wire(Wire.SOUND.server(), change, Wire.SOUND.peer()));
+        defect,
+        suite,
+        test,
+        new Decorators(Decorators.UNCHANGED.server(), change, Decorators.UNCHANGED.peer()));
   }
 
   static WireMutant peer(
       String defect, Class<?> suite, String test, UnaryOperator<PeerTransport> change) {
     return new WireMutant(
-        defect, suite, test, new Wire(Wire.SOUND.server(), Wire.SOUND.client(), change));
+        defect,
+        suite,
+        test,
+        new Decorators(Decorators.UNCHANGED.server(), Decorators.UNCHANGED.client(), change));
   }
 
-  /** A wire that hands requests to the node in a wrong way. */
+  /** Returns a mutant that decorates the server's request handler. */
   static WireMutant handler(
       String defect, Class<?> suite, String test, UnaryOperator<RequestHandler> change) {
     return server(
@@ -80,7 +89,7 @@ record WireMutant(String defect, Class<?> suite, String test, Wire wire) {
             });
   }
 
-  /** A wire that takes what the node says in a wrong way. */
+  /** Returns a mutant that decorates the responder of each request. */
   static WireMutant responder(
       String defect, Class<?> suite, String test, UnaryOperator<Responder> change) {
     return handler(
@@ -92,8 +101,8 @@ record WireMutant(String defect, Class<?> suite, String test, Wire wire) {
                 handler.handle(context, request, change.apply(responder)));
   }
 
-  /** A wire that listens in a wrong way. */
-  static WireMutant listening(
+  /** Returns a mutant that decorates the server's listeners. */
+  static WireMutant listener(
       String defect, Class<?> suite, String test, UnaryOperator<Listener> change) {
     return server(
         defect,
@@ -108,7 +117,7 @@ record WireMutant(String defect, Class<?> suite, String test, Wire wire) {
             });
   }
 
-  /** A wire whose connections are wrong. */
+  /** Returns a mutant that decorates the client's connections. */
   static WireMutant connection(
       String defect, Class<?> suite, String test, UnaryOperator<Connection> change) {
     return client(
@@ -124,23 +133,23 @@ record WireMutant(String defect, Class<?> suite, String test, Wire wire) {
             });
   }
 
-  /** A wire on which calls are made in a wrong way. */
-  static WireMutant calls(String defect, Class<?> suite, String test, Calls calls) {
+  /** Returns a mutant that intercepts each call. */
+  static WireMutant calls(String defect, Class<?> suite, String test, CallInterceptor interceptor) {
     return connection(
         defect,
         suite,
         test,
         inner ->
-            new Forwarding.Connected(inner) {
+            new Forwarding.ClientConnection(inner) {
               @Override
               public Call call(RequestContext context, Request request, AnswerListener listener) {
-                return calls.call(inner, context, request, listener);
+                return interceptor.call(inner, context, request, listener);
               }
             });
   }
 
-  /** A wire that tells callers in a wrong way. */
-  static WireMutant hearing(
+  /** Returns a mutant that decorates the callback of each call. */
+  static WireMutant callback(
       String defect, Class<?> suite, String test, UnaryOperator<AnswerListener> change) {
     return calls(
         defect,

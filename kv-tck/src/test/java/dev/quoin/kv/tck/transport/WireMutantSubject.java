@@ -5,9 +5,9 @@ import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.Optional;
 
-/** The kit as it is run against one mutant after the other. */
+/** The transport kit, applied to the current mutant. Run only by {@link WireMutantsTest}. */
 final class WireMutantSubject extends LoopbackTransportTest {
-  static volatile WireMutant.Wire current = WireMutant.Wire.SOUND;
+  static volatile WireMutant.Decorators current = WireMutant.Decorators.UNCHANGED;
 
   @Override
   protected ServerTransport server() {

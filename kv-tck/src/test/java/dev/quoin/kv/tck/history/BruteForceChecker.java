@@ -17,33 +17,33 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries every order of a few calls on one key, by the very definition of what is linearizable:
- * slow, and too simple to be wrong.
+ * Checks a short history of one key for linearizability by trying every order of its calls. It is
+ * slow but simple, and serves as the oracle for {@link Linearization}.
  */
-final class EveryOrder {
+final class BruteForceChecker {
   private final List<Operation> operations;
   private final Deque<Operation> order = new ArrayDeque<>();
 
-  private EveryOrder(List<Operation> operations) {
+  private BruteForceChecker(List<Operation> operations) {
     this.operations = operations;
   }
 
-  static boolean explains(List<Operation> operations) {
-    return new EveryOrder(operations).isExplained(new ArrayList<>(operations));
+  static boolean isLinearizable(List<Operation> operations) {
+    return new BruteForceChecker(operations).search(new ArrayList<>(operations));
   }
 
-  private boolean isExplained(List<Operation> left) {
-    if (left.stream().allMatch(each -> each.endedNanos() == Operation.NEVER) && replay()) {
+  private boolean search(List<Operation> remaining) {
+    if (remaining.stream().allMatch(each -> each.endedNanos() == Operation.NEVER) && replay()) {
       return true;
     }
     for (Operation next : operations) {
-      if (left.contains(next) && left.stream().noneMatch(other -> other.isBefore(next))) {
-        left.remove(next);
+      if (remaining.contains(next) && remaining.stream().noneMatch(other -> other.isBefore(next))) {
+        remaining.remove(next);
         order.addLast(next);
-        boolean explained = isExplained(left);
+        boolean found = search(remaining);
         order.removeLast();
-        left.add(next);
-        if (explained) {
+        remaining.add(next);
+        if (found) {
           return true;
         }
       }
@@ -51,7 +51,7 @@ final class EveryOrder {
     return false;
   }
 
-  /** Whether a map that does these calls in this order gives these answers. */
+  /** Returns whether executing the calls in the current order produces the recorded results. */
   private boolean replay() {
     Map<Bytes, Version> read = new HashMap<>();
     for (Operation each : operations) {

@@ -15,10 +15,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 
-/** A mutant that keeps in memory, until it syncs, what it says the operating system has. */
-public final class ForgetfulProcess implements StorageEngineFactory {
-  /** For the processes that make it by its name. */
-  public ForgetfulProcess() {}
+/** Opens engines that buffer writes in the heap, so that killing the process loses them. */
+public final class WriteBufferingFactory implements StorageEngineFactory {
+  /** Public, because child processes instantiate the factory by name. */
+  public WriteBufferingFactory() {}
 
   @Override
   public String name() {
@@ -28,34 +28,34 @@ public final class ForgetfulProcess implements StorageEngineFactory {
   @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-    Platform lazy = platform.withFiles(new LazyFiles(platform.files()));
-    return Mutant.reference().open(directory, lazy, listener, settings);
+    Platform buffering = platform.withFiles(new BufferingFiles(platform.files()));
+    return Mutant.reference().open(directory, buffering, listener, settings);
   }
 
-  private static final class LazyFiles extends ForwardingFiles {
-    LazyFiles(FileStore files) {
+  private static final class BufferingFiles extends ForwardingFiles {
+    BufferingFiles(FileStore files) {
       super(files);
     }
 
     @Override
     public StorageFile open(Path file, OpenMode mode) throws IOException {
-      return new LazyFile(files.open(file, mode));
+      return new BufferingFile(files.open(file, mode));
     }
   }
 
   private record Write(ByteBuffer source, long position) {}
 
-  private static final class LazyFile implements StorageFile {
+  private static final class BufferingFile implements StorageFile {
     private final StorageFile file;
-    private final Deque<Write> waiting = new ArrayDeque<>();
+    private final Deque<Write> pending = new ArrayDeque<>();
 
-    LazyFile(StorageFile file) {
+    BufferingFile(StorageFile file) {
       this.file = file;
     }
 
     private synchronized StorageFile flushed() throws IOException {
-      while (!waiting.isEmpty()) {
-        Write write = waiting.removeFirst();
+      while (!pending.isEmpty()) {
+        Write write = pending.removeFirst();
         file.write(write.source(), write.position());
       }
       return file;
@@ -74,7 +74,7 @@ public final class ForgetfulProcess implements StorageEngineFactory {
     @Override
     public synchronized void write(ByteBuffer source, long position) {
       ByteBuffer copy = ByteBuffer.allocate(source.remaining()).put(source).flip();
-      waiting.addLast(new Write(copy, position));
+      pending.addLast(new Write(copy, position));
     }
 
     @Override

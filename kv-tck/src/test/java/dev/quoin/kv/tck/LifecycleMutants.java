@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Engines that open, close, copy, compact and keep their tables wrongly. */
-final class LifeMutants {
-  private LifeMutants() {}
+/** Engines with defects in opening, closing, checkpoints, compaction, tables and interrupts. */
+final class LifecycleMutants {
+  private LifecycleMutants() {}
 
   static List<Mutant> all() {
     Class<?> directories = StorageEngineTck.Directories.class;
@@ -42,85 +42,95 @@ final class LifeMutants {
             (directory, platform, listener, settings) ->
                 reference(directory, platform.withFiles(new Unlocked(platform.files())), listener)),
         Mutant.opening(
-            "the mark of another engine is overwritten",
+            "another engine's marker file is overwritten",
             directories,
             "openFailsWithWrongEngineOnAnotherEnginesDirectory",
-            LifeMutants::remark),
+            LifecycleMutants::overwriteMarker),
         Mutant.opening(
-            "a newer format is taken for ours",
+            "a newer format is accepted",
             directories,
             "openFailsWithFormatTooNewWhenTheFormatIsNewer",
-            LifeMutants::remark),
+            LifecycleMutants::overwriteMarker),
         Mutant.opening(
-            "a damaged mark is mended",
+            "a corrupt marker file is rewritten",
             directories,
             "openFailsWithDamagedWhenTheMarkerFileIsCorrupt",
-            LifeMutants::remark),
+            LifecycleMutants::overwriteMarker),
         Mutant.opening(
-            "files of others are swept away",
+            "foreign files are deleted",
             directories,
             "aDirectoryWithForeignFilesIsRefusedAndUnchanged",
-            LifeMutants::sweep),
+            LifecycleMutants::deleteForeignFiles),
         Mutant.opening(
-            "each opening leaves a file open",
+            "each open leaks a file descriptor",
             directories,
             "openingAndClosingManyTimesLeavesNoFileOpen",
-            LifeMutants::leak),
+            LifecycleMutants::leak),
         Mutant.opening(
-            "settings are not looked at",
+            "settings are ignored",
             maintenance,
             "anUnknownSettingIsRefused",
             (directory, platform, listener, settings) -> reference(directory, platform, listener)),
         Mutant.opening(
-            "damage is thrown away and not told",
+            "damaged data is silently discarded",
             maintenance,
             "withChecksumsDamageIsReportedAndNeverReturnedAsData",
-            LifeMutants::forgetDamage),
+            LifecycleMutants::discardDamagedData),
         Mutant.of(
-            "compaction drops a key", maintenance, "compactionPreservesAllLiveEntries", Lossy::new),
+            "compaction drops a key",
+            maintenance,
+            "compactionPreservesAllLiveEntries",
+            LossyCompaction::new),
         Mutant.of(
             "a closed engine still reads",
             StorageEngineTck.Lifecycle.class,
             "everyCallOnAClosedEngineIsRefused",
-            Undead::new),
+            ReadsAfterClose::new),
         Mutant.of(
-            "a call that meets close fails with another exception",
+            "a call racing with close throws IllegalStateException",
             StorageEngineTck.ClosingRace.class,
             "callsRacingWithCloseSucceedOrFailWithClosed",
-            Crashing::new),
+            WrongException::new),
         Mutant.of(
             "a checkpoint misses the last write",
             checkpoints,
             "aCheckpointContainsAllEarlierWrites",
-            TailMissed::new),
+            CheckpointMissesLastWrite::new),
         Mutant.of(
-            "a checkpoint takes an existing directory",
+            "a checkpoint accepts an existing directory",
             checkpoints,
             "checkpointToAnExistingPathIsRefused",
             Overwriting::new),
-        Mutant.of("tables are mixed", tables, "tablesDoNotSeeEachOthersEntries", Mixed::new),
         Mutant.of(
-            "a dropped table leaves its entries", tables, "aRecreatedTableIsEmpty", Undropped::new),
+            "all puts go to the first table",
+            tables,
+            "tablesDoNotSeeEachOthersEntries",
+            SharedTable::new),
         Mutant.of(
-            "odd characters of names are replaced",
+            "a recreated table has its old entries",
+            tables,
+            "aRecreatedTableIsEmpty",
+            KeepsDroppedEntries::new),
+        Mutant.of(
+            "invalid characters in table names are replaced",
             tables,
             "invalidTableNamesAreRefused",
-            OddNames::new),
+            SanitizedNames::new),
         Mutant.of(
-            "the table of another engine is found by its name",
+            "another engine's table is resolved by name",
             tables,
             "theTableOfAnotherEngineIsRefused",
             ForeignTables::new),
         Mutant.of(
-            "an interrupt breaks a write",
+            "an interrupt fails a write",
             interrupts,
             "anInterruptedThreadWritesAndReads",
-            engine -> new Interrupted(engine, true)),
+            engine -> new MishandledInterrupt(engine, true)),
         Mutant.of(
             "an interrupt is swallowed",
             interrupts,
             "anInterruptedThreadWritesAndReads",
-            engine -> new Interrupted(engine, false)));
+            engine -> new MishandledInterrupt(engine, false)));
   }
 
   private static StorageEngine reference(
@@ -128,7 +138,7 @@ final class LifeMutants {
     return Mutant.reference().open(directory, platform, listener, Map.of());
   }
 
-  private static StorageEngine remark(
+  private static StorageEngine overwriteMarker(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     if (Files.exists(directory.resolve(EngineDirectory.MARK))) {
       try {
@@ -140,7 +150,7 @@ final class LifeMutants {
     return reference(directory, platform, listener);
   }
 
-  private static StorageEngine sweep(
+  private static StorageEngine deleteForeignFiles(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     try {
       return reference(directory, platform, listener);
@@ -148,12 +158,12 @@ final class LifeMutants {
       if (e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
-      empty(directory);
+      deleteFiles(directory);
       return reference(directory, platform, listener);
     }
   }
 
-  private static StorageEngine forgetDamage(
+  private static StorageEngine discardDamagedData(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     try {
       return reference(directory, platform, listener);
@@ -161,12 +171,12 @@ final class LifeMutants {
       if (e.code() != ErrorCode.DAMAGED) {
         throw e;
       }
-      empty(directory);
+      deleteFiles(directory);
       return reference(directory, platform, listener);
     }
   }
 
-  private static void empty(Path directory) {
+  private static void deleteFiles(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         Files.delete(file);
@@ -189,7 +199,7 @@ final class LifeMutants {
     return engine;
   }
 
-  /** Closes what a mutant has left open. */
+  /** Closes the files that a mutant leaked. */
   static void closeLeaked() throws IOException {
     for (RandomAccessFile file : LEAKED) {
       file.close();
@@ -209,10 +219,10 @@ final class LifeMutants {
     }
   }
 
-  private static final class Lossy extends ForwardingEngine {
+  private static final class LossyCompaction extends ForwardingEngine {
     private @Nullable Table last;
 
-    Lossy(StorageEngine engine) {
+    LossyCompaction(StorageEngine engine) {
       super(engine);
     }
 
@@ -229,10 +239,10 @@ final class LifeMutants {
     }
   }
 
-  private static final class Undead extends ForwardingEngine {
+  private static final class ReadsAfterClose extends ForwardingEngine {
     private boolean closed;
 
-    Undead(StorageEngine engine) {
+    ReadsAfterClose(StorageEngine engine) {
       super(engine);
     }
 
@@ -248,8 +258,8 @@ final class LifeMutants {
     }
   }
 
-  private static final class Crashing extends ForwardingEngine {
-    Crashing(StorageEngine engine) {
+  private static final class WrongException extends ForwardingEngine {
+    WrongException(StorageEngine engine) {
       super(engine);
     }
 
@@ -263,19 +273,19 @@ final class LifeMutants {
     }
   }
 
-  private static final class TailMissed extends ForwardingEngine {
+  private static final class CheckpointMissesLastWrite extends ForwardingEngine {
     private @Nullable Table table;
     private @Nullable Bytes key;
 
-    TailMissed(StorageEngine engine) {
+    CheckpointMissesLastWrite(StorageEngine engine) {
       super(engine);
     }
 
     @Override
-    public void put(Table into, Bytes of, Bytes head, Bytes body, Durability durability) {
-      engine.put(into, of, head, body, durability);
-      table = into;
-      key = of;
+    public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
+      engine.put(table, key, head, body, durability);
+      this.table = table;
+      this.key = key;
     }
 
     @Override
@@ -299,24 +309,24 @@ final class LifeMutants {
           Files.delete(target);
         }
       } catch (IOException e) {
-        // not a directory: for the engine to refuse
+        // Not a directory, so let the engine reject it.
       }
       engine.checkpoint(target);
     }
   }
 
-  private static final class Mixed extends ForwardingEngine {
+  private static final class SharedTable extends ForwardingEngine {
     private @Nullable Table first;
 
-    Mixed(StorageEngine engine) {
+    SharedTable(StorageEngine engine) {
       super(engine);
     }
 
     @Override
     public Table table(String name) {
-      Table made = engine.table(name);
-      first = first == null ? made : first;
-      return made;
+      Table opened = engine.table(name);
+      first = first == null ? opened : first;
+      return opened;
     }
 
     @Override
@@ -325,32 +335,33 @@ final class LifeMutants {
     }
   }
 
-  private static final class Undropped extends ForwardingEngine {
-    private final Map<String, List<Samples.Pair>> left = new HashMap<>();
+  private static final class KeepsDroppedEntries extends ForwardingEngine {
+    private final Map<String, List<Samples.Pair>> dropped = new HashMap<>();
 
-    Undropped(StorageEngine engine) {
+    KeepsDroppedEntries(StorageEngine engine) {
       super(engine);
     }
 
     @Override
     public void dropTable(Table table) {
-      left.put(table.name(), Samples.pairs(engine, table));
+      dropped.put(table.name(), Samples.pairs(engine, table));
       engine.dropTable(table);
     }
 
     @Override
     public Table table(String name) {
-      Table made = engine.table(name);
-      List<Samples.Pair> back = left.remove(name);
-      if (back != null) {
-        back.forEach(pair -> engine.put(made, pair.key(), pair.value(), Durability.BUFFERED));
+      Table opened = engine.table(name);
+      List<Samples.Pair> oldEntries = dropped.remove(name);
+      if (oldEntries != null) {
+        oldEntries.forEach(
+            pair -> engine.put(opened, pair.key(), pair.value(), Durability.BUFFERED));
       }
-      return made;
+      return opened;
     }
   }
 
-  private static final class OddNames extends ForwardingEngine {
-    OddNames(StorageEngine engine) {
+  private static final class SanitizedNames extends ForwardingEngine {
+    SanitizedNames(StorageEngine engine) {
       super(engine);
     }
 
@@ -371,17 +382,17 @@ final class LifeMutants {
     }
   }
 
-  private static final class Interrupted extends ForwardingEngine {
-    private final boolean breaks;
+  private static final class MishandledInterrupt extends ForwardingEngine {
+    private final boolean failsWrite;
 
-    Interrupted(StorageEngine engine, boolean breaks) {
+    MishandledInterrupt(StorageEngine engine, boolean failsWrite) {
       super(engine);
-      this.breaks = breaks;
+      this.failsWrite = failsWrite;
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-      if (Thread.interrupted() && breaks) {
+      if (Thread.interrupted() && failsWrite) {
         Thread.currentThread().interrupt();
         throw KvException.notApplied(ErrorCode.IO_ERROR, "closed by interrupt");
       }

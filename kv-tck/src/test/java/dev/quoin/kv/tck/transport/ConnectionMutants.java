@@ -17,96 +17,94 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Wires that begin, break, drain and end wrongly. */
-final class EndMutants {
+/** Transports with defects in error handling, connecting, disconnecting, draining and cleanup. */
+final class ConnectionMutants {
   private static volatile CountDownLatch leaked = new CountDownLatch(1);
 
-  private EndMutants() {}
+  private ConnectionMutants() {}
 
   static List<WireMutant> all() {
     Class<?> failures = TransportTck.Failures.class;
-    Class<?> deaths = TransportTck.Disconnects.class;
+    Class<?> disconnects = TransportTck.Disconnects.class;
     Class<?> connecting = TransportTck.Connecting.class;
     Class<?> draining = TransportTck.Draining.class;
     Class<?> leaks = TransportTck.Leaks.class;
     return List.of(
         WireMutant.handler(
-            "what a handler throws is swallowed",
+            "a handler's exception is swallowed",
             failures,
             "aHandlerThatThrowsFailsThatCallOnly",
-            EndMutants::swallowing),
-        WireMutant.hearing(
-            "an answer is told twice",
+            ConnectionMutants::swallowing),
+        WireMutant.callback(
+            "a response is delivered twice",
             failures,
             "responsesAfterTheLastOneAreDiscarded",
             inner ->
-                new Forwarding.Hearing(inner) {
+                new Forwarding.Callback(inner) {
                   @Override
                   public void answered(Response response, boolean last) {
                     inner.answered(response, last);
                     inner.answered(response, last);
                   }
                 }),
-        WireMutant.hearing(
-            "a failure is told as an answer",
+        WireMutant.callback(
+            "a failure is delivered as a response",
             failures,
             "anErrorResponseIsDeliveredToTheFailureCallback",
             inner ->
-                new Forwarding.Hearing(inner) {
+                new Forwarding.Callback(inner) {
                   @Override
                   public void failed(KvException failure) {
                     inner.answered(Response.Failed.of(failure), true);
                   }
                 }),
-        dying("calls are leaked when the node dies", inner -> failure -> {}),
-        dying(
-            "a write that was under way is said not to have happened",
-            inner ->
-                failure ->
-                    inner.failed(
-                        KvException.notApplied(failure.code(), "the connection was lost"))),
-        dying(
-            "a read that was under way is in doubt",
-            inner ->
-                failure ->
-                    inner.failed(
-                        new KvException(failure.code(), Outcome.IN_DOUBT, "the node is gone"))),
+        onServerStop("calls never complete when the server stops", (inner, failure) -> {}),
+        onServerStop(
+            "an in-flight write is reported as NOT_APPLIED",
+            (inner, failure) ->
+                inner.failed(KvException.notApplied(failure.code(), "the connection was lost"))),
+        onServerStop(
+            "an in-flight read is reported as IN_DOUBT",
+            (inner, failure) ->
+                inner.failed(
+                    new KvException(failure.code(), Outcome.IN_DOUBT, "the node is gone"))),
         WireMutant.connection(
             "a broken connection looks open",
-            deaths,
+            disconnects,
             "anIdleConnectionDetectsThatTheServerStopped",
             inner ->
-                new Forwarding.Connected(inner) {
+                new Forwarding.ClientConnection(inner) {
                   @Override
                   public boolean isOpen() {
                     return true;
                   }
                 }),
         WireMutant.connection(
-            "a connection that breaks was closed in good order",
-            deaths,
+            "a broken connection reports a normal close",
+            disconnects,
             "inFlightCallsFailWhenTheServerStops",
             inner ->
-                new Forwarding.Connected(inner) {
+                new Forwarding.ClientConnection(inner) {
                   @Override
                   public CompletableFuture<@Nullable KvException> closed() {
-                    return inner.closed().thenApply(why -> null);
+                    return inner.closed().thenApply(cause -> null);
                   }
                 }),
         WireMutant.connection(
             "closing a connection leaves its calls waiting",
-            deaths,
+            disconnects,
             "closingAConnectionFailsItsCallsAndNoOthers",
             inner ->
-                new Forwarding.Connected(inner) {
+                new Forwarding.ClientConnection(inner) {
                   @Override
                   public void close() {}
                 }),
         WireMutant.client(
-            "closing a client leaves its connections",
-            deaths,
+            "closing a client leaves its connections open",
+            disconnects,
             "closingTheClientFailsAllItsCalls",
             inner ->
                 new Forwarding.Client(inner) {
@@ -114,7 +112,7 @@ final class EndMutants {
                   public void close() {}
                 }),
         WireMutant.client(
-            "the system's own error is told",
+            "connect() fails with a raw IOException",
             connecting,
             "connectingToAClosedPortFailsWithUnavailable",
             inner ->
@@ -129,7 +127,7 @@ final class EndMutants {
                   }
                 }),
         WireMutant.client(
-            "connecting may take for ever",
+            "the connect timeout is ignored",
             connecting,
             "connectingToASilentServerTimesOut",
             inner ->
@@ -141,10 +139,10 @@ final class EndMutants {
                   }
                 }),
         WireMutant.server(
-            "another port is taken for one that is in use",
+            "listen() falls back to another port",
             connecting,
             "listeningOnABoundPortFailsWithInUse",
-            EndMutants::onAnyPort),
+            ConnectionMutants::onAnyPort),
         WireMutant.server(
             "connections are not limited",
             connecting,
@@ -156,84 +154,76 @@ final class EndMutants {
                     return inner.listen(options.maxConnections(1_000), handler);
                   }
                 }),
-        WireMutant.listening(
+        WireMutant.listener(
             "draining does not wait",
             draining,
             "drainCompletesInFlightCallsAndRefusesNewOnes",
             inner ->
-                new Forwarding.Listening(inner) {
+                new Forwarding.ServerListener(inner) {
                   @Override
                   public boolean drain(Duration closeTimeout) {
                     return inner.drain(Duration.ofNanos(1));
                   }
                 }),
-        WireMutant.listening(
-            "draining is always a success",
+        WireMutant.listener(
+            "drain() always returns true",
             draining,
             "inFlightCallsFailWhenTheDrainTimesOut",
             inner ->
-                new Forwarding.Listening(inner) {
+                new Forwarding.ServerListener(inner) {
                   @Override
                   public boolean drain(Duration closeTimeout) {
                     return inner.drain(closeTimeout) || connections() == 0;
                   }
                 }),
         WireMutant.connection(
-            "a connection that drains counts as broken",
+            "a draining connection reports a failure",
             draining,
             "drainCompletesInFlightCallsAndRefusesNewOnes",
             inner ->
-                new Forwarding.Connected(inner) {
+                new Forwarding.ClientConnection(inner) {
                   @Override
                   public CompletableFuture<@Nullable KvException> closed() {
                     return inner
                         .closed()
-                        .thenApply(why -> KvException.notApplied(ErrorCode.UNAVAILABLE, "gone"));
+                        .thenApply(cause -> KvException.notApplied(ErrorCode.UNAVAILABLE, "gone"));
                   }
                 }),
-        WireMutant.listening(
-            "connections that are gone are counted",
+        WireMutant.listener(
+            "closed connections are still counted",
             leaks,
             "closedConnectionsAreReleased",
             inner ->
-                new Forwarding.Listening(inner) {
-                  private int most;
+                new Forwarding.ServerListener(inner) {
+                  private int max;
 
                   @Override
                   public int connections() {
-                    most = Math.max(most, inner.connections());
-                    return most;
+                    max = Math.max(max, inner.connections());
+                    return max;
                   }
                 }),
         WireMutant.client(
-            "each client leaves a thread",
+            "each client leaks a thread",
             leaks,
             "closedClientsLeakNoThreads",
-            EndMutants::leaving));
+            ConnectionMutants::leakingAThread));
   }
 
-  /** A wire that hears of its node's death in a wrong way. */
-  private static WireMutant dying(String defect, Deaf change) {
-    return WireMutant.hearing(
+  /** Returns a mutant that replaces the failure callback of calls whose server stops. */
+  private static WireMutant onServerStop(
+      String defect, BiConsumer<AnswerListener, KvException> onFailure) {
+    return WireMutant.callback(
         defect,
         TransportTck.Disconnects.class,
         "inFlightCallsFailWhenTheServerStops",
         inner ->
-            new Forwarding.Hearing(inner) {
+            new Forwarding.Callback(inner) {
               @Override
               public void failed(KvException failure) {
-                change.of(inner).failed(failure);
+                onFailure.accept(inner, failure);
               }
             });
-  }
-
-  /** What a listener is told of a failure. */
-  private interface Deaf {
-    Failing of(AnswerListener inner);
-  }
-
-  private interface Failing {
-    void failed(KvException failure);
   }
 
   private static RequestHandler swallowing(RequestHandler inner) {
@@ -260,7 +250,7 @@ final class EndMutants {
     };
   }
 
-  private static ClientTransport leaving(ClientTransport inner) {
+  private static ClientTransport leakingAThread(ClientTransport inner) {
     CountDownLatch end = leaked;
     Thread thread =
         new Thread(
@@ -277,8 +267,8 @@ final class EndMutants {
     return inner;
   }
 
-  /** Ends the threads that a mutant has left. */
-  static void endLeaked() {
+  /** Stops the threads that a mutant leaked. */
+  static void stopLeakedThreads() {
     leaked.countDown();
     leaked = new CountDownLatch(1);
   }
