@@ -71,13 +71,16 @@ public final class UnsyncedWrites {
     try (InputStream in = UnsyncedWrites.class.getResourceAsStream("unsynced.c")) {
       Files.copy(Objects.requireNonNull(in, "unsynced.c"), source);
     }
+    Path output = workDirectory.resolve("cc.log");
     Process compiler =
         new ProcessBuilder("cc", "-shared", "-fPIC", "-O1", "-o", "" + library, "" + source)
-            .inheritIO()
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
             .start();
     try {
       if (!compiler.waitFor(1, TimeUnit.MINUTES) || compiler.exitValue() != 0) {
-        throw new IOException("cannot compile " + source);
+        String diagnostics = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+        throw new IOException("cannot compile " + source + ": " + diagnostics);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
