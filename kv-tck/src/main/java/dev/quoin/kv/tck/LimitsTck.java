@@ -46,10 +46,7 @@ abstract class LimitsTck extends StorageSuite {
   void aKeyOfMaximumLengthCanBeWrittenReadAndDeleted() {
     Bytes longest = longestKey();
     put(longest, value(1));
-    try (WriteBatch batch = engine.newBatch()) {
-      batch.put(table, longest, value(2));
-      engine.write(batch, Durability.BUFFERED);
-    }
+    writeInBatch(batch -> batch.put(table, longest, value(2)));
     assertThat(engine.get(table, longest)).isEqualTo(value(2));
     reopen();
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(longest, value(2)));
@@ -126,10 +123,7 @@ abstract class LimitsTck extends StorageSuite {
 
   /** Writes a batch of exactly {@code bytes}, in entries of {@code each} bytes and a longer one. */
   private void writeBatchOf(long bytes, int each) {
-    try (WriteBatch batch = engine.newBatch()) {
-      fill(batch, table, bytes, each);
-      engine.write(batch, Durability.BUFFERED);
-    }
+    writeInBatch(batch -> fill(batch, table, bytes, each));
   }
 
   private static void fill(WriteBatch batch, Table table, long bytes, int each) {

@@ -128,7 +128,7 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void syncedRecordsSurvivePowerLossAtAnyMoment() {
-    long seed = seed("syncedRecordsSurvivePowerLossAtAnyMoment");
+    long seed = Seeds.next("syncedRecordsSurvivePowerLossAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(40); round++) {
       crashRepeatedly(true, seed + round, 8);
     }
@@ -136,7 +136,7 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void logRecoversSyncedRecordsAfterAProcessKillAtAnyMoment() {
-    long seed = seed("logRecoversSyncedRecordsAfterAProcessKillAtAnyMoment");
+    long seed = Seeds.next("logRecoversSyncedRecordsAfterAProcessKillAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(10); round++) {
       crashRepeatedly(false, seed + round, 8);
     }
@@ -163,7 +163,7 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void powerLossLeavesAPrefixWithAllSyncedRecords() {
-    long seed = seed("powerLossLeavesAPrefixWithAllSyncedRecords");
+    long seed = Seeds.next("powerLossLeavesAPrefixWithAllSyncedRecords");
     CrashableFiles disk = new CrashableFiles();
     PhysicalLog current = openOn(disk);
     for (int i = 0; i < 90; i++) {

@@ -139,7 +139,7 @@ abstract class LogHistoryTck extends LogSuite {
 
   @Test
   void randomOperationsMatchAListModel() {
-    long seed = seed("randomOperationsMatchAListModel");
+    long seed = Seeds.next("randomOperationsMatchAListModel");
     Random random = new Random(seed);
     List<StoredRecord> model = new ArrayList<>();
     long dropped = 0;

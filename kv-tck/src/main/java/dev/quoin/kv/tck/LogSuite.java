@@ -109,12 +109,4 @@ abstract class LogSuite {
       assertThat(log.read(stored.position())).isEqualTo(stored.record());
     }
   }
-
-  /** Chooses the seed of a randomized test and prints it. */
-  static long seed(String test) {
-    Long given = Long.getLong("quoin.tck.seed");
-    long seed = given != null ? given : System.nanoTime();
-    System.out.println(test + ": -Dquoin.tck.seed=" + seed);
-    return seed;
-  }
 }

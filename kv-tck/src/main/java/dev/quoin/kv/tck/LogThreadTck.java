@@ -131,16 +131,9 @@ abstract class LogThreadTck extends LogSuite {
   @Test
   void concurrentCallersShareASync() throws Exception {
     int callers = 16;
-    AtomicBoolean holding = new AtomicBoolean(true);
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.SYNC && holding.compareAndSet(true, false)) {
-            held.countDown();
-            awaitUninterruptibly(release);
-          }
-        });
+    blockNextSync(held, release);
     Workers workers = new Workers();
     append(log, record(0));
     workers.start(() -> log.sync());
@@ -167,17 +160,10 @@ abstract class LogThreadTck extends LogSuite {
 
   @Test
   void syncWaitsUntilEarlierAppendsAreDurable() throws Exception {
-    AtomicBoolean holding = new AtomicBoolean(true);
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     append(log, record(0));
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.SYNC && holding.compareAndSet(true, false)) {
-            held.countDown();
-            awaitUninterruptibly(release);
-          }
-        });
+    blockNextSync(held, release);
     Workers workers = new Workers();
     workers.start(() -> log.sync());
     held.await();
@@ -197,12 +183,20 @@ abstract class LogThreadTck extends LogSuite {
     assertThat(returned).isTrue();
   }
 
-  private static void awaitUninterruptibly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+  /** Makes the next file sync count down {@code held} and then wait for {@code release}. */
+  private void blockNextSync(CountDownLatch held, CountDownLatch release) {
+    AtomicBoolean first = new AtomicBoolean(true);
+    files.probe(
+        (operation, file) -> {
+          if (operation == FileOperation.SYNC && first.getAndSet(false)) {
+            held.countDown();
+            try {
+              release.await();
+            } catch (InterruptedException e) {
+              throw new AssertionError(e);
+            }
+          }
+        });
   }
 
   @Test

@@ -45,8 +45,13 @@ abstract class KvSuite {
 
   /** Skips the test if the store supports neither expiry nor read-modify-write operations. */
   final void assumeUpdates() {
+    assumeSupported(() -> users.expire(Bytes.utf8("none"), Expiry.NEVER));
+  }
+
+  /** Skips the test if the call fails with UNSUPPORTED. */
+  static void assumeSupported(Runnable call) {
     try {
-      users.expire(Bytes.utf8("none"), Expiry.NEVER);
+      call.run();
     } catch (KvException e) {
       assumeTrue(e.code() != ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage()));
       throw e;

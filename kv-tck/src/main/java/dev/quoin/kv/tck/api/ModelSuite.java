@@ -9,6 +9,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /** Compares a store with a sorted map under random operations. */
@@ -33,9 +33,7 @@ abstract class ModelSuite extends KvSuite {
 
   @Test
   void randomKeyspaceOperationsMatchASortedMapModel() {
-    long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
-    System.out.println("[tck] model test: repeat with -Dquoin.tck.seed=" + seed);
-    random = new SplittableRandom(seed);
+    random = new SplittableRandom(Seeds.next("model"));
     for (int i = 0; i < STEPS; i++) {
       step();
       if (i % 500 == 499) {

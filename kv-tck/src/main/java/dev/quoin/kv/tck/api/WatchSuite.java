@@ -2,7 +2,6 @@ package dev.quoin.kv.tck.api;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -10,7 +9,6 @@ import dev.quoin.kv.Change;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
@@ -42,12 +40,7 @@ abstract class WatchSuite extends KvSuite {
 
   @BeforeEach
   void skipIfUnsupported() {
-    try {
-      users.watch(KeyRange.all()).close();
-    } catch (KvException e) {
-      assumeTrue(e.code() != ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage()));
-      throw e;
-    }
+    assumeSupported(() -> users.watch(KeyRange.all()).close());
   }
 
   private static Change next(Watch watch) {

@@ -78,14 +78,7 @@ abstract class DeadlineTck extends TransportSuite {
   void callsTimeOutWhileTheHandlerIsBlocked() throws Exception {
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
-    node.does(
-        (context, request, responder) -> {
-          try {
-            stuck.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    node.does((context, request, responder) -> await(stuck));
     List<CallProbe> reads = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       reads.add(call(connection, within(SHORT), read(i)));

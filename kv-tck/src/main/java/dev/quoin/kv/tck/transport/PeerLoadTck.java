@@ -25,14 +25,6 @@ abstract class PeerLoadTck extends PeerSuite {
     super(kit);
   }
 
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   private static int sendUntilDropped(PeerLink link) {
     for (int sent = 0; sent < OFFERED; sent++) {
       if (!link.send(9, BULK)) {

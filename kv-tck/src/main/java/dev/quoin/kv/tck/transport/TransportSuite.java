@@ -26,6 +26,7 @@ import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -125,6 +126,15 @@ abstract class TransportSuite {
   /** Returns a context whose deadline is {@code time} from now. */
   final RequestContext within(Duration time) {
     return RequestContext.until(kit.clock().nanos() + time.toNanos());
+  }
+
+  /** Blocks a handler until the latch opens or its thread is interrupted. */
+  static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   final CallProbe newProbe() {
