@@ -60,7 +60,7 @@ final class LifecycleMutants {
             "foreign files are deleted",
             directories,
             "aDirectoryWithForeignFilesIsRefusedAndUnchanged",
-            LifecycleMutants::deleteForeignFiles),
+            wipingOn(ErrorCode.INVALID_ARGUMENT)),
         Mutant.opening(
             "each open leaks a file descriptor",
             directories,
@@ -75,7 +75,7 @@ final class LifecycleMutants {
             "damaged data is silently discarded",
             maintenance,
             "withChecksumsDamageIsReportedAndNeverReturnedAsData",
-            LifecycleMutants::discardDamagedData),
+            wipingOn(ErrorCode.DAMAGED)),
         Mutant.of(
             "compaction drops a key",
             maintenance,
@@ -150,30 +150,19 @@ final class LifecycleMutants {
     return reference(directory, platform, listener);
   }
 
-  private static StorageEngine deleteForeignFiles(
-      Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-    try {
-      return reference(directory, platform, listener);
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
-        throw e;
+  /** Returns an opener that reacts to this error by emptying the directory and opening it again. */
+  private static Mutant.Opener wipingOn(ErrorCode code) {
+    return (directory, platform, listener, settings) -> {
+      try {
+        return reference(directory, platform, listener);
+      } catch (KvException e) {
+        if (e.code() != code) {
+          throw e;
+        }
+        deleteFiles(directory);
+        return reference(directory, platform, listener);
       }
-      deleteFiles(directory);
-      return reference(directory, platform, listener);
-    }
-  }
-
-  private static StorageEngine discardDamagedData(
-      Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-    try {
-      return reference(directory, platform, listener);
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.DAMAGED) {
-        throw e;
-      }
-      deleteFiles(directory);
-      return reference(directory, platform, listener);
-    }
+    };
   }
 
   private static void deleteFiles(Path directory) {

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -124,7 +123,9 @@ final class ReadMutants {
             "long keys with a common prefix collide",
             StorageEngineTck.Model.class,
             "randomOperationsMatchASortedMapModel",
-            TruncatedKeys::new));
+            engine ->
+                new WriteMutants.ChangedKeys(
+                    engine, key -> key.slice(0, Math.min(400, key.length())))));
   }
 
   private static List<Samples.Pair> signedOrder(List<Samples.Pair> pairs) {
@@ -361,17 +362,6 @@ final class ReadMutants {
     @Override
     public @Nullable Bytes get(Table table, Bytes key) {
       return read.get().computeIfAbsent(key, unread -> engine.get(table, key));
-    }
-  }
-
-  private static final class TruncatedKeys extends ForwardingEngine {
-    TruncatedKeys(StorageEngine engine) {
-      super(engine);
-    }
-
-    @Override
-    public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-      engine.put(table, key.slice(0, Math.min(400, key.length())), head, body, durability);
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Engines with defects in puts, deletes, batches, durability and limits. */
 final class WriteMutants {
@@ -51,7 +52,7 @@ final class WriteMutants {
             "an empty key is stored as a zero byte",
             values,
             "putGetAndDeleteRefuseAnEmptyKey",
-            EmptyKeys::new),
+            engine -> new ChangedKeys(engine, key -> key.isEmpty() ? Samples.bytes(0) : key)),
         Mutant.of(
             "a batch is applied write by write",
             StorageEngineTck.Concurrency.class,
@@ -100,7 +101,10 @@ final class WriteMutants {
             "an oversized key is truncated",
             limits,
             "aKeyOverTheLengthLimitIsRefused",
-            TruncatedKeys::new),
+            engine ->
+                new ChangedKeys(
+                    engine,
+                    key -> key.slice(0, Math.min(key.length(), engine.limits().keyBytes())))),
         Mutant.of(
             "an oversized batch is applied before it is rejected",
             limits,
@@ -179,14 +183,18 @@ final class WriteMutants {
     }
   }
 
-  private static final class EmptyKeys extends ForwardingEngine {
-    EmptyKeys(StorageEngine engine) {
+  /** Changes the key of each put. */
+  static final class ChangedKeys extends ForwardingEngine {
+    private final UnaryOperator<Bytes> change;
+
+    ChangedKeys(StorageEngine engine, UnaryOperator<Bytes> change) {
       super(engine);
+      this.change = change;
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-      engine.put(table, key.isEmpty() ? Samples.bytes(0) : key, head, body, durability);
+      engine.put(table, change.apply(key), head, body, durability);
     }
   }
 
@@ -301,18 +309,6 @@ final class WriteMutants {
     public synchronized void put(
         Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
       engine.put(table, key, head, body, durability);
-    }
-  }
-
-  private static final class TruncatedKeys extends ForwardingEngine {
-    TruncatedKeys(StorageEngine engine) {
-      super(engine);
-    }
-
-    @Override
-    public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-      int length = Math.min(key.length(), limits().keyBytes());
-      engine.put(table, key.slice(0, length), head, body, durability);
     }
   }
 

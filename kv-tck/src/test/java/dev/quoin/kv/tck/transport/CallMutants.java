@@ -2,7 +2,6 @@ package dev.quoin.kv.tck.transport;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -72,11 +71,11 @@ final class CallMutants {
                         : extendDeadline(context),
                     request,
                     listener)),
-        WireMutant.callback(
+        WireMutant.onFailure(
             "a write is never in doubt",
             deadlines,
             "aWriteWithoutAResponseIsInDoubtAtItsDeadline",
-            NeverInDoubt::new),
+            CallMutants::failAsNotApplied),
         WireMutant.responder(
             "the server does not see a timeout",
             deadlines,
@@ -108,11 +107,11 @@ final class CallMutants {
                   @Override
                   public void cancel() {}
                 }),
-        WireMutant.callback(
+        WireMutant.onFailure(
             "a cancelled write is reported as NOT_APPLIED",
             TransportTck.Outcomes.class,
             "reportedWriteOutcomesAreAccurateWhenCallsAreCancelled",
-            NeverInDoubt::new),
+            CallMutants::failAsNotApplied),
         WireMutant.connection(
             "cancelling one call cancels all calls",
             cancellations,
@@ -277,17 +276,8 @@ final class CallMutants {
     public void cancel() {}
   }
 
-  private static final class NeverInDoubt extends Forwarding.Callback {
-    NeverInDoubt(AnswerListener inner) {
-      super(inner);
-    }
-
-    @Override
-    public void failed(KvException failure) {
-      inner.failed(
-          new KvException(
-              failure.code(), Outcome.NOT_APPLIED, String.valueOf(failure.getMessage())));
-    }
+  private static void failAsNotApplied(AnswerListener listener, KvException failure) {
+    listener.failed(KvException.notApplied(failure.code(), String.valueOf(failure.getMessage())));
   }
 
   private static final class NeverCancelled extends Forwarding.ServerResponder {

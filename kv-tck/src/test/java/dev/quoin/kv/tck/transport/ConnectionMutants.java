@@ -50,17 +50,11 @@ final class ConnectionMutants {
                     inner.answered(response, last);
                   }
                 }),
-        WireMutant.callback(
+        WireMutant.onFailure(
             "a failure is delivered as a response",
             failures,
             "anErrorResponseIsDeliveredToTheFailureCallback",
-            inner ->
-                new Forwarding.Callback(inner) {
-                  @Override
-                  public void failed(KvException failure) {
-                    inner.answered(Response.Failed.of(failure), true);
-                  }
-                }),
+            (inner, failure) -> inner.answered(Response.Failed.of(failure), true)),
         onServerStop("calls never complete when the server stops", (inner, failure) -> {}),
         onServerStop(
             "an in-flight write is reported as NOT_APPLIED",
@@ -213,17 +207,8 @@ final class ConnectionMutants {
   /** Returns a mutant that replaces the failure callback of calls whose server stops. */
   private static WireMutant onServerStop(
       String defect, BiConsumer<AnswerListener, KvException> onFailure) {
-    return WireMutant.callback(
-        defect,
-        TransportTck.Disconnects.class,
-        "inFlightCallsFailWhenTheServerStops",
-        inner ->
-            new Forwarding.Callback(inner) {
-              @Override
-              public void failed(KvException failure) {
-                onFailure.accept(inner, failure);
-              }
-            });
+    return WireMutant.onFailure(
+        defect, TransportTck.Disconnects.class, "inFlightCallsFailWhenTheServerStops", onFailure);
   }
 
   private static RequestHandler swallowing(RequestHandler inner) {

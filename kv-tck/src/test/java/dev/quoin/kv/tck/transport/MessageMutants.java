@@ -185,17 +185,8 @@ final class MessageMutants {
 
   private static WireMutant failures(
       String defect, Class<?> suite, String test, UnaryOperator<KvException> change) {
-    return WireMutant.callback(
-        defect,
-        suite,
-        test,
-        inner ->
-            new Forwarding.Callback(inner) {
-              @Override
-              public void failed(KvException failure) {
-                inner.failed(change.apply(failure));
-              }
-            });
+    return WireMutant.onFailure(
+        defect, suite, test, (inner, failure) -> inner.failed(change.apply(failure)));
   }
 
   private static WireMutant contexts(

@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck.transport;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.AnswerListener;
@@ -15,6 +16,7 @@ import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -157,6 +159,22 @@ record WireMutant(String defect, Class<?> suite, String test, Decorators decorat
         test,
         (inner, context, request, listener) ->
             inner.call(context, request, change.apply(listener)));
+  }
+
+  /** Returns a mutant that replaces the failure callback of each call. */
+  static WireMutant onFailure(
+      String defect, Class<?> suite, String test, BiConsumer<AnswerListener, KvException> action) {
+    return callback(
+        defect,
+        suite,
+        test,
+        inner ->
+            new Forwarding.Callback(inner) {
+              @Override
+              public void failed(KvException failure) {
+                action.accept(inner, failure);
+              }
+            });
   }
 
   @Override
