@@ -96,7 +96,7 @@ final class SimulatedRegister {
   private int versions;
   private @Nullable Entry entry;
 
-  /** The last version that a client observed. */
+  /** The version of the last acknowledged put, which the next compare-and-set expects. */
   private @Nullable Version lastObserved;
 
   private SimulatedRegister(SplittableRandom random, int percentInDoubt) {
@@ -135,6 +135,9 @@ final class SimulatedRegister {
         pending.takeEffect();
       } else {
         operations.add(new Operation(pending.session, KEY, pending.began, now++, pending.result));
+        if (pending.result instanceof Put put && put.version() != null) {
+          lastObserved = put.version();
+        }
         inFlight[client] = null;
       }
     }
