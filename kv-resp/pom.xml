@@ -32,5 +32,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

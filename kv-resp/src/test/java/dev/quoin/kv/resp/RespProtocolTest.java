@@ -41,14 +41,14 @@ final class RespProtocolTest {
     "$, NO",
     "1, NO"
   })
-  void isKnownByItsFirstBytes(String first, Match match) {
+  void respIsDetectedFromTheFirstBytesWithoutConsumingThem(String first, Match match) {
     ByteBuf bytes = Unpooled.copiedBuffer(first, StandardCharsets.US_ASCII);
     assertThat(protocol.recognise(bytes)).isEqualTo(match);
     assertThat(bytes.readerIndex()).isZero();
   }
 
   @Test
-  void aLineBreakEndsAName() {
+  void inlineCommandEndingInALineBreakIsDetectedAsResp() {
     for (String line : new String[] {"PING\r\n", "ping\n"}) {
       ByteBuf bytes = Unpooled.copiedBuffer(line, StandardCharsets.US_ASCII);
       assertThat(protocol.recognise(bytes)).isEqualTo(Match.YES);
@@ -56,7 +56,7 @@ final class RespProtocolTest {
   }
 
   @Test
-  void aRefusalIsAnError() {
+  void overloadRejectionIsEncodedAsABusyError() {
     ByteBuf refusal =
         protocol.refusal(
             UnpooledByteBufAllocator.DEFAULT,

@@ -35,7 +35,7 @@ class MailboxTest {
   }
 
   @Test
-  void lettersAreDeliveredInOrderAndTheLoopIsWokenOnce() {
+  void postedTasksRunInOrderAndWakeTheEventLoopOnce() {
     post("a");
     post("b");
     assertThat(loop).hasSize(1);
@@ -46,7 +46,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatIsPostedTogetherWakesTheLoopAtTheEnd() {
+  void batchedPostsWakeTheEventLoopOnlyWhenTheBatchEnds() {
     mailbox.together(
         () -> {
           post("a");
@@ -59,7 +59,7 @@ class MailboxTest {
   }
 
   @Test
-  void aTaskThatThrowsHoldsNothingUp() {
+  void postedTasksStillRunWhenTheBatchThrows() {
     assertThatThrownBy(
             () ->
                 mailbox.together(
@@ -75,21 +75,21 @@ class MailboxTest {
   }
 
   @Test
-  void noLetterIsForgottenHoweverManyHold() throws Exception {
+  void concurrentBatchedAndSinglePostsAreAllDelivered() throws Exception {
     int threads = 4;
     int rounds = 20_000;
-    ExecutorService real = Executors.newSingleThreadExecutor();
-    AtomicInteger arrived = new AtomicInteger();
-    Mailbox shared = new Mailbox(real, () -> {});
+    ExecutorService eventLoop = Executors.newSingleThreadExecutor();
+    AtomicInteger deliveries = new AtomicInteger();
+    Mailbox shared = new Mailbox(eventLoop, () -> {});
     List<Thread> posters = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
-      boolean holds = i % 2 == 0;
+      boolean batches = i % 2 == 0;
       Thread poster =
           new Thread(
               () -> {
                 for (int round = 0; round < rounds; round++) {
-                  Runnable one = () -> shared.post(new Counted(arrived));
-                  if (holds) {
+                  Runnable one = () -> shared.post(new CountingTask(deliveries));
+                  if (batches) {
                     shared.together(one);
                   } else {
                     one.run();
@@ -102,20 +102,20 @@ class MailboxTest {
     for (Thread poster : posters) {
       poster.join();
     }
-    Awaits.until("all letters are delivered", () -> arrived.get() == threads * rounds);
-    real.shutdownNow();
+    Awaits.until("all tasks are delivered", () -> deliveries.get() == threads * rounds);
+    eventLoop.shutdownNow();
   }
 
-  private static final class Counted extends Mailbox.Task {
-    private final AtomicInteger arrived;
+  private static final class CountingTask extends Mailbox.Task {
+    private final AtomicInteger deliveries;
 
-    Counted(AtomicInteger arrived) {
-      this.arrived = arrived;
+    CountingTask(AtomicInteger deliveries) {
+      this.deliveries = deliveries;
     }
 
     @Override
     protected void deliver() {
-      arrived.incrementAndGet();
+      deliveries.incrementAndGet();
     }
   }
 }

@@ -2,70 +2,60 @@ package dev.quoin.kv.netty.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 final class ArrivalEstimatorTest {
-  private long now = 1_000;
+  private final FakeClock clock = new FakeClock();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private final ArrivalEstimator turn =
-      new ArrivalEstimator(
-          tasks::add,
-          new Clock() {
-            @Override
-            public long nanos() {
-              return now;
-            }
+  private final ArrivalEstimator estimator = new ArrivalEstimator(tasks::add, clock);
 
-            @Override
-            public long wallMillis() {
-              return now;
-            }
-          });
-
-  /** A turn that begins now, reads for so long, and ends. Returns how long the last had waited. */
-  private long turn(long nanos) {
-    turn.arrivedNanos();
-    now += nanos;
-    long waited = now - turn.arrivedNanos();
+  /**
+   * Runs one loop iteration that reads for {@code nanos}; returns the last read's estimated wait.
+   */
+  private long iterate(long nanos) {
+    estimator.arrivedNanos();
+    clock.advance(Duration.ofNanos(nanos));
+    long waited = clock.nanos() - estimator.arrivedNanos();
     assertThat(tasks).hasSize(1);
     tasks.remove().run();
     return waited;
   }
 
   @Test
-  void whatIsReadLaterInATurnHasWaitedForWhatWasReadBefore() {
-    now += 500;
-    assertThat(turn(30)).isEqualTo(30);
+  void estimatedWaitIncludesEarlierReadsOfTheSameLoopIteration() {
+    clock.advance(Duration.ofNanos(500));
+    assertThat(iterate(30)).isEqualTo(30);
   }
 
   @Test
-  void whatIsReadMayHaveComeWhenTheTurnBeforeHadJustBegun() {
-    turn(30);
-    assertThat(turn(20)).isEqualTo(50);
-    assertThat(turn(0)).isEqualTo(20);
-    assertThat(turn(0)).isZero();
+  void estimatedWaitIncludesThePreviousLoopIteration() {
+    iterate(30);
+    assertThat(iterate(20)).isEqualTo(50);
+    assertThat(iterate(0)).isEqualTo(20);
+    assertThat(iterate(0)).isZero();
   }
 
   @Test
-  void nothingWasThereWhenTheLoopBeganToRest() {
-    turn(30);
-    now += 10;
-    assertThat(turn(5)).isEqualTo(25);
-    now += 5;
-    assertThat(turn(1)).isEqualTo(1);
+  void eventLoopIdleTimeReducesTheEstimatedWait() {
+    iterate(30);
+    clock.advance(Duration.ofNanos(10));
+    assertThat(iterate(5)).isEqualTo(25);
+    clock.advance(Duration.ofNanos(5));
+    assertThat(iterate(1)).isEqualTo(1);
   }
 
   @Test
-  void whatWasHeldBackHasATurnOfItsOwn() {
-    turn(30);
-    now += 100;
-    assertThat(now - turn.arrivedNanos()).isZero();
-    now += 7;
-    assertThat(now - turn.arrivedNanos()).isEqualTo(7);
+  void estimatedWaitStartsAtZeroAfterALongIdlePeriod() {
+    iterate(30);
+    clock.advance(Duration.ofNanos(100));
+    assertThat(clock.nanos() - estimator.arrivedNanos()).isZero();
+    clock.advance(Duration.ofNanos(7));
+    assertThat(clock.nanos() - estimator.arrivedNanos()).isEqualTo(7);
     tasks.remove().run();
-    assertThat(turn(0)).isEqualTo(7);
+    assertThat(iterate(0)).isEqualTo(7);
   }
 }

@@ -12,10 +12,9 @@ import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What connections hold is counted, and small things always have room. */
 final class MemoryBudgetTest {
   private static KvException refusal() {
-    return KvException.notApplied(ErrorCode.OVERLOADED, "no room");
+    return KvException.notApplied(ErrorCode.OVERLOADED, "over budget");
   }
 
   private static Response found(int bytes) {
@@ -28,7 +27,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void nobodyGetsMoreThanThereIs() {
+  void reservationOverTheMemoryBudgetFailsUnlessItIsSmall() {
     MemoryBudget memory = new MemoryBudget(100_000);
     MemoryReservation first = new MemoryReservation(memory);
     MemoryReservation second = new MemoryReservation(memory);
@@ -45,7 +44,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void anAnswerThatHasNoRoomIsAFailure() {
+  void responseOverTheMemoryBudgetIsReplacedByAFailure() {
     MemoryBudget memory = new MemoryBudget(10_000);
     assertThat(ResponseBudget.admit(memory, found(9_000), MemoryBudgetTest::refusal))
         .isEqualTo(found(9_000));
@@ -66,7 +65,7 @@ final class MemoryBudgetTest {
                 memory,
                 transacted(Response.Done.INSTANCE, found(10_000)),
                 MemoryBudgetTest::refusal))
-        .as("it has written something as well")
-        .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "no room"));
+        .as("a transaction that also wrote")
+        .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget"));
   }
 }

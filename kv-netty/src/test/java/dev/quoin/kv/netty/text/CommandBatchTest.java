@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandBatchTest {
   @Test
-  void fewTravelTogetherWhereRepliesAreLarge() {
+  void batchLimitShrinksWhenRepliesAreLarge() {
     BatchLimit limit = new BatchLimit();
     limit.update(1, 1 << 20);
     assertThat(limit.parts()).isEqualTo(1);
@@ -20,18 +20,18 @@ final class CommandBatchTest {
   }
 
   @Test
-  void gatheredKeysAreDifferent() {
-    Step.Call first = asking(Bytes.utf8("a"));
+  void batchRejectsDuplicateKeysPlainRepliesAndCallsOverItsLimit() {
+    Step.Call first = getCall(Bytes.utf8("a"));
     CommandBatch batch = new CommandBatch(first, 3);
-    assertThat(batch.add(asking(Bytes.utf8("a")))).isFalse();
-    assertThat(batch.add(asking(Bytes.utf8("b")))).isTrue();
+    assertThat(batch.add(getCall(Bytes.utf8("a")))).isFalse();
+    assertThat(batch.add(getCall(Bytes.utf8("b")))).isTrue();
     assertThat(batch.add((Step.Reply) out -> {})).isFalse();
-    assertThat(batch.add(asking(Bytes.utf8("c")))).isTrue();
-    assertThat(batch.add(asking(Bytes.utf8("d")))).isFalse();
+    assertThat(batch.add(getCall(Bytes.utf8("c")))).isTrue();
+    assertThat(batch.add(getCall(Bytes.utf8("d")))).isFalse();
     assertThat(batch.size()).isEqualTo(3);
   }
 
-  private static Step.Call asking(Bytes key) {
+  private static Step.Call getCall(Bytes key) {
     Request request = new Request.Get("default", key, dev.quoin.kv.ReadOptions.DEFAULT);
     return new Step.Call() {
       @Override

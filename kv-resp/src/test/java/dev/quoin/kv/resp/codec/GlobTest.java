@@ -36,18 +36,18 @@ final class GlobTest {
     "abc, abcd, false",
     "abcd, abc, false"
   })
-  void matchesAsRedisDoes(String pattern, String text, boolean matches) {
+  void globPatternsMatchAsInRedis(String pattern, String text, boolean matches) {
     assertThat(new Glob(Bytes.utf8(pattern)).matches(Bytes.utf8(text))).isEqualTo(matches);
   }
 
   @ParameterizedTest
   @CsvSource({"user:*, user:", "us\\*er?x, us*er", "abc, abc", "[a]b, ''", "*a, ''"})
-  void knowsWhatEverythingBeginsWith(String pattern, String prefix) {
+  void literalPrefixEndsAtTheFirstWildcard(String pattern, String prefix) {
     assertThat(new Glob(Bytes.utf8(pattern)).literalPrefix()).isEqualTo(Bytes.utf8(prefix));
   }
 
   @Test
-  void badPatternsTakeNoLong() {
+  void patternWithManyStarsDoesNotTakeExponentialTime() {
     Bytes text = Bytes.utf8("a".repeat(480));
     Glob glob = new Glob(Bytes.utf8("a*".repeat(200) + "b"));
     Assertions.assertTimeoutPreemptively(
@@ -55,7 +55,7 @@ final class GlobTest {
   }
 
   @Test
-  void anEmptyPatternMatchesNothingButNothing() {
+  void emptyPatternMatchesOnlyTheEmptyString() {
     assertThat(new Glob(Bytes.EMPTY).matches(Bytes.EMPTY)).isTrue();
     assertThat(new Glob(Bytes.EMPTY).matches(Bytes.utf8("a"))).isFalse();
   }

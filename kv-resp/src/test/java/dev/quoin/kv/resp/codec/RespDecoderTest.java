@@ -47,7 +47,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void findsCommandsOfBothForms() throws RespProtocolException {
+  void decodesArrayAndInlineCommands() throws RespProtocolException {
     assertThat(
             decode(
                 "*2\r\n$3\r\nGET\r\n$4\r\na\r\nb\r\n*0\r\nget  x\r\n\n*-1\r\n*1\r\n$0\r\n\r\nping\n"))
@@ -62,7 +62,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void aStreamMayBeCutAnywhere() throws RespProtocolException {
+  void inputSplitAtAnyByteDecodesToTheSameCommands() throws RespProtocolException {
     String stream =
         command("SET", "k:\r\n1", "hello\0\n\r*2$3\r")
             + "INCR \"a b\" 'c'\r\n*1\r\n$4\r\nPING\r\n*0\r\nQUIT\r\n";
@@ -89,7 +89,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void inlineWordsMayBeQuoted() throws RespProtocolException {
+  void inlineCommandArgumentsSupportQuotesAndEscapes() throws RespProtocolException {
     assertThat(decode("set \"a \\x41\\n\\\"\\q\\x4\" 'b\\'\\n' c\"d\"\r\n"))
         .containsExactly(List.of("set", "a A\n\"qx4", "b'\\n", "cd"));
   }
@@ -113,12 +113,12 @@ final class RespDecoderTest {
         "set 'a\r\n",
         "set \"a\"b\r\n"
       })
-  void whatIsNoRespIsAFault(String input) {
+  void malformedRespThrowsAProtocolException(String input) {
     assertThatThrownBy(() -> decode(input)).isInstanceOf(RespProtocolException.class);
   }
 
   @Test
-  void aFaultSaysWhatRedisSays() {
+  void protocolErrorMessagesMatchRedis() {
     assertThatThrownBy(() -> decode("*1\r\nx\r\n")).hasMessage("expected '$', got 'x'");
     assertThatThrownBy(() -> decode("*1\r\n\0\r\n")).hasMessage("expected '$', got '\\x00'");
     assertThatThrownBy(() -> decode("*1\r\n$x\r\n")).hasMessage("invalid bulk length");
@@ -128,7 +128,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void theWholeCommandIsLimited() {
+  void sizeLimitAppliesToTheSumOfACommandsArguments() {
     RespDecoder decoder = new RespDecoder(100);
     ByteBuf in = bytes("*3\r\n$3\r\nSET\r\n$40\r\n" + "k".repeat(40) + "\r\n$60\r\n");
     assertThatThrownBy(() -> decode(in, decoder))
@@ -136,7 +136,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void aLineThatDoesNotEndIsAFaultBeforeItIsLong() {
+  void overlongLengthPrefixIsRejectedBeforeItsLineEnds() {
     assertThatThrownBy(() -> decode("*" + "1".repeat(30)))
         .isInstanceOf(RespProtocolException.class);
     assertThatThrownBy(() -> decode("*1\r\n$" + "0".repeat(30)))
@@ -144,7 +144,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void manyArgumentsLeaveNoLargeTablesBehind() throws RespProtocolException {
+  void decodesACommandWith20000ArgumentsAndTheNextCommand() throws RespProtocolException {
     RespDecoder decoder = new RespDecoder(LIMIT);
     ByteBuf in = bytes("*20000\r\n" + "$1\r\na\r\n".repeat(20_000) + "PING\r\n");
     List<List<String>> found = decode(in, decoder);
@@ -153,12 +153,12 @@ final class RespDecoderTest {
   }
 
   @Test
-  void numbersAreWhatALongPrintsAs() {
+  void integerParserAcceptsOnlyCanonicalLongs() {
     assertThat(RespNumbers.parse("-9223372036854775808")).isEqualTo(Long.MIN_VALUE);
     assertThat(RespNumbers.parse("0")).isZero();
-    for (String none :
+    for (String invalid :
         List.of("", "+1", "01", " 1", "1 ", "-0", "1.0", "9223372036854775808", "-", "\u0661")) {
-      assertThat(RespNumbers.parse(none)).as(none).isNull();
+      assertThat(RespNumbers.parse(invalid)).as(invalid).isNull();
     }
   }
 }

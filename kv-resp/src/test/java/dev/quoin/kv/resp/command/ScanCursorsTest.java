@@ -4,24 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.tck.internal.FakeClock;
 import org.junit.jupiter.api.Test;
 
 final class ScanCursorsTest {
   @Test
-  void cursorsThatWereNotUsedForLongestAreForgotten() {
+  void leastRecentlyUsedScanCursorIsEvicted() {
     ScanCursors cursors = new ScanCursors(at(1));
     long kept = cursors.advance(0, Bytes.utf8("a"));
-    long forgotten = cursors.advance(0, Bytes.utf8("b"));
+    long evicted = cursors.advance(0, Bytes.utf8("b"));
     assertThat(cursors.find(kept)).isNotNull();
     for (int i = 0; i < ScanCursors.MAX - 1; i++) {
       cursors.advance(0, Bytes.utf8("c"));
     }
     assertThat(cursors.find(kept)).isEqualTo(new ScanCursors.Position(Bytes.utf8("a"), 0));
-    assertThat(cursors.find(forgotten)).isNull();
+    assertThat(cursors.find(evicted)).isNull();
   }
 
   @Test
-  void cursorsFromBeforeARestartAreUnknownAndFitAFloatingPointNumber() {
+  void scanCursorFitsADoubleAndIsUnknownAfterARestart() {
     ScanCursors before = new ScanCursors(at(1_800_000_000_000L));
     ScanCursors after = new ScanCursors(at(1_800_000_000_001L));
     long old = before.advance(0, Bytes.utf8("a"));
@@ -31,16 +32,8 @@ final class ScanCursorsTest {
   }
 
   private static Clock at(long millis) {
-    return new Clock() {
-      @Override
-      public long nanos() {
-        return 0;
-      }
-
-      @Override
-      public long wallMillis() {
-        return millis;
-      }
-    };
+    FakeClock clock = new FakeClock();
+    clock.setWallMillis(millis);
+    return clock;
   }
 }

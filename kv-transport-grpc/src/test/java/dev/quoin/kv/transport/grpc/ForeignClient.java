@@ -16,7 +16,7 @@ import io.grpc.stub.ClientCalls;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** A client that has nothing of ours but the {@code .proto}, with gRPC's own defaults. */
+/** A third-party client: it uses only the {@code .proto} and gRPC's default settings. */
 public final class ForeignClient implements AutoCloseable {
   private final ManagedChannel channel;
 
@@ -42,7 +42,7 @@ public final class ForeignClient implements AutoCloseable {
     return ByteString.copyFromUtf8(text);
   }
 
-  /** Makes a call of the kind of the request's message: {@code GetRequest} is for {@code Get}. */
+  /** Calls the method named after the message type: {@code Get} for a {@code GetRequest}. */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // So that tests read well.
   public <Q extends Message, A extends Message> A call(Q request) {
     return (A) ClientCalls.blockingUnaryCall(channel, method(request), options(), request);
@@ -69,12 +69,12 @@ public final class ForeignClient implements AutoCloseable {
             .orElseThrow();
   }
 
-  /** Reads the details of a failure as their documentation says. */
+  /** Returns the {@code ErrorInfo} in a failure's status details. */
   public static ErrorInfo errorInfo(StatusRuntimeException failure) throws Exception {
     return details(failure).getDetails(0).unpack(ErrorInfo.class);
   }
 
-  public static boolean maySimplyBeRepeated(StatusRuntimeException failure) {
+  public static boolean hasRetryInfo(StatusRuntimeException failure) {
     return details(failure).getDetailsList().stream().anyMatch(any -> any.is(RetryInfo.class));
   }
 
@@ -86,7 +86,7 @@ public final class ForeignClient implements AutoCloseable {
   public void close() throws InterruptedException {
     channel.shutdownNow();
     if (!channel.awaitTermination(30, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the channel does not end");
+      throw new IllegalStateException("the channel did not terminate");
     }
   }
 }

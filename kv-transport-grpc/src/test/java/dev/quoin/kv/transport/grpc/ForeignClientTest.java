@@ -57,7 +57,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What somebody finds who has the {@code .proto} and another language. */
+/** Tests the service as a client generated from the {@code .proto} sees it. */
 final class ForeignClientTest {
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
 
@@ -91,7 +91,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void whatIsPutIsFound() {
+  void getReturnsTheValueAndVersionOfAPut() {
     Version version = put("user:1", "Alice");
     Entry entry = get("user:1").getEntry();
     assertThat(entry.getKey()).isEqualTo(utf8("user:1"));
@@ -103,7 +103,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void aConditionThatDoesNotHoldIsAnAnswer() {
+  void failedWriteConditionIsAResponseNotAnErrorStatus() {
     Version first = put("k", "1");
     PutResponse absent =
         client.call(PutRequest.newBuilder().setKey(utf8("k")).setIfAbsent(true).build());
@@ -120,13 +120,13 @@ final class ForeignClientTest {
     assertThat(missing.getConditionFailed().hasFound()).isFalse();
     DeleteResponse gone = client.call(DeleteRequest.newBuilder().setKey(utf8("k")).build());
     assertThat(gone.getDeleted()).isTrue();
-    PutResponse notAsked =
+    PutResponse unconditional =
         client.call(PutRequest.newBuilder().setKey(utf8("k")).setIfAbsent(false).build());
-    assertThat(notAsked.hasVersion()).isTrue();
+    assertThat(unconditional.hasVersion()).isTrue();
   }
 
   @Test
-  void aScanComesInPagesOfWhichTheLastSaysSo() {
+  void scanStreamsPagesAndMarksOnlyTheFinalOneAsLast() {
     for (int i = 0; i < 100; i++) {
       put("user:" + (100 + i), "x".repeat(100));
     }
@@ -160,7 +160,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void manyOperationsHaveAResultEach() {
+  void multiOperationRequestReturnsOneResultPerOperation() {
     put("a", "1");
     ManyRequest.Builder many = ManyRequest.newBuilder();
     many.addOperationsBuilder().getGetBuilder().setKey(utf8("a"));
@@ -178,7 +178,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void theNodeSaysWhatItIs() {
+  void describeReportsTheEngineAndPingSucceeds() {
     DescribeResponse described = client.call(DescribeRequest.getDefaultInstance());
     assertThat(described.getFacts(0).getName()).isEqualTo("engine");
     PingResponse pong = client.call(PingRequest.getDefaultInstance());
@@ -186,36 +186,36 @@ final class ForeignClientTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefusedWithWhatWasExpected() throws Exception {
-    refused(
+  void invalidRequestFailsWithInvalidArgumentAndAnExplanation() throws Exception {
+    assertInvalid(
         BatchRequest.newBuilder().addWrites(BatchRequest.Write.getDefaultInstance()).build(),
         "expected put or delete");
-    refused(
+    assertInvalid(
         ManyRequest.newBuilder().addOperations(ManyRequest.Operation.getDefaultInstance()).build(),
         "expected get, put, delete or update");
-    refused(
+    assertInvalid(
         CountRequest.newBuilder()
             .setRange(KeyRange.newBuilder().setPrefix(utf8("a")).setEnd(utf8("b")))
             .build(),
         "cannot have both a prefix and a start or end");
-    refused(GetRequest.newBuilder().setConsistencyValue(99).build(), "consistency");
-    refused(OpenSessionRequest.getDefaultInstance(), "session: 0");
-    refused(GetRequest.newBuilder().setKeyspace("").build(), "keyspace");
+    assertInvalid(GetRequest.newBuilder().setConsistencyValue(99).build(), "consistency");
+    assertInvalid(OpenSessionRequest.getDefaultInstance(), "session: 0");
+    assertInvalid(GetRequest.newBuilder().setKeyspace("").build(), "keyspace");
   }
 
-  private void refused(Message request, String why) throws Exception {
+  private void assertInvalid(Message request, String message) throws Exception {
     StatusRuntimeException failure = failure(request);
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-    assertThat(failure.getStatus().getDescription()).contains(why);
+    assertThat(failure.getStatus().getDescription()).contains(message);
     assertThat(ForeignClient.errorInfo(failure).getDomain()).isEqualTo("quoin.dev");
     assertThat(ForeignClient.errorInfo(failure).getReason()).isEqualTo("INVALID_ARGUMENT");
     assertThat(ForeignClient.errorInfo(failure).getMetadataMap())
         .containsEntry("outcome", "NOT_APPLIED");
-    assertThat(ForeignClient.maySimplyBeRepeated(failure)).isFalse();
+    assertThat(ForeignClient.hasRetryInfo(failure)).isFalse();
   }
 
   @Test
-  void aScanOfWhichTheRestMakesNoSenseIsRefusedToo() {
+  void scanWithUnknownConsistencyFailsWithInvalidArgument() {
     Iterator<ScanResponse> pages =
         client.stream(ScanRequest.newBuilder().setConsistencyValue(99).build());
     StatusRuntimeException failure =
@@ -224,7 +224,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void aScanByPageEndsAfterAsManyPagesAsWereAskedFor() {
+  void scanByPageStopsAfterTheRequestedNumberOfPages() {
     for (int i = 0; i < 100; i++) {
       put("user:" + (100 + i), "x".repeat(100));
     }
@@ -240,7 +240,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void aScanByPageThatAsksForNoPageIsRefused() {
+  void scanByPageRejectsAPageCountOfZero() {
     Iterator<ScanResponse> pages = client.stream(ScanByPageRequest.getDefaultInstance());
     StatusRuntimeException failure =
         catchThrowableOfType(StatusRuntimeException.class, pages::hasNext);
@@ -249,7 +249,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void onlyWhatIsSafeAndMayHelpIsToBeRepeated() throws Exception {
+  void overloadErrorHasRetryInfoOnlyIfTheWriteWasNotApplied() throws Exception {
     try (Listener failing =
             GrpcTransport.server()
                 .listen(
@@ -259,7 +259,7 @@ final class ForeignClientTest {
                             new KvException(
                                 ErrorCode.OVERLOADED,
                                 Outcome.valueOf(context.principal()),
-                                "too much")));
+                                "overloaded")));
         ForeignClient other = new ForeignClient(failing.endpoint())) {
       for (Outcome outcome : Outcome.values()) {
         StatusRuntimeException failure =
@@ -273,14 +273,13 @@ final class ForeignClientTest {
         assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(ForeignClient.errorInfo(failure).getMetadataMap())
             .containsEntry("outcome", outcome.name());
-        assertThat(ForeignClient.maySimplyBeRepeated(failure))
-            .isEqualTo(outcome == Outcome.NOT_APPLIED);
+        assertThat(ForeignClient.hasRetryInfo(failure)).isEqualTo(outcome == Outcome.NOT_APPLIED);
       }
     }
   }
 
   @Test
-  void aCallWithoutADeadlineIsGivenOneAndItsTraceParentIsRead() throws Exception {
+  void callWithoutDeadlineGetsTheDefaultTimeoutAndKeepsItsTraceParent() throws Exception {
     AtomicReference<RequestContext> seen = new AtomicReference<>();
     GrpcOptions options = GrpcOptions.defaults().defaultTimeout(Duration.ofSeconds(7));
     try (Listener listening =
@@ -315,10 +314,10 @@ final class ForeignClientTest {
   }
 
   @Test
-  void aRequestThatIsTooLargeIsRefusedAndOthersGoOn() throws Exception {
-    try (Listener narrow =
+  void oversizedRequestIsRejectedAndTheChannelStaysUsable() throws Exception {
+    try (Listener limited =
             GrpcTransport.server().listen(ANY_PORT.maxFrameBytes(1_000), new MemoryNode());
-        ForeignClient other = new ForeignClient(narrow.endpoint())) {
+        ForeignClient other = new ForeignClient(limited.endpoint())) {
       StatusRuntimeException failure =
           catchThrowableOfType(
               StatusRuntimeException.class,

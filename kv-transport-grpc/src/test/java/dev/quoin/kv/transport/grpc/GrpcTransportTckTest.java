@@ -6,7 +6,7 @@ import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.tck.transport.TransportTck;
 import java.util.Optional;
 
-/** The transport keeps the contract. */
+/** Runs the transport conformance kit on gRPC. */
 final class GrpcTransportTckTest extends TransportTck {
   @Override
   protected ServerTransport server() {

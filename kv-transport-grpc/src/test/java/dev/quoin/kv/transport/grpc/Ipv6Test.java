@@ -23,43 +23,43 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Addresses with colons, and with the name of an interface, are addresses. */
+/** Tests IPv6 addresses, with and without a zone. */
 final class Ipv6Test {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @BeforeAll
-  static void onlyWhereThereIsIpv6() {
-    boolean there = true;
+  static void assumeIpv6() {
+    boolean available = true;
     byte[] loopback = new byte[16];
     loopback[15] = 1;
     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByAddress(loopback))) {
       assertThat(probe.isBound()).isTrue();
     } catch (IOException e) {
-      there = false;
+      available = false;
     }
-    assumeTrue(there, "this machine has no IPv6");
+    assumeTrue(available, "this machine has no IPv6");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"::1", "::1%lo", "0:0:0:0:0:0:0:1"})
-  void itIsListenedAtConnectedToAndPrinted(String host) throws Exception {
+  void ipv6EndpointAcceptsConnectionsAndPrintsInBrackets(String host) throws Exception {
     assumeTrue(!host.contains("%lo") || java.net.NetworkInterface.getByName("lo") != null);
     ListenOptions anyPort = ListenOptions.at(new Endpoint(host, 0));
     try (Listener listener = GrpcTransport.server().listen(anyPort, new MemoryNode());
         ClientTransport client = GrpcTransport.client()) {
       Endpoint endpoint = listener.endpoint();
       assertThat(endpoint).hasToString("[" + host + "]:" + endpoint.port());
-      Connection connection = client.connect(endpoint, LONG).get(30, TimeUnit.SECONDS);
+      Connection connection = client.connect(endpoint, TIMEOUT).get(30, TimeUnit.SECONDS);
       assertThat(connection.isOpen()).isTrue();
       listener.close();
-      assertThatThrownBy(() -> client.connect(endpoint, LONG).get(30, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> client.connect(endpoint, TIMEOUT).get(30, TimeUnit.SECONDS))
           .hasMessageContaining(endpoint + ": connection refused");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = "::1")
-  void nodesAreLinked(String host) throws Exception {
+  void peerLinkDeliversMessagesOverIpv6(String host) throws Exception {
     AtomicInteger received = new AtomicInteger();
     try (PeerTransport one = GrpcTransport.peer();
         PeerTransport other = GrpcTransport.peer()) {
@@ -68,7 +68,7 @@ final class Ipv6Test {
               ListenOptions.at(new Endpoint(host, 0)),
               (node, group, payload) -> received.incrementAndGet());
       PeerLink link = other.link(listener.endpoint(), "", "n2");
-      Awaits.until("a message comes", () -> link.send(1, Bytes.EMPTY) && received.get() > 0);
+      Awaits.until("a message arrives", () -> link.send(1, Bytes.EMPTY) && received.get() > 0);
     }
   }
 }

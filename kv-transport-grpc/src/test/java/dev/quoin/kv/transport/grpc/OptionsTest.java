@@ -26,13 +26,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How the transport is made, and what of it can be chosen. */
+/** Tests the transport's options, factories and Guice module. */
 final class OptionsTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void outOfRangeOptionsAreRejected() {
     GrpcOptions defaults = GrpcOptions.defaults();
     assertThatThrownBy(() -> defaults.threads(0)).hasMessage("threads: 0 (expected: > 0)");
     assertThatThrownBy(() -> defaults.maxFrameBytes(-1)).hasMessageContaining("maxFrameBytes: -1");
@@ -42,7 +42,7 @@ final class OptionsTest {
   }
 
   @Test
-  void itIsFoundByName() {
+  void serverFactoryIsFoundByServiceLoaderAndValidatesSettings() {
     ServerTransportFactory factory =
         ServiceLoader.load(ServerTransportFactory.class).stream()
             .map(ServiceLoader.Provider::get)
@@ -64,7 +64,7 @@ final class OptionsTest {
   }
 
   @Test
-  void thatOfPeersIsFoundByName() {
+  void peerFactoryIsFoundByServiceLoader() {
     PeerTransportFactory found =
         ServiceLoader.load(PeerTransportFactory.class).findFirst().orElseThrow();
     assertThat(found.name()).isEqualTo("grpc");
@@ -72,7 +72,7 @@ final class OptionsTest {
   }
 
   @Test
-  void guiceIsHandedOneOfEach() throws Exception {
+  void guiceModuleBindsAServerAndSingletonClientAndPeerTransports() throws Exception {
     Injector injector =
         Guice.createInjector(
             Stage.PRODUCTION, new GrpcTransportModule(GrpcOptions.defaults().threads(1)));
@@ -89,11 +89,11 @@ final class OptionsTest {
   }
 
   private static Connection connect(ClientTransport client, Listener listener) throws Exception {
-    return client.connect(listener.endpoint(), LONG).get(30, TimeUnit.SECONDS);
+    return client.connect(listener.endpoint(), TIMEOUT).get(30, TimeUnit.SECONDS);
   }
 
   @Test
-  void aNodeOfAnotherClusterIsNotTalkedTo() throws Exception {
+  void connectFailsOnlyWhenClusterIdsConflict() throws Exception {
     try (Listener listener =
             GrpcTransport.server().listen(ANY_PORT.clusterId("one"), new MemoryNode());
         Listener open = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
@@ -112,10 +112,10 @@ final class OptionsTest {
   }
 
   @Test
-  void aHostThatCannotBeIsRefused() {
+  void connectAndListenFailForAnInvalidHost() {
     try (ClientTransport client = GrpcTransport.client()) {
       assertThatThrownBy(
-              () -> client.connect(new Endpoint("no host", 1), LONG).get(30, TimeUnit.SECONDS))
+              () -> client.connect(new Endpoint("no host", 1), TIMEOUT).get(30, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class)
           .cause()
           .isInstanceOf(KvException.class)
@@ -132,7 +132,7 @@ final class OptionsTest {
   }
 
   @Test
-  void aContextOfNothingButADeadlineIsNotSent() {
+  void requestContextWithOnlyADeadlineIsNotEncoded() {
     assertThat(Contexts.encode(RequestContext.until(5))).isNull();
     assertThat(Contexts.encode(RequestContext.until(5).withSession(1, 2, 0))).isNotNull();
   }

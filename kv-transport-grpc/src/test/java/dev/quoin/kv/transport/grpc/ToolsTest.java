@@ -34,12 +34,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What load balancers and tools such as grpcurl ask. */
+/** Tests the health and reflection services, which load balancers and grpcurl use. */
 final class ToolsTest {
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
   private static final String SERVICE = "quoin.kv.v1.Kv";
 
-  /** What waits for each other needs threads of its own, which the common pool may not have. */
+  /** These tasks block on each other, and the common pool may have too few threads for that. */
   private static final Executor THREADS = Platform.system().scheduler()::execute;
 
   @Test
@@ -49,12 +49,12 @@ final class ToolsTest {
             GrpcTransport.server()
                 .listen(ANY_PORT, (context, request, responder) -> held.complete(responder));
         ForeignClient client = new ForeignClient(listener.endpoint())) {
-      HealthCheckRequest of = HealthCheckRequest.newBuilder().setService(SERVICE).build();
+      HealthCheckRequest request = HealthCheckRequest.newBuilder().setService(SERVICE).build();
       HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(client.channel());
-      assertThat(health.check(of).getStatus()).isEqualTo(ServingStatus.SERVING);
+      assertThat(health.check(request).getStatus()).isEqualTo(ServingStatus.SERVING);
       assertThat(health.check(HealthCheckRequest.getDefaultInstance()).getStatus())
           .isEqualTo(ServingStatus.SERVING);
-      Iterator<HealthCheckResponse> watch = health.watch(of);
+      Iterator<HealthCheckResponse> watch = health.watch(request);
       assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 
       CompletableFuture<Object> call =
@@ -72,30 +72,30 @@ final class ToolsTest {
   }
 
   @Test
-  void aWatchThatIsAllThereIsOnAConnectionStaysOpen() throws Exception {
-    ListenOptions hasty = ANY_PORT.timeouts(Duration.ofMillis(500), Duration.ofMillis(500));
-    try (Listener listener = GrpcTransport.server().listen(hasty, new MemoryNode());
+  void connectionWithOnlyAHealthWatchOutlivesTheHandshakeTimeout() throws Exception {
+    ListenOptions shortTimeouts = ANY_PORT.timeouts(Duration.ofMillis(500), Duration.ofMillis(500));
+    try (Listener listener = GrpcTransport.server().listen(shortTimeouts, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       Iterator<HealthCheckResponse> watch =
           HealthGrpc.newBlockingStub(client.channel())
               .watch(HealthCheckRequest.newBuilder().setService(SERVICE).build());
       assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
       for (int i = 0; i < 3; i++) {
-        try (Socket later =
+        try (Socket idle =
             new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port())) {
-          assertThat(later.getInputStream().readAllBytes())
-              .as("what a silent one hears")
+          assertThat(idle.getInputStream().readAllBytes())
+              .as("bytes received until the close")
               .isNotNull();
         }
       }
-      Awaits.until("the silent ones are forgotten", () -> listener.connections() == 1);
+      Awaits.until("the idle connections are closed", () -> listener.connections() == 1);
       assertThat(listener.drain(Duration.ofSeconds(30))).isTrue();
       assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
     }
   }
 
   @Test
-  void reflectionTellsTheServicesAndTheirFile() throws Exception {
+  void serverReflectionListsTheServicesAndReturnsTheProtoFile() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       assertThat(
@@ -117,7 +117,7 @@ final class ToolsTest {
   private static ServerReflectionResponse reflect(
       ForeignClient client, ServerReflectionRequest.Builder request) throws Exception {
     CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
-    StreamObserver<ServerReflectionRequest> asking =
+    StreamObserver<ServerReflectionRequest> requests =
         ServerReflectionGrpc.newStub(client.channel())
             .serverReflectionInfo(
                 new StreamObserver<>() {
@@ -134,13 +134,13 @@ final class ToolsTest {
                   @Override
                   public void onCompleted() {}
                 });
-    asking.onNext(request.build());
-    asking.onCompleted();
+    requests.onNext(request.build());
+    requests.onCompleted();
     return answer.get(30, TimeUnit.SECONDS);
   }
 
   @Test
-  void aMethodThatIsNotThereIsUnimplemented() throws Exception {
+  void unknownRpcMethodFailsWithUnimplemented() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =

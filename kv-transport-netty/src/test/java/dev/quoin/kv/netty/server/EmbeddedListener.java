@@ -5,13 +5,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A listener without sockets: its connections have the real pipeline on channels in memory. */
+/** A listener whose connections run the real pipeline on embedded channels, without sockets. */
 public final class EmbeddedListener {
   private final NettyServer server;
   private final ListenerContext service;
   private final ByteBufAllocator allocator;
 
-  /** Makes a listener for one protocol. */
   public EmbeddedListener(
       WireProtocol protocol, ListenerContext service, ByteBufAllocator allocator) {
     this.server = new NettyServer(List.of(protocol));
@@ -19,16 +18,16 @@ public final class EmbeddedListener {
     this.allocator = allocator;
   }
 
-  /** Returns a new connection, as it is when it was just taken. */
+  /** Returns a newly accepted connection. */
   public EmbeddedChannel connect() {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(allocator);
-    ListenerLoop place = new ListenerLoop(channel.eventLoop(), service, new AtomicInteger());
-    server.accept(channel, place, service);
+    ListenerLoop loop = new ListenerLoop(channel.eventLoop(), service, new AtomicInteger());
+    server.accept(channel, loop, service);
     return channel;
   }
 
-  /** Returns how much memory the connections say they hold. */
+  /** Returns the memory that the connections have reserved. */
   public long heldBytes() {
     return service.memory().heldBytes();
   }

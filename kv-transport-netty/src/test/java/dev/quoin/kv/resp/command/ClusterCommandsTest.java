@@ -13,7 +13,7 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What clients of Redis Cluster are told. */
+/** Tests the commands that Redis Cluster clients use to discover the topology. */
 final class ClusterCommandsTest {
   private static final String NO_CLUSTER = "-ERR This instance has cluster support disabled|";
 
   private final MemoryHandler store = new MemoryHandler();
 
-  /** Returns the map of three nodes, with one shard for each leader that is named. */
+  /** Returns a map of three nodes with one shard per given leader. */
   private static ShardMap map(@Nullable String... leaders) {
     List<ShardMap.Shard> shards = new ArrayList<>();
     for (String leader : leaders) {
@@ -47,7 +47,7 @@ final class ClusterCommandsTest {
     return new ShardMap.Node(name, Map.of("netty", new Endpoint("localhost", port)));
   }
 
-  /** Returns what a node answers that calls itself n2. */
+  /** Returns the replies of node n2, which is standalone if {@code map} is null. */
   private String ask(@Nullable ShardMap map, String... commands) {
     RequestHandler node =
         (context, request, responder) -> {
@@ -61,8 +61,8 @@ final class ClusterCommandsTest {
             responder.answer(new Response.Mapped(map), true);
           }
         };
-    try (Conversation client =
-        new Conversation(
+    try (EmbeddedClient client =
+        new EmbeddedClient(
             new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node)) {
       return client.ask(String.join("\r\n", commands) + "\r\n").replace("\r\n", "|");
     }
@@ -78,18 +78,18 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void slotsGoToThoseWhoLead() {
+  void hashSlotsAreDividedAmongShardLeaders() {
     assertThat(slots(map("n1", "n2", "n3")))
         .containsExactly("7400 0-5460", "7410 5461-10921", "7420 10922-16383");
     assertThat(slots(map("n3", "n1", "n3", "n3")))
         .containsExactly("7400 0-4095", "7420 4096-16383");
     assertThat(slots(map("n2"))).containsExactly("7410 0-16383");
     assertThat(slots(map(null, "n2"))).containsExactly("7410 0-16383");
-    assertThat(slots(map((String) null))).as("all, while nobody leads").hasSize(3);
+    assertThat(slots(map((String) null))).as("all nodes, if there is no leader").hasSize(3);
   }
 
   @Test
-  void whoeverLeadsNothingIsAReplica() {
+  void nodeThatLeadsNoShardIsReportedAsAReplica() {
     SlotMap members = new SlotMap(map("n1"));
     String id = members.leaders().get(0).id();
     assertThat(members.followers(members.leaders().get(0)))
@@ -115,12 +115,12 @@ final class ClusterCommandsTest {
     "foo{{bar}}zap,4015",
     "foo{bar}{zap},5061"
   })
-  void aKeyHasTheSlotOfRedis(String key, int slot) {
+  void keyHashSlotMatchesRedis(String key, int slot) {
     assertThat(KeySlot.of(Bytes.utf8(key))).isEqualTo(slot);
   }
 
   @Test
-  void keysOfASlotAreCounted() {
+  void countKeysInSlotCountsKeysAndRejectsInvalidSlots() {
     assertThat(
             ask(
                 map("n1"),
@@ -133,7 +133,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void aStoreOfItsOwnIsNoCluster() {
+  void standaloneNodeReportsClusterSupportAsDisabled() {
     assertThat(ask(null, "CLUSTER SLOTS", "CLUSTER NODES", "CLUSTER KEYSLOT a"))
         .isEqualTo(NO_CLUSTER.repeat(3));
     assertThat(ask(null, "INFO")).contains("cluster_enabled:0").contains("redis_mode:standalone");
@@ -145,7 +145,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void infoHasSections() {
+  void infoCommandReturnsOnlyTheRequestedSections() {
     assertThat(ask(map("n1"), "SET a 1", "SELECT 3", "MSET b 1 c 2", "SELECT users", "SET d 1"))
         .isEqualTo("+OK|".repeat(5));
     assertThat(ask(map("n1"), "INFO keyspace"))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,13 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The replies of the hash commands, and of the other commands when they meet a hash. */
+/** Tests the hash commands, and other commands applied to a hash. */
 final class HashCommandsTest {
   private static final String WRONG_TYPE =
       "-WRONGTYPE Operation against a key holding the wrong kind of value|";
 
-  private final Conversation client =
-      new Conversation(
+  private final EmbeddedClient client =
+      new EmbeddedClient(
           new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), new MemoryHandler());
 
   @BeforeEach
@@ -30,7 +30,7 @@ final class HashCommandsTest {
 
   @AfterEach
   void close() {
-    assertThat(client.escaped()).isNull();
+    assertThat(client.uncaught()).isNull();
     client.close();
   }
 
@@ -67,7 +67,7 @@ final class HashCommandsTest {
         "MULTI|EXPIRE h -1|HSETNX h a y|EXEC|HLEN h; +OK|+QUEUED|+QUEUED|*2|:1|:1|:1|",
         "MULTI|INCR s|APPEND s 0|GETDEL s|EXEC; +OK|+QUEUED|+QUEUED|+QUEUED|*3|:2|:2|$2|20|"
       })
-  void repliesAsRedisDoes(String commands, String replies) {
+  void commandsOnHashesReplyAsInRedis(String commands, String replies) {
     assertThat(ask(commands)).isEqualTo(replies);
   }
 
@@ -92,7 +92,7 @@ final class HashCommandsTest {
         "HDEL s a",
         "HSCAN s 0"
       })
-  void aCommandForAnotherTypeChangesNothing(String command) {
+  void commandOnTheWrongTypeFailsAndChangesNothing(String command) {
     assertThat(ask(command + "|HLEN h|GET s")).isEqualTo(WRONG_TYPE + ":2|$1|1|");
   }
 
@@ -103,13 +103,13 @@ final class HashCommandsTest {
   }
 
   @Test
-  void resp3HasMapsAndPairs() {
+  void resp3EncodesHashRepliesAsMapsAndPairs() {
     assertThat(ask("HELLO 3|HDEL h b|HGETALL h|HRANDFIELD h 1 WITHVALUES"))
         .endsWith("%1|$1|a|$1|x|*1|*2|$1|a|$1|x|");
   }
 
   @Test
-  void timeHasSecondsAndMicroseconds() {
+  void timeCommandReturnsSecondsAndMicroseconds() {
     assertThat(ask("TIME")).matches("\\*2\\|\\$10\\|\\d{10}\\|\\$\\d\\|\\d{1,6}\\|");
   }
 }

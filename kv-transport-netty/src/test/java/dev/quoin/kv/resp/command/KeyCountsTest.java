@@ -7,11 +7,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Responder;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -22,24 +22,13 @@ import org.junit.jupiter.api.Test;
 final class KeyCountsTest {
   private final MemoryHandler store = new MemoryHandler();
   private final ManualScheduler scheduler = new ManualScheduler();
-  private long now;
+  private final FakeClock clock = new FakeClock();
   private int pages;
   private boolean failing;
   private int deletionsUntilFailure = Integer.MAX_VALUE;
-  private final Clock clock =
-      new Clock() {
-        @Override
-        public long nanos() {
-          return now;
-        }
 
-        @Override
-        public long wallMillis() {
-          return 0;
-        }
-      };
-  private final Conversation client =
-      new Conversation(
+  private final EmbeddedClient client =
+      new EmbeddedClient(
           new RespProtocol(
               Platform.system().withClock(clock).withScheduler(scheduler), Duration.ofSeconds(10)),
           this::handle);
@@ -47,7 +36,7 @@ final class KeyCountsTest {
   private void handle(RequestContext context, Request request, Responder responder) {
     if (request instanceof Request.Scan) {
       pages++;
-      now++;
+      clock.advance(Duration.ofNanos(1));
     }
     failing |= request instanceof Request.DeleteRange && deletionsUntilFailure-- == 0;
     if (request instanceof Request.GetShardMap) {
@@ -72,11 +61,11 @@ final class KeyCountsTest {
   }
 
   private String info() {
-    client.say("INFO keyspace\r\n");
+    client.send("INFO keyspace\r\n");
     while (scheduler.size() > 0) {
       scheduler.runAll();
     }
-    return client.hear();
+    return client.receive();
   }
 
   @Test
@@ -102,7 +91,7 @@ final class KeyCountsTest {
     assertThat(info()).contains("db0:keys=2000,");
     assertThat(pages).isEqualTo(1);
 
-    now += 1000;
+    clock.advance(Duration.ofNanos(1000));
     assertThat(info()).contains("db0:keys=2000,");
     assertThat(info()).contains("db0:keys=2001,");
 
@@ -113,11 +102,11 @@ final class KeyCountsTest {
   @Test
   void infoKeepsTheLastCountAfterAFailureAndCountsAgain() {
     info();
-    now += 1000;
-    client.say("DEL k0\r\nINFO keyspace\r\n");
+    clock.advance(Duration.ofNanos(1000));
+    client.send("DEL k0\r\nINFO keyspace\r\n");
     failing = true;
     scheduler.runAll();
-    assertThat(client.hear()).contains("db0:keys=2000,");
+    assertThat(client.receive()).contains("db0:keys=2000,");
 
     failing = false;
     assertThat(info()).contains("db0:keys=1999,");

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The answers for the two values that the documentation of Redis has as its example. */
+/** Uses the two example values from the Redis documentation of LCS. */
 final class LcsTest {
   @ParameterizedTest
   @CsvSource(
@@ -27,9 +27,9 @@ final class LcsTest {
         "LCS a b MINMATCHLEN x; -ERR value is not an integer or out of range|",
         "LCS a b MINMATCHLEN; -ERR syntax error|",
       })
-  void whatTwoValuesHaveInCommon(String command, String reply) {
+  void lcsReturnsTheLongestCommonSubsequenceAsInRedis(String command, String reply) {
     RespProtocol protocol = new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-    try (Conversation client = new Conversation(protocol, new MemoryHandler())) {
+    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
       client.ask("MSET a ohmytext b mynewtext\r\n");
       assertThat(client.ask(command + "\r\n").replace("\r\n", "|")).isEqualTo(reply);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,30 +14,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each command replies, byte for byte. */
+/** Checks command replies byte for byte. */
 final class RespCommandsTest {
   private final MemoryHandler node = new MemoryHandler();
   private final RespProtocol protocol =
       new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-  private final Conversation client = new Conversation(protocol, node);
+  private final EmbeddedClient client = new EmbeddedClient(protocol, node);
 
   @AfterEach
   void close() {
-    assertThat(client.escaped()).isNull();
+    assertThat(client.uncaught()).isNull();
     client.close();
   }
 
-  /** Says commands as arrays, one for each line, and returns the replies with | for CRLF. */
-  private static String ask(Conversation with, String... commands) {
+  /** Sends each command as a RESP array, and returns the replies with | for CRLF. */
+  private static String ask(EmbeddedClient connection, String... commands) {
     for (String command : commands) {
       String[] words = command.split(" ", -1);
-      StringBuilder said = new StringBuilder("*" + words.length + "\r\n");
+      StringBuilder encoded = new StringBuilder("*" + words.length + "\r\n");
       for (String word : words) {
-        said.append("$" + word.length() + "\r\n" + word + "\r\n");
+        encoded.append("$" + word.length() + "\r\n" + word + "\r\n");
       }
-      with.say(said.toString());
+      connection.send(encoded.toString());
     }
-    return with.hear().replace("\r\n", "|");
+    return connection.receive().replace("\r\n", "|");
   }
 
   private String ask(String... commands) {
@@ -45,25 +45,25 @@ final class RespCommandsTest {
   }
 
   @Test
-  void valuesAreSetAndRead() {
+  void getAndStrlenReflectSetAndDel() {
     assertThat(ask("GET a", "SET a 1", "GET a", "strlen a", "STRLEN b", "DEL a b", "GET a"))
         .isEqualTo("$-1|+OK|$1|1|:1|:0|:1|$-1|");
   }
 
   @Test
-  void aValueMayBeAnyBytes() {
+  void binaryAndEmptyValuesRoundTrip() {
     String value =
         IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
-    client.say("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$256\r\n" + value + "\r\n");
-    assertThat(client.hear()).isEqualTo("+OK\r\n");
+    client.send("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$256\r\n" + value + "\r\n");
+    assertThat(client.receive()).isEqualTo("+OK\r\n");
     assertThat(client.ask("GET a\r\n")).isEqualTo("$256\r\n" + value + "\r\n");
-    client.say("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$0\r\n\r\n");
-    assertThat(client.hear()).isEqualTo("+OK\r\n");
+    client.send("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$0\r\n\r\n");
+    assertThat(client.receive()).isEqualTo("+OK\r\n");
     assertThat(client.ask("GET a\r\n")).isEqualTo("$0\r\n\r\n");
   }
 
   @Test
-  void setHasConditions() {
+  void setHonorsTheNxXxAndGetOptions() {
     assertThat(ask("SET a 1 XX", "SET a 1 nx", "SET a 2 NX", "SET a 3 XX", "GET a"))
         .isEqualTo("$-1|+OK|$-1|+OK|$1|3|");
     assertThat(ask("SET a 4 GET", "SET b 5 GET", "SET a 6 NX GET", "SET c 7 XX GET", "MGET a b c"))
@@ -79,19 +79,19 @@ final class RespCommandsTest {
     "SET a 1 XX GET NX",
     "SET a 1 2"
   })
-  void setRefusesWhatItDoesNotKnow(String command) {
+  void setWithInvalidOptionsIsASyntaxError(String command) {
     assertThat(ask(command)).isEqualTo("-ERR syntax error|");
     assertThat(node.requests()).isEmpty();
   }
 
   @Test
-  void severalKeysAtOnce() {
+  void multiKeyCommandsHandleMissingAndRepeatedKeys() {
     assertThat(ask("MSET a 1 b 2", "MGET a x b a", "EXISTS a a x b", "DEL a a x b", "DBSIZE"))
         .isEqualTo("+OK|*4|$1|1|$-1|$1|2|$1|1|:3|:2|:0|");
   }
 
   @Test
-  void valuesThatAreTooMuchForOneAnswerAreReadInSeveral() {
+  void mgetAndExistsSplitReadsThatExceedTheResponseLimit() {
     String value = "v".repeat(100_000);
     String keys = "a b c d e f g h i j k l m n o p q r s t u v w x y z";
     for (String key : keys.split(" ", -1)) {
@@ -102,15 +102,15 @@ final class RespCommandsTest {
   }
 
   @Test
-  void keysThatWereRemovedBeforeAFailureAreToldOf() {
+  void delThatFailsHalfwayReportsHowManyKeysItDeleted() {
     assertThat(ask("SET a 1", "DEL a fail:UNAVAILABLE", "DEL a fail:UNAVAILABLE"))
         .isEqualTo(
-            "+OK|-ERR failed after deleting 1 keys: as was asked for (in doubt)|"
-                + "-CLUSTERDOWN as was asked for|");
+            "+OK|-ERR failed after deleting 1 keys: injected failure (in doubt)|"
+                + "-CLUSTERDOWN injected failure|");
   }
 
   @Test
-  void verySeveralKeysAtOnce() {
+  void multiKeyCommandsHandleHundredsOfKeys() {
     String keys =
         IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
     String pairs =
@@ -123,21 +123,21 @@ final class RespCommandsTest {
   }
 
   @Test
-  void aFailureInTheMiddleOfAReplyTakesThePlaceOfEachValue() {
+  void mgetThatFailsMidReplyReturnsAnErrorPerRemainingKey() {
     String keys = "a ".repeat(ChunkedRead.CHUNK_KEYS);
-    assertThat(ask("MGET fail:OVERLOADED a")).isEqualTo("-BUSY as was asked for|");
+    assertThat(ask("MGET fail:OVERLOADED a")).isEqualTo("-BUSY injected failure|");
     assertThat(ask("MGET " + keys + "b fail:OVERLOADED", "PING"))
         .isEqualTo(
             "*34|"
                 + "$-1|".repeat(ChunkedRead.CHUNK_KEYS)
-                + "-BUSY as was asked for|".repeat(2)
+                + "-BUSY injected failure|".repeat(2)
                 + "+PONG|");
     assertThat(ask("EXISTS a fail:DAMAGED", "DEL a fail:DAMAGED"))
-        .isEqualTo("-ERR as was asked for|".repeat(2));
+        .isEqualTo("-ERR injected failure|".repeat(2));
   }
 
   @Test
-  void incrAddsToANumber() {
+  void incrAddsOneAndRejectsOverflowAndNonIntegers() {
     assertThat(ask("INCR n", "INCR n", "GET n", "SET n -1", "INCR n", "SET n 9223372036854775807"))
         .isEqualTo(":1|:2|$1|2|+OK|:0|+OK|");
     assertThat(ask("INCR n", "SET n 1.5", "INCR n", "SET n 01", "INCR n"))
@@ -148,7 +148,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void keyspacesAreSelected() {
+  void selectSwitchesKeyspaceByNumberOrName() {
     assertThat(ask("SET a 0", "SELECT 1", "GET a", "SET a 1", "SELECT users", "SET a 2"))
         .isEqualTo("+OK|+OK|$-1|+OK|+OK|+OK|");
     assertThat(ask("SELECT db1", "GET a", "SELECT 0", "GET a", "SELECT default", "GET a"))
@@ -159,7 +159,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void helloChoosesTheProtocol() {
+  void helloSwitchesBetweenResp2AndResp3() {
     String id = ask("CLIENT ID").substring(1).replace("|", "");
     String facts =
         "$6|server|$5|quoin|$7|version|$5|7.0.0|$5|proto|:%d|$2|id|:"
@@ -181,7 +181,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void withoutPasswordsTheDefaultUserIsLetInWithAny() {
+  void authAcceptsAnyPasswordForTheDefaultUserWhenNoneIsConfigured() {
     assertThat(ask("AUTH default x", "AUTH x", "AUTH somebody x", "AUTH default x y", "AUTH"))
         .isEqualTo(
             "+OK|-ERR AUTH <password> called without any password configured for the default user."
@@ -194,7 +194,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void theNameOfAConnectionHasALimit() {
+  void clientNameOverTheLengthLimitIsRejected() {
     String longest = "n".repeat(ConnectionCommands.MAX_NAME_BYTES);
     assertThat(ask("CLIENT SETNAME " + longest, "CLIENT SETNAME n" + longest))
         .isEqualTo("+OK|-ERR client name is too long: 257 bytes (the limit is 256)|");
@@ -204,7 +204,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void whoeverWantsNoRepliesGetsNone() {
+  void clientReplyOffAndSkipSuppressReplies() {
     assertThat(ask("CLIENT REPLY SKIP", "SET a 1", "GET a")).isEqualTo("$1|1|");
     assertThat(ask("CLIENT REPLY OFF", "SET a 2", "GET a", "MGET a b", "FOO", "CLIENT SETNAME me"))
         .isEmpty();
@@ -213,7 +213,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void theConnectionTellsOfItself() {
+  void pingEchoAndClientCommandsReplyAsInRedis() {
     assertThat(ask("PING", "PING hi", "ECHO hi", "CLIENT GETNAME", "CLIENT SETNAME me"))
         .isEqualTo("+PONG|$2|hi|$2|hi|$-1|+OK|");
     assertThat(ask("CLIENT GETNAME", "CLIENT SETINFO LIB-NAME x", "CLIENT KILL", "CLIENT ID 1"))
@@ -223,7 +223,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void theServerTellsOfItself() {
+  void infoConfigAndCommandDescribeTheServer() {
     assertThat(ask("INFO quoin")).isEqualTo("$24|# Quoin|engine:memory||");
     assertThat(ask("CONFIG GET save appendonly", "CONFIG GET a*", "CONFIG GET x", "CONFIG SET a b"))
         .isEqualTo(
@@ -239,7 +239,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void whatIsUnknownIsRefusedAsRedisRefusesIt() {
+  void unknownCommandAndWrongArityErrorsMatchRedis() {
     assertThat(ask("FOO", "FOO a b", "XGETRANGE k 0 -1"))
         .isEqualTo(
             "-ERR unknown command 'FOO', with args beginning with: |"
@@ -255,13 +255,13 @@ final class RespCommandsTest {
   }
 
   @Test
-  void aScriptIsRejectedInWordsThatNoClientRetries() {
+  void evalIsRejectedWithAnErrorThatClientsDoNotRetry() {
     assertThat(ask("EVAL x 0", "evalsha abc 0", "EVALSHA_RO abc 0"))
         .matches("(-ERR scripts are not supported[^|]*\\|){3}");
   }
 
   @Test
-  void lineBreaksDoNotEscapeIntoTheReply() {
+  void lineBreaksInArgumentsAreReplacedInErrorReplies() {
     assertThat(client.ask("*2\r\n$3\r\nFOO\r\n$9\r\na\r\n+OK\r\nb\r\nPING\r\n"))
         .isEqualTo(
             "-ERR unknown command 'FOO', with args beginning with: 'a  +OK  b' \r\n+PONG\r\n");
@@ -273,34 +273,34 @@ final class RespCommandsTest {
     "UNAVAILABLE,CLUSTERDOWN", "CLOSED,CLUSTERDOWN", "IO_ERROR,MISCONF", "TOO_LARGE,ERR",
     "INVALID_ARGUMENT,ERR", "INTERNAL,ERR"
   })
-  void failuresAreErrors(String code, String word) {
-    String error = "-" + word + " as was asked for|";
+  void storeErrorCodesMapToRedisErrorPrefixes(String code, String word) {
+    String error = "-" + word + " injected failure|";
     assertThat(ask("GET fail:" + code, "SET fail:" + code + " x", "APPEND fail:" + code + " x"))
         .isEqualTo(error.repeat(3));
     assertThat(ask("MSET fail:" + code + " x", "DEL fail:" + code)).isEqualTo(error.repeat(2));
-    // After these two, clients send a command again by themselves.
-    boolean repeated = word.equals("BUSY") || word.equals("CLUSTERDOWN");
+    // Redis clients retry automatically after these two errors.
+    boolean retried = word.equals("BUSY") || word.equals("CLUSTERDOWN");
     assertThat(ask("SET doubt:" + code + " x", "DEL a doubt:" + code))
-        .isEqualTo(("-" + (repeated ? "ERR" : word) + " who knows (in doubt)|").repeat(2));
+        .isEqualTo(("-" + (retried ? "ERR" : word) + " injected failure (in doubt)|").repeat(2));
   }
 
   @Test
-  void quitAnswersAndLeaves() {
+  void quitRepliesOkAndClosesBeforeLaterCommandsRun() {
     assertThat(ask("SET a 1", "QUIT", "SET a 2")).isEqualTo("+OK|+OK|");
     assertThat(client.isOpen()).isFalse();
     assertThat(node.requests()).hasSize(1);
   }
 
   @Test
-  void aFaultIsToldAndEndsTheConnection() {
+  void protocolErrorIsReportedAndClosesTheConnection() {
     assertThat(client.ask("PING\r\n*1\r\n:1\r\nPING\r\n"))
         .isEqualTo("+PONG\r\n-ERR Protocol error: expected '$', got ':'\r\n");
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
-  void aCommandThatIsTooLongEndsTheConnection() {
-    try (Conversation small = new Conversation(protocol, node, 100)) {
+  void oversizedCommandClosesOnlyItsOwnConnection() {
+    try (EmbeddedClient small = new EmbeddedClient(protocol, node, 100)) {
       assertThat(small.ask("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$101\r\n"))
           .isEqualTo("-ERR Protocol error: invalid bulk length\r\n");
       assertThat(small.isOpen()).isFalse();

@@ -15,8 +15,8 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.Conversation;
-import dev.quoin.kv.transport.netty.text.LaterExecutor;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
+import dev.quoin.kv.transport.netty.text.ManualExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,14 +29,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** A change by what was there, while others change it too. */
+/** Tests read-modify-write commands under contention. */
 final class RewriteTest {
   private static final String ADD_ONE = "INCRBYFLOAT n 1\r\n";
 
   private final MemoryHandler node = new MemoryHandler();
   private int conflicts;
 
-  /** Writes the number 10 after each of the first reads. */
+  /** Returns a handler that overwrites the key with 10 after each of the first reads. */
   private RequestHandler interfering(int times) {
     conflicts = times;
     return (context, request, responder) -> {
@@ -48,14 +48,14 @@ final class RewriteTest {
     };
   }
 
-  private static Conversation with(RequestHandler handler) {
-    return new Conversation(
+  private static EmbeddedClient with(RequestHandler handler) {
+    return new EmbeddedClient(
         new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), handler);
   }
 
   @Test
-  void aChangeThatLostIsMadeAgain() {
-    try (Conversation client = with(interfering(3))) {
+  void readModifyWriteRetriesAfterAConflict() {
+    try (EmbeddedClient client = with(interfering(3))) {
       assertThat(client.ask(ADD_ONE + "GET n\r\n")).isEqualTo("$2\r\n11\r\n".repeat(2));
       conflicts = 2;
       assertThat(client.ask("SET n x GET\r\n")).isEqualTo("$2\r\n10\r\n");
@@ -65,9 +65,9 @@ final class RewriteTest {
   }
 
   @Test
-  void aChangeThatAlwaysLosesEndsWithItsTime() {
-    WireProtocol hurried = new RespProtocol(Platform.system(), Duration.ofMillis(50));
-    try (Conversation client = new Conversation(hurried, interfering(Integer.MAX_VALUE))) {
+  void readModifyWriteTimesOutWhenEveryAttemptConflicts() {
+    WireProtocol shortTimeout = new RespProtocol(Platform.system(), Duration.ofMillis(50));
+    try (EmbeddedClient client = new EmbeddedClient(shortTimeout, interfering(Integer.MAX_VALUE))) {
       assertThat(client.ask(ADD_ONE + "PING\r\n"))
           .isEqualTo(
               """
@@ -77,38 +77,38 @@ final class RewriteTest {
     }
   }
 
-  /** Runs what waits until all is answered, and returns what each client hears. */
-  private static List<String> hear(LaterExecutor later, List<Conversation> clients) {
-    String[] heard = new String[clients.size()];
-    Arrays.fill(heard, "");
-    while (later.waiting() > 0) {
-      later.runOne();
-      for (int i = 0; i < heard.length; i++) {
-        heard[i] += clients.get(i).hear();
+  /** Runs all pending requests, and returns the replies that each client received. */
+  private static List<String> replies(ManualExecutor executor, List<EmbeddedClient> clients) {
+    String[] received = new String[clients.size()];
+    Arrays.fill(received, "");
+    while (executor.queued() > 0) {
+      executor.runOne();
+      for (int i = 0; i < received.length; i++) {
+        received[i] += clients.get(i).receive();
       }
     }
-    return List.of(heard);
+    return List.of(received);
   }
 
   private static String bulk(int digit) {
     return "$1\r\n" + digit + "\r\n";
   }
 
-  private List<Conversation> together(RequestHandler handler, String... commands) {
+  private List<EmbeddedClient> sendFromSeparateClients(RequestHandler handler, String... commands) {
     WireProtocol shared = new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-    List<Conversation> clients = new ArrayList<>();
+    List<EmbeddedClient> clients = new ArrayList<>();
     for (String command : commands) {
-      clients.add(new Conversation(shared, handler).say(command + "\r\n"));
+      clients.add(new EmbeddedClient(shared, handler).send(command + "\r\n"));
     }
     return clients;
   }
 
   @Test
-  void whoWaitsForTheSameKeyIsServedTogether() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
-    List<Conversation> clients =
-        together(
+  void concurrentReadModifyWritesOfOneKeyShareOneWrite() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
+    List<EmbeddedClient> clients =
+        sendFromSeparateClients(
             slow,
             "INCRBYFLOAT n 1",
             "INCRBYFLOAT n 1",
@@ -116,66 +116,73 @@ final class RewriteTest {
             "INCRBYFLOAT n 1",
             "INCRBYFLOAT m 1",
             "SET n x NX GET");
-    assertThat(hear(later, clients))
+    assertThat(replies(executor, clients))
         .containsExactly(bulk(1), bulk(2), bulk(2), bulk(8), bulk(1), bulk(8));
-    assertThat(slow.requests().stream().filter(Request::isWrite)).as("n and m").hasSize(2);
-    clients.forEach(Conversation::close);
+    assertThat(slow.requests().stream().filter(Request::isWrite))
+        .as("one write each for n and m")
+        .hasSize(2);
+    clients.forEach(EmbeddedClient::close);
   }
 
   @Test
-  void whoWaitsToCountIsCountedTogether() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
-    List<Conversation> clients =
-        together(slow, "INCR n", "INCR n", "INCRBY n 5", "INCR n", "APPEND m a", "APPEND m bc");
-    assertThat(hear(later, clients))
+  void queuedIncrementsAndAppendsOfOneKeyAreCombined() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
+    List<EmbeddedClient> clients =
+        sendFromSeparateClients(
+            slow, "INCR n", "INCR n", "INCRBY n 5", "INCR n", "APPEND m a", "APPEND m bc");
+    assertThat(replies(executor, clients))
         .containsExactly(":1\r\n", ":2\r\n", ":7\r\n", ":8\r\n", ":1\r\n", ":3\r\n");
-    assertThat(slow.requests()).as("the first, and the rest").hasSize(4);
-    clients.forEach(Conversation::close);
+    assertThat(slow.requests()).as("per key, the first command and then all others").hasSize(4);
+    clients.forEach(EmbeddedClient::close);
   }
 
   @Test
-  void whatIsTooMuchForOneIsNotForAll() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
-    String most = "INCRBY n 9223372036854775807";
-    List<Conversation> clients = together(slow, "INCR n", most, "INCR n", "DECR n", most);
+  void overflowInCombinedIncrementsFailsOnlyTheOffendingCommand() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
+    String addMax = "INCRBY n 9223372036854775807";
+    List<EmbeddedClient> clients =
+        sendFromSeparateClients(slow, "INCR n", addMax, "INCR n", "DECR n", addMax);
     String overflow = "-ERR increment or decrement would overflow\r\n";
-    assertThat(hear(later, clients))
+    assertThat(replies(executor, clients))
         .containsExactly(":1\r\n", overflow, ":2\r\n", ":1\r\n", overflow);
-    clients.forEach(Conversation::close);
+    clients.forEach(EmbeddedClient::close);
   }
 
   @Test
-  void aPipelineIsCarriedOutTogetherAndInItsOrder() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
+  void pipelinedReadModifyWritesAreCombinedAndKeepTheirOrder() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
     String commands = ADD_ONE + "SET n 7 GET\r\nINCRBYFLOAT m 1\r\n" + ADD_ONE + "GET n\r\n";
-    List<Conversation> clients = together(slow, commands + "INCRBYFLOAT n 1");
-    assertThat(hear(later, clients))
+    List<EmbeddedClient> clients = sendFromSeparateClients(slow, commands + "INCRBYFLOAT n 1");
+    assertThat(replies(executor, clients))
         .containsExactly(bulk(1).repeat(3) + bulk(8).repeat(2) + bulk(9));
-    assertThat(slow.requests().stream().filter(Request::isWrite)).as("n, m, n").hasSize(3);
-    clients.forEach(Conversation::close);
+    assertThat(slow.requests().stream().filter(Request::isWrite))
+        .as("writes of n, m and n")
+        .hasSize(3);
+    clients.forEach(EmbeddedClient::close);
   }
 
   @Test
-  void whoChangesNothingSeesWhatWasThereWhenHeAsked() {
-    LaterExecutor later = new LaterExecutor();
-    List<Conversation> clients =
-        together(new MemoryHandler(later), "SET n 1 XX", "SET n 2 XX GET", "INCRBYFLOAT n 1");
-    assertThat(hear(later, clients)).containsExactly("$-1\r\n", "$-1\r\n", bulk(1));
-    clients.forEach(Conversation::close);
+  void setXxOnAMissingKeyDoesNotSeeALaterQueuedWrite() {
+    ManualExecutor executor = new ManualExecutor();
+    List<EmbeddedClient> clients =
+        sendFromSeparateClients(
+            new MemoryHandler(executor), "SET n 1 XX", "SET n 2 XX GET", "INCRBYFLOAT n 1");
+    assertThat(replies(executor, clients)).containsExactly("$-1\r\n", "$-1\r\n", bulk(1));
+    clients.forEach(EmbeddedClient::close);
   }
 
   @Test
-  void anUnknownOutcomeIsToldToAllItConcerns() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
-    RequestHandler forgetful =
+  void inDoubtCombinedWriteFailsEveryCommandAndIsNotRetried() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
+    RequestHandler losingResponses =
         (context, request, responder) -> {
           if (request.isWrite()) {
             slow.execute(request);
-            later.execute(
+            executor.execute(
                 () ->
                     responder.fail(
                         new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "lost it")));
@@ -183,23 +190,25 @@ final class RewriteTest {
             slow.handle(context, request, responder);
           }
         };
-    List<Conversation> clients =
-        together(forgetful, "INCRBYFLOAT n 1", "INCRBYFLOAT n 1", "INCRBYFLOAT n 1");
-    assertThat(hear(later, clients)).allMatch("-ERR lost it (in doubt)\r\n"::equals);
-    assertThat(clients.get(0).say(ADD_ONE)).isNotNull();
-    hear(later, List.of());
+    List<EmbeddedClient> clients =
+        sendFromSeparateClients(
+            losingResponses, "INCRBYFLOAT n 1", "INCRBYFLOAT n 1", "INCRBYFLOAT n 1");
+    assertThat(replies(executor, clients)).allMatch("-ERR lost it (in doubt)\r\n"::equals);
+    assertThat(clients.get(0).send(ADD_ONE)).isNotNull();
+    replies(executor, List.of());
     assertThat(slow.execute(new Request.Get("default", Bytes.utf8("n"), ReadOptions.DEFAULT)))
         .isInstanceOfSatisfying(
             Response.Found.class,
-            found -> assertThat(found.entry().value()).as("each once").isEqualTo(Bytes.utf8("4")));
-    clients.forEach(Conversation::close);
+            found ->
+                assertThat(found.entry().value())
+                    .as("each increment applied once")
+                    .isEqualTo(Bytes.utf8("4")));
+    clients.forEach(EmbeddedClient::close);
   }
 
-  /**
-   * In a cluster that is being upgraded: nothing there expires, and nothing is updated in place.
-   */
+  /** Simulates a cluster in mid-upgrade, which supports neither expiry nor in-place updates. */
   @Test
-  void nodesThatDoNotKnowUpdatesAreAskedForWhatTheyKnow() {
+  void commandsFallBackToGetAndPutOnNodesWithoutInPlaceUpdates() {
     RequestHandler older =
         (context, request, responder) -> {
           if (request.needsUpdates()) {
@@ -208,7 +217,7 @@ final class RewriteTest {
             node.handle(context, request, responder);
           }
         };
-    try (Conversation client = with(older)) {
+    try (EmbeddedClient client = with(older)) {
       assertThat(client.ask("INCR n\r\nINCRBY n 4\r\nAPPEND n 0\r\n" + ADD_ONE))
           .isEqualTo(":1\r\n:5\r\n:2\r\n$2\r\n51\r\n");
       assertThat(client.ask("COPY n m\r\nRENAME m o\r\nGET o\r\nEXPIRE o 5\r\n"))
@@ -217,8 +226,8 @@ final class RewriteTest {
   }
 
   @Test
-  void whatIsChangedKeepsItsExpiry() {
-    try (Conversation client = with(interfering(0))) {
+  void modifyingAValueKeepsItsTtlButGetsetClearsIt() {
+    try (EmbeddedClient client = with(interfering(0))) {
       String changes =
           "INCRBYFLOAT n 1\r\nSETRANGE n 0 7\r\nSETBIT n 7 1\r\nAPPEND n 1\r\nINCR n\r\n";
       client.ask("SET n 1 EX 100\r\n" + changes);
@@ -228,7 +237,7 @@ final class RewriteTest {
   }
 
   @Test
-  void manyCountUpOneKeyOnManyThreads() throws Exception {
+  void concurrentIncrementsFromManyThreadsLoseNoUpdate() throws Exception {
     int threads = 4;
     int each = 200;
     ExecutorService pool = Executors.newFixedThreadPool(4);
@@ -237,22 +246,22 @@ final class RewriteTest {
     Set<String> answers = ConcurrentHashMap.newKeySet();
     List<Thread> clients = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
-      Thread client =
+      Thread thread =
           new Thread(
               () -> {
-                try (Conversation conversation = new Conversation(shared, handler)) {
+                try (EmbeddedClient client = new EmbeddedClient(shared, handler)) {
                   for (int n = 0; n < each; n++) {
-                    String answer = conversation.ask(ADD_ONE);
+                    String answer = client.ask(ADD_ONE);
                     while (answer.isEmpty()) {
                       LockSupport.parkNanos(10_000);
-                      answer = conversation.hear();
+                      answer = client.receive();
                     }
                     answers.add(answer);
                   }
                 }
               });
-      clients.add(client);
-      client.start();
+      clients.add(thread);
+      thread.start();
     }
     for (Thread client : clients) {
       client.join();

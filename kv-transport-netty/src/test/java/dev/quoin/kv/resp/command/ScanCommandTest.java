@@ -7,7 +7,7 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class ScanCommandTest {
   private final MemoryHandler node = new MemoryHandler();
   private final RespProtocol protocol =
       new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-  private final Conversation client = new Conversation(protocol, node);
+  private final EmbeddedClient client = new EmbeddedClient(protocol, node);
 
   @AfterEach
   void close() {
@@ -32,11 +32,11 @@ final class ScanCommandTest {
     }
   }
 
-  /** The cursor a page ends with, and its keys. */
+  /** A SCAN reply. */
   private record Page(String cursor, List<String> keys) {}
 
-  private static Page scan(Conversation with, String arguments) {
-    String[] lines = with.ask("SCAN " + arguments + "\r\n").split("\r\n", -1);
+  private static Page scan(EmbeddedClient connection, String arguments) {
+    String[] lines = connection.ask("SCAN " + arguments + "\r\n").split("\r\n", -1);
     assertThat(lines[0]).isEqualTo("*2");
     List<String> keys = new ArrayList<>();
     for (int i = 5; i < lines.length - 1; i += 2) {
@@ -46,7 +46,7 @@ final class ScanCommandTest {
     return new Page(lines[2], keys);
   }
 
-  private List<String> all(String options) {
+  private List<String> scanAll(String options) {
     List<String> keys = new ArrayList<>();
     String cursor = "0";
     do {
@@ -62,26 +62,26 @@ final class ScanCommandTest {
   }
 
   @Test
-  void goesThroughAllKeysOnce() {
+  void scanReturnsEveryKeyOnceForAnyCount() {
     load("k", 103);
     assertThat(scan(client, "0").keys()).hasSize(10);
     for (int count : new int[] {1, 7, 10, 103, 104, 100_000}) {
-      assertThat(all(" COUNT " + count)).isEqualTo(expected("k", 103));
+      assertThat(scanAll(" COUNT " + count)).isEqualTo(expected("k", 103));
     }
   }
 
   @Test
-  void anEmptyKeyspaceIsOneEmptyPage() {
+  void scanOfAnEmptyKeyspaceReturnsOneEmptyPage() {
     assertThat(scan(client, "0")).isEqualTo(new Page("0", List.of()));
   }
 
   @Test
-  void aPatternLimitsTheRangeThatIsRead() {
+  void scanMatchReadsOnlyTheRangeOfThePatternsPrefix() {
     load("a", 20);
     load("b", 20);
     load("c", 20);
     node.requests().clear();
-    assertThat(all(" MATCH b* COUNT 6")).isEqualTo(expected("b", 20));
+    assertThat(scanAll(" MATCH b* COUNT 6")).isEqualTo(expected("b", 20));
     assertThat(node.requests())
         .allSatisfy(
             request -> {
@@ -91,17 +91,17 @@ final class ScanCommandTest {
               assertThat(scan.scan().range().to()).isEqualTo(Bytes.utf8("c"));
             })
         .hasSize(4);
-    assertThat(all(" MATCH ?00[12] COUNT 7"))
+    assertThat(scanAll(" MATCH ?00[12] COUNT 7"))
         .containsExactly("a001", "a002", "b001", "b002", "c001", "c002");
   }
 
   @Test
-  void aCursorGoesOnAtAnotherConnection() {
+  void scanCursorCanBeResumedOnAnotherConnection() {
     load("k", 25);
-    try (Conversation other = new Conversation(protocol, node)) {
+    try (EmbeddedClient other = new EmbeddedClient(protocol, node)) {
       Page first = scan(client, "0");
       Page second = scan(other, first.cursor());
-      // The answer may have been lost: the same page can be had again.
+      // A client that lost the reply can request the same page again.
       assertThat(scan(client, first.cursor()).keys()).isEqualTo(second.keys());
       Page third = scan(client, second.cursor());
       List<String> keys = new ArrayList<>(first.keys());
@@ -115,7 +115,7 @@ final class ScanCommandTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void scanReportsInvalidArgumentsAndStoreFailures() {
     assertThat(client.ask("SCAN x\r\nSCAN -1\r\nSCAN 12345\r\n"))
         .isEqualTo("-ERR invalid cursor\r\n".repeat(3));
     assertThat(client.ask("SCAN 0 MATCH\r\nSCAN 0 FOO a\r\nSCAN 0 COUNT 0\r\nSCAN 0 TYPE\r\n"))
@@ -124,6 +124,6 @@ final class ScanCommandTest {
         .isEqualTo("-ERR value is not an integer or out of range\r\n");
     load("k", 1);
     client.ask("SET xfail:OVERLOADED x\r\n");
-    assertThat(client.ask("SCAN 0 MATCH x*\r\n")).isEqualTo("-BUSY as was asked for\r\n");
+    assertThat(client.ask("SCAN 0 MATCH x*\r\n")).isEqualTo("-BUSY injected failure\r\n");
   }
 }

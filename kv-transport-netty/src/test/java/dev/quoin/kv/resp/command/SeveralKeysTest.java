@@ -14,8 +14,8 @@ import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.Conversation;
-import dev.quoin.kv.transport.netty.text.LaterExecutor;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
+import dev.quoin.kv.transport.netty.text.ManualExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Instant;
 import java.util.Set;
@@ -25,24 +25,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Commands that take several steps on several keys, and those behind them in a pipeline. */
+/** Tests multi-step commands on several keys, and their order within a pipeline. */
 final class SeveralKeysTest {
-  /** More than any of the commands here takes. */
+  /** More requests than any of these commands needs. */
   private static final int MAX_STEPS = 8;
 
   private static final Bytes A = Bytes.utf8("a");
 
-  private final LaterExecutor later = new LaterExecutor();
+  private final ManualExecutor executor = new ManualExecutor();
 
-  private static Conversation with(RequestHandler handler) {
-    return new Conversation(
+  private static EmbeddedClient with(RequestHandler handler) {
+    return new EmbeddedClient(
         new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), handler);
   }
 
-  /** Carries out so many requests, or as many as there are. */
-  private void run(Conversation client, int most) {
-    for (int i = 0; i < most && later.waiting() > 0; i++) {
-      later.runOne();
+  /** Runs at most {@code max} pending requests. */
+  private void run(EmbeddedClient client, int max) {
+    for (int i = 0; i < max && executor.queued() > 0; i++) {
+      executor.runOne();
       client.channel().runPendingTasks();
     }
   }
@@ -62,27 +62,28 @@ final class SeveralKeysTest {
     "GETDEL a;GETDEL c, GET c, $1|1|$1|3|$-1|",
     "CLIENT REPLY SKIP;RENAME a b, GET b, $1|1|"
   })
-  void whatFollowsSeesAllOfThem(String commands, String next, String replies) {
+  void pipelinedCommandSeesAllEffectsOfAPrecedingMultiKeyCommand(
+      String commands, String next, String replies) {
     for (int steps = 0; steps <= MAX_STEPS; steps++) {
-      try (Conversation client = with(new MemoryHandler(later))) {
-        client.say("MSET a 1 c 3\r\n");
+      try (EmbeddedClient client = with(new MemoryHandler(executor))) {
+        client.send("MSET a 1 c 3\r\n");
         run(client, 1);
-        client.hear();
-        // What is said while this one is owed an answer is read together.
-        client.say("GET -\r\n");
-        client.say(commands.replace(";", "\r\n") + "\r\n");
+        client.receive();
+        // Commands that arrive while this reply is pending are read as one batch.
+        client.send("GET -\r\n");
+        client.send(commands.replace(";", "\r\n") + "\r\n");
         run(client, steps);
-        client.say(next.replace(";", "\r\n") + "\r\n");
+        client.send(next.replace(";", "\r\n") + "\r\n");
         run(client, Integer.MAX_VALUE);
-        assertThat(client.hear().replace("\r\n", "|"))
-            .as("the next one came after %s requests", steps)
+        assertThat(client.receive().replace("\r\n", "|"))
+            .as("next command sent after %s requests", steps)
             .isEqualTo("$-1|" + replies);
       }
     }
   }
 
-  /** Has somebody else do something to a key just before it is asked when that expires, once. */
-  private static Conversation interrupted(Request other) {
+  /** Returns a connection whose first expiry lookup is preceded by another client's request. */
+  private static EmbeddedClient racingWith(Request other) {
     MemoryHandler node = new MemoryHandler();
     AtomicBoolean isDone = new AtomicBoolean();
     return with(
@@ -96,10 +97,10 @@ final class SeveralKeysTest {
 
   @ParameterizedTest
   @CsvSource({"COPY a b, :0", "RENAME a b, -ERR no such key", "RENAMENX a b, -ERR no such key"})
-  void whatExpiresWhileItIsReadIsNotThere(String command, String reply) {
+  void copyAndRenameTreatASourceThatExpiresMidCommandAsMissing(String command, String reply) {
     Expiry past = Expiry.at(Instant.ofEpochMilli(1));
-    try (Conversation client =
-        interrupted(new Request.Update("default", A, new Edit.Expire(past, Edit.When.ALWAYS)))) {
+    try (EmbeddedClient client =
+        racingWith(new Request.Update("default", A, new Edit.Expire(past, Edit.When.ALWAYS)))) {
       assertThat(client.ask("SET a 1 EX 100\r\n" + command + "\r\nEXISTS a b\r\n"))
           .isEqualTo("+OK\r\n" + reply + "\r\n:0\r\n");
     }
@@ -107,9 +108,9 @@ final class SeveralKeysTest {
 
   @ParameterizedTest
   @CsvSource({"COPY a b, :1", "RENAME a b, +OK", "RENAMENX a b, :1"})
-  void aValueDoesNotGetTheExpiryOfAnother(String command, String reply) {
-    try (Conversation client =
-        interrupted(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS))) {
+  void copyAndRenameDoNotGiveAnOverwrittenSourceItsOldTtl(String command, String reply) {
+    try (EmbeddedClient client =
+        racingWith(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS))) {
       assertThat(client.ask("SET a 1 EX 100\r\n" + command + "\r\nGET b\r\nTTL b\r\n"))
           .isEqualTo("+OK\r\n" + reply + "\r\n$1\r\n2\r\n:-1\r\n");
       assertThat(client.ask("SET a 1 EX 100\r\nCOPY a c\r\nTTL c\r\n"))
@@ -117,29 +118,29 @@ final class SeveralKeysTest {
     }
   }
 
-  /** Clients repeat by themselves what was certainly not done. */
+  /** Clients automatically retry a command whose error says that it was not applied. */
   @Test
-  void aRenameThatCannotRemoveTheOldNameIsNotToldAsUndone() {
+  void renameIsInDoubtWhenDeletingTheSourceFails() {
     MemoryHandler node = new MemoryHandler();
-    try (Conversation client =
+    try (EmbeddedClient client =
         with(
             (context, request, responder) -> {
               if (request instanceof Request.Delete) {
-                responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "too much to do"));
+                responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
               } else {
                 withoutTransactions(node).handle(context, request, responder);
               }
             })) {
       assertThat(client.ask("SET a 1\r\nRENAMENX a b\r\nEXISTS a b\r\n"))
           .isEqualTo(
-              "+OK\r\n-ERR the value may now exist under both keys: too much to do (in doubt)\r\n:2\r\n");
+              "+OK\r\n-ERR the value may now exist under both keys: overloaded (in doubt)\r\n:2\r\n");
     }
   }
 
   @Test
-  void anEntryThatWasChangedAndRemovedWhileItMovedHasMoved() {
+  void renameSucceedsWhenTheSourceIsConcurrentlyOverwrittenAndDeleted() {
     MemoryHandler node = new MemoryHandler();
-    try (Conversation client =
+    try (EmbeddedClient client =
         with(
             (context, request, responder) -> {
               if (request instanceof Request.Delete) {
@@ -155,7 +156,7 @@ final class SeveralKeysTest {
     }
   }
 
-  /** Stands for an eventual pool, or a cluster whose upgrade is not finished. */
+  /** Simulates an eventual pool, or a cluster in mid-upgrade. */
   private static RequestHandler withoutTransactions(RequestHandler node) {
     return (context, request, responder) -> {
       if (request instanceof Request.Transact) {
@@ -168,11 +169,11 @@ final class SeveralKeysTest {
 
   @ParameterizedTest
   @CsvSource({"MSETNX x 1 y 2, x y, 0, 2", "RENAME a b, a b, 1, 1", "RENAMENX a b, a b, 1, 1"})
-  void anotherClientNeverSeesHalfOfACommand(String command, String keys, int before, int after) {
+  void msetnxAndRenameAreAtomicForOtherClients(String command, String keys, int before, int after) {
     MemoryHandler node = new MemoryHandler();
     Set<String> seen = new TreeSet<>();
-    try (Conversation observer = with(node);
-        Conversation client =
+    try (EmbeddedClient observer = with(node);
+        EmbeddedClient client =
             with(
                 (context, request, responder) -> {
                   node.handle(context, request, responder);
@@ -185,8 +186,8 @@ final class SeveralKeysTest {
   }
 
   @Test
-  void msetnxWithoutTransactionsTakesBackWhatItWrote() {
-    try (Conversation client = with(withoutTransactions(new MemoryHandler()))) {
+  void msetnxWithoutTransactionsRollsBackWhenAKeyExists() {
+    try (EmbeddedClient client = with(withoutTransactions(new MemoryHandler()))) {
       assertThat(
               client.ask(
                   "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))

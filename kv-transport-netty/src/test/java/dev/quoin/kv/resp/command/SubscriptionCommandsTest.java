@@ -9,23 +9,23 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keyspace notifications, byte by byte. */
+/** Checks keyspace notifications byte for byte. */
 final class SubscriptionCommandsTest {
   private final WatchedNode node = new WatchedNode();
-  private final Conversation client =
-      new Conversation(
+  private final EmbeddedClient client =
+      new EmbeddedClient(
           new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node, 1 << 20);
 
   @AfterEach
   void close() {
-    assertThat(client.escaped()).isNull();
+    assertThat(client.uncaught()).isNull();
     client.close();
   }
 
@@ -33,11 +33,11 @@ final class SubscriptionCommandsTest {
     return client.ask(commands.replace("|", "\r\n")).replace("\r\n", "|");
   }
 
-  private String hear() {
-    return client.hear().replace("\r\n", "|");
+  private String receive() {
+    return client.receive().replace("\r\n", "|");
   }
 
-  /** Returns an array of texts as it is on the wire. */
+  /** Returns the RESP encoding of an array, with | for CRLF. */
   private static String array(char type, String... texts) {
     StringBuilder all = new StringBuilder().append(type).append(texts.length).append('|');
     for (String text : texts) {
@@ -47,25 +47,25 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void aChangeIsToldByItsKeyAndByWhatHappened() {
+  void changeIsPublishedOnItsKeyspaceAndKeyeventChannels() {
     assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyevent@0__:del|"))
         .isEqualTo(
             array('*', "subscribe", "__keyspace@0__:a", ":1")
                 + array('*', "subscribe", "__keyevent@0__:del", ":2"));
     node.change("default", "a", "1");
-    assertThat(hear()).isEqualTo(array('*', "message", "__keyspace@0__:a", "set"));
+    assertThat(receive()).isEqualTo(array('*', "message", "__keyspace@0__:a", "set"));
     node.change("default", "a", null);
-    assertThat(hear())
+    assertThat(receive())
         .isEqualTo(
             array('*', "message", "__keyspace@0__:a", "del")
                 + array('*', "message", "__keyevent@0__:del", "a"));
     node.change("default", "b", "1");
     node.change("db1", "a", "1");
-    assertThat(hear()).isEmpty();
+    assertThat(receive()).isEmpty();
   }
 
   @Test
-  void patternsAreOfKeysDatabasesAndEvents() {
+  void psubscribePatternsMatchKeysDatabasesAndEvents() {
     ask("SELECT 3|");
     assertThat(ask("PSUBSCRIBE __keyspace@users__:u?: __key*__:* __keyevent@0__:s*|"))
         .isEqualTo(
@@ -73,17 +73,17 @@ final class SubscriptionCommandsTest {
                 + array('*', "psubscribe", "__key*__:*", ":2")
                 + array('*', "psubscribe", "__keyevent@0__:s*", ":3"));
     node.change("users", "u1:", "1");
-    assertThat(hear())
+    assertThat(receive())
         .isEqualTo(
             array('*', "pmessage", "__keyspace@users__:u?:", "__keyspace@users__:u1:", "set"));
     node.change("db3", "x", null);
-    assertThat(hear())
-        .as("the keyspace of the connection, which is empty")
+    assertThat(receive())
+        .as("the selected keyspace, which was empty")
         .isEqualTo(
             array('*', "pmessage", "__key*__:*", "__keyspace@3__:x", "del")
                 + array('*', "pmessage", "__key*__:*", "__keyevent@3__:del", "x"));
     node.change("default", "x", "1");
-    assertThat(hear())
+    assertThat(receive())
         .isEqualTo(
             array('*', "pmessage", "__key*__:*", "__keyspace@0__:x", "set")
                 + array('*', "pmessage", "__key*__:*", "__keyevent@0__:set", "x")
@@ -91,7 +91,7 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void onlyWhatMattersIsWatched() {
+  void subscriptionsWatchOnlyTheKeyRangesTheyNeed() {
     ask("PSUBSCRIBE __keyspace@0__:user:*|SUBSCRIBE __keyspace@0__:user:1 __keyspace@0__:b|");
     assertThat(node.watches())
         .extracting(Request.Watch::range)
@@ -99,15 +99,15 @@ final class SubscriptionCommandsTest {
             KeyRange.prefix(Bytes.utf8("user:")), KeyRange.single(Bytes.utf8("b")));
     ask("PUNSUBSCRIBE|UNSUBSCRIBE __keyspace@0__:user:1|");
     node.change("default", "user:1", "1");
-    assertThat(hear()).isEmpty();
+    assertThat(receive()).isEmpty();
     assertThat(node.watches())
-        .as("the other one has ended")
+        .as("watches left after unsubscribing")
         .extracting(Request.Watch::range)
         .containsExactly(KeyRange.single(Bytes.utf8("b")));
   }
 
   @Test
-  void manySubscriptionsAreFewWatches() {
+  void manySubscriptionsShareABoundedNumberOfWatches() {
     StringBuilder command = new StringBuilder("SUBSCRIBE");
     for (int i = 100; i < 300; i++) {
       command.append(" __keyspace@0__:k").append(i);
@@ -116,14 +116,14 @@ final class SubscriptionCommandsTest {
     assertThat(node.watches()).hasSize(17);
     node.change("default", "k299", "1");
     node.change("default", "k100", "1");
-    assertThat(hear())
+    assertThat(receive())
         .isEqualTo(
             array('*', "message", "__keyspace@0__:k299", "set")
                 + array('*', "message", "__keyspace@0__:k100", "set"));
   }
 
   @Test
-  void resp2HasNothingElseMeanwhile() {
+  void subscribedResp2ConnectionRejectsDataCommands() {
     ask("SUBSCRIBE __keyspace@0__:a|");
     assertThat(ask("PING|PING hi|GET a|"))
         .isEqualTo(
@@ -140,7 +140,7 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void resp3PushesBetweenReplies() {
+  void subscribedResp3ConnectionRunsCommandsAndReceivesPushes() {
     ask("HELLO 3|");
     assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@0__:a|SET a 1|PING|"))
         .isEqualTo(array('>', "subscribe", "__keyspace@0__:a", ":1").repeat(2) + "+OK|+PONG|");
@@ -149,12 +149,12 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void resetMakesTheConnectionAsItWas() {
+  void resetClearsSubscriptionsAndAllOtherConnectionState() {
     ask("HELLO 3 SETNAME me|SELECT 5|SET a 1|SUBSCRIBE __keyspace@5__:a|MULTI|");
     assertThat(ask("RESET|CLIENT GETNAME|GET a|EXEC|"))
         .isEqualTo("+RESET|$-1|$-1|-ERR EXEC without MULTI|");
     node.change("db5", "a", "1");
-    assertThat(hear()).isEmpty();
+    assertThat(receive()).isEmpty();
     assertThat(node.watches()).isEmpty();
   }
 
@@ -169,7 +169,7 @@ final class SubscriptionCommandsTest {
         "PSUBSCRIBE news.*",
         "PSUBSCRIBE __keyevent@*__:h*"
       })
-  void whatNobodyEverHearsIsRefused(String command) {
+  void subscribingToAnUnsupportedChannelIsRejected(String command) {
     assertThat(ask(command + "|GET a|"))
         .startsWith("-ERR unsupported channel '")
         .endsWith(
@@ -191,12 +191,13 @@ final class SubscriptionCommandsTest {
         "CONFIG SET notify-keyspace-events KEA; +OK|",
         "CONFIG SET save x; -ERR unknown subcommand 'SET'"
       })
-  void othersAreAnsweredAsInRedis(String command, String answer) {
+  void publishConfigAndInvalidSubscribeCommandsGetTheExpectedReplies(
+      String command, String answer) {
     assertThat(ask(command + "|")).startsWith(answer);
   }
 
   @Test
-  void thereAreLimits() {
+  void subscribeRejectsMoreThan1000Channels() {
     String channel = " __keyspace@0__:" + "k".repeat(100);
     assertThat(ask("SUBSCRIBE" + " __keyspace@0__:a".repeat(1_001) + "|"))
         .isEqualTo("-ERR too many subscriptions: 1001 (the limit is 1000)|");
@@ -204,36 +205,37 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void whoMayNotReadIsTold() {
+  void subscribeWithoutReadPermissionFailsWithNoperm() {
     node.forbidden.add("db1");
     assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@1__:a|"))
-        .isEqualTo("-NOPERM not for you|");
+        .isEqualTo("-NOPERM access denied|");
     node.change("default", "a", "1");
-    assertThat(hear()).as("all or none").isEmpty();
+    assertThat(receive()).as("a failed SUBSCRIBE subscribes to nothing").isEmpty();
     ask("SELECT 1|");
     assertThat(ask("PSUBSCRIBE __keyevent@*__:set|"))
-        .as("of those that one may read")
+        .as("the pattern covers the readable keyspaces")
         .isEqualTo(array('*', "psubscribe", "__keyevent@*__:set", ":1"));
     ask("PUNSUBSCRIBE|");
     node.forbidden.add("default");
-    assertThat(ask("PSUBSCRIBE __keyevent@*__:set|PING|")).isEqualTo("-NOPERM not for you|+PONG|");
+    assertThat(ask("PSUBSCRIBE __keyevent@*__:set|PING|"))
+        .isEqualTo("-NOPERM access denied|+PONG|");
   }
 
   @Test
-  void whoIsTooSlowForTheHistoryGoesOnFromNow() {
+  void subscriberSkipsMissedChangesWhenTheHistoryIsTruncated() {
     ask("SUBSCRIBE __keyevent@0__:set|");
     node.add("default", "missed", "1");
     node.fail(ErrorCode.HISTORY_GONE);
-    assertThat(hear()).isEmpty();
+    assertThat(receive()).isEmpty();
     node.change("default", "a", "1");
-    assertThat(hear()).isEqualTo(array('*', "message", "__keyevent@0__:set", "a"));
+    assertThat(receive()).isEqualTo(array('*', "message", "__keyevent@0__:set", "a"));
   }
 
   @Test
-  void aConnectionThatWouldHearNothingAnyMoreEnds() {
+  void permanentWatchFailureClosesTheSubscribersConnection() {
     ask("SUBSCRIBE __keyevent@0__:set|");
     node.fail(ErrorCode.FORBIDDEN);
-    assertThat(hear()).isEqualTo("-NOPERM as was asked for|");
+    assertThat(receive()).isEqualTo("-NOPERM injected failure|");
     assertThat(client.isOpen()).isFalse();
   }
 }

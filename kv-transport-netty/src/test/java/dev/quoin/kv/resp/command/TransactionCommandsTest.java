@@ -6,8 +6,8 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
-import dev.quoin.kv.transport.netty.text.LaterExecutor;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
+import dev.quoin.kv.transport.netty.text.ManualExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -15,17 +15,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What stands between MULTI and EXEC is done at one moment, or not at all. */
+/** Tests MULTI, EXEC, DISCARD and WATCH. */
 final class TransactionCommandsTest {
   private static final String ABORTED =
       "-EXECABORT Transaction discarded because of previous errors.|";
   private static final int MAX_LENGTH = 64 << 10;
 
   private final MemoryHandler node = new MemoryHandler();
-  private final Conversation client = talk();
+  private final EmbeddedClient client = connect();
 
-  private Conversation talk() {
-    return new Conversation(
+  private EmbeddedClient connect() {
+    return new EmbeddedClient(
         new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node, MAX_LENGTH);
   }
 
@@ -38,12 +38,12 @@ final class TransactionCommandsTest {
     return ask(client, commands);
   }
 
-  private static String ask(Conversation client, String commands) {
+  private static String ask(EmbeddedClient client, String commands) {
     return client.ask(commands.replace("|", "\r\n")).replace("\r\n", "|");
   }
 
   @Test
-  void allOfItIsOneRequest() {
+  void execSendsAllQueuedCommandsAsOneTransaction() {
     assertThat(ask("MULTI|SET a 50|INCR b|GET a|EXEC|"))
         .isEqualTo("+OK|+QUEUED|+QUEUED|+QUEUED|*3|+OK|:1|$2|50|");
     assertThat(node.requests()).singleElement().isInstanceOf(Request.Transact.class);
@@ -77,9 +77,9 @@ final class TransactionCommandsTest {
         "GETDEL none; $-1|",
         "GETSET a 6; $1|5|",
       })
-  void aCommandRepliesAsItDoesAlone(String command, String reply) {
+  void commandRepliesTheSameInsideAndOutsideMulti(String command, String reply) {
     ask("SET a 5|");
-    assertThat(ask(command + "|")).as("alone").isEqualTo(reply);
+    assertThat(ask(command + "|")).as("outside MULTI").isEqualTo(reply);
     ask("SET a 5|DEL b|");
     assertThat(ask("MULTI|" + command + "|EXEC|")).isEqualTo("+OK|+QUEUED|*1|" + reply);
   }
@@ -99,7 +99,7 @@ final class TransactionCommandsTest {
         "FLUSHALL",
         "PING"
       })
-  void whatCannotBeAPartIsRefusedAndNothingIsDone(String command) {
+  void unsupportedCommandInMultiAbortsTheTransaction(String command) {
     assertThat(ask("MULTI|SET a 50|" + command + "|SET b 1|EXEC|"))
         .startsWith(
             "+OK|+QUEUED|-ERR this "
@@ -108,7 +108,7 @@ final class TransactionCommandsTest {
                 + " ")
         .endsWith("|+QUEUED|" + ABORTED);
     assertThat(node.requests()).isEmpty();
-    assertThat(ask("MULTI|SET a 1|EXEC|")).as("the next one").endsWith("*1|+OK|");
+    assertThat(ask("MULTI|SET a 1|EXEC|")).as("the next transaction").endsWith("*1|+OK|");
   }
 
   @ParameterizedTest
@@ -122,31 +122,32 @@ final class TransactionCommandsTest {
         "INCRBY a x; -ERR value is not an integer or out of range|",
         "SET a 1 EX 0; -ERR invalid expire time in 'set' command|",
       })
-  void whatIsWrongFailsItAsWell(String command, String error) {
+  void invalidCommandInMultiAbortsTheTransaction(String command, String error) {
     assertThat(ask("MULTI|" + command + "|EXEC|")).isEqualTo("+OK|" + error + ABORTED);
   }
 
   @Test
-  void aFailureLeavesAllAsItWas() {
+  void failedExecReportsTheCauseAndAppliesNothing() {
     ask("SET text x|");
     assertThat(ask("MULTI|SET a 50|INCR text|EXEC|GET a|"))
         .isEqualTo(
             "+OK|+QUEUED|+QUEUED|-EXECABORT Transaction discarded because of: ERR value: no number|"
                 + "$-1|");
     assertThat(ask("MULTI|SET fail:OVERLOADED 1|EXEC|"))
-        .endsWith("-EXECABORT Transaction discarded because of: BUSY as was asked for|");
-    assertThat(ask("MULTI|SET doubt:UNAVAILABLE 1|EXEC|")).endsWith("-ERR who knows (in doubt)|");
+        .endsWith("-EXECABORT Transaction discarded because of: BUSY injected failure|");
+    assertThat(ask("MULTI|SET doubt:UNAVAILABLE 1|EXEC|"))
+        .endsWith("-ERR injected failure (in doubt)|");
   }
 
   @Test
-  void discardEndsIt() {
+  void discardDropsQueuedCommandsAndWatchedKeys() {
     assertThat(ask("WATCH a|MULTI|SET a 50|DISCARD|GET a|")).isEqualTo("+OK|+OK|+QUEUED|+OK|$-1|");
     ask("SET a 1|");
     assertThat(ask("MULTI|GET a|EXEC|")).as("nothing is watched").endsWith("*1|$1|1|");
   }
 
   @Test
-  void onlyWhatWasBegunEnds() {
+  void transactionCommandsInTheWrongStateAreRejected() {
     assertThat(ask("EXEC|DISCARD|MULTI|MULTI|WATCH a|EXEC|EXEC|"))
         .isEqualTo(
             "-ERR EXEC without MULTI|-ERR DISCARD without MULTI|+OK|"
@@ -155,9 +156,9 @@ final class TransactionCommandsTest {
   }
 
   @Test
-  void aWatchedKeyThatHasChangedEndsIt() {
+  void execAbortsWhenAWatchedKeyHasChanged() {
     ask("SET a 1|");
-    try (Conversation other = talk()) {
+    try (EmbeddedClient other = connect()) {
       assertThat(ask("WATCH a b|MULTI|INCR a|")).isEqualTo("+OK|+OK|+QUEUED|");
       ask(other, "SET b 1|");
       assertThat(ask("EXEC|GET a|")).isEqualTo("*-1|$1|1|");
@@ -169,38 +170,38 @@ final class TransactionCommandsTest {
   }
 
   @Test
-  void theFirstWatchCountsUntilUnwatch() {
+  void repeatedWatchKeepsTheFirstVersionUntilUnwatch() {
     assertThat(ask("WATCH a|SET a 1|WATCH a|MULTI|EXEC|")).isEqualTo("+OK|+OK|+OK|+OK|*-1|");
     assertThat(ask("WATCH a|SET a 2|UNWATCH|MULTI|UNWATCH|EXEC|")).endsWith("+QUEUED|*1|+OK|");
   }
 
   @Test
-  void aWatchThatFailedLetsNothingThrough() {
+  void execAbortsAfterAFailedWatch() {
     assertThat(ask("WATCH fail:OVERLOADED|MULTI|SET a 1|EXEC|GET a|"))
-        .isEqualTo("-BUSY as was asked for|+OK|+QUEUED|*-1|$-1|");
+        .isEqualTo("-BUSY injected failure|+OK|+QUEUED|*-1|$-1|");
   }
 
   @Test
-  void watchesAreKnownBeforeTheRestOfAPipelineIsRead() {
-    LaterExecutor later = new LaterExecutor();
-    MemoryHandler slow = new MemoryHandler(later);
-    try (Conversation pipeline =
-        new Conversation(
+  void pipelinedWatchCompletesBeforeTheFollowingTransactionRuns() {
+    ManualExecutor executor = new ManualExecutor();
+    MemoryHandler slow = new MemoryHandler(executor);
+    try (EmbeddedClient pipeline =
+        new EmbeddedClient(
             new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), slow)) {
-      pipeline.say("GET z\r\nWATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\nGET a\r\n");
-      StringBuilder heard = new StringBuilder();
-      while (later.waiting() > 0) {
-        later.runOne();
-        heard.append(pipeline.hear());
+      pipeline.send("GET z\r\nWATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\nGET a\r\n");
+      StringBuilder received = new StringBuilder();
+      while (executor.queued() > 0) {
+        executor.runOne();
+        received.append(pipeline.receive());
       }
-      assertThat(heard)
+      assertThat(received)
           .asString()
           .isEqualTo("$-1\r\n+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n$1\r\n1\r\n");
     }
   }
 
   @Test
-  void nobodyQueuesMoreThanACommandMayHave() {
+  void transactionAbortsWhenQueuedCommandsExceedTheSizeLimit() {
     String value = "x".repeat(MAX_LENGTH / 2);
     assertThat(ask("MULTI|SET a " + value + "|")).isEqualTo("+OK|+QUEUED|");
     assertThat(ask("SET b " + value + "|")).startsWith("-BUSY ");

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Redis 7 replies to commands that change numbers, parts of values and keys. */
+/** Checks the numeric, substring, bit and key commands against the replies of Redis 7. */
 final class ValueCommandsTest {
   private static final String NOT_AN_INTEGER = "-ERR value is not an integer or out of range|";
   private static final String NOT_A_FLOAT = "-ERR value is not a valid float|";
@@ -20,23 +20,23 @@ final class ValueCommandsTest {
   private static final String TOO_LONG =
       "-ERR string exceeds maximum allowed size (proto-max-bulk-len)|";
 
-  private final Conversation client =
-      new Conversation(
+  private final EmbeddedClient client =
+      new EmbeddedClient(
           new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), new MemoryHandler());
 
   @AfterEach
   void close() {
-    assertThat(client.escaped()).isNull();
+    assertThat(client.uncaught()).isNull();
     client.close();
   }
 
-  /** Says commands as lines of words, and returns the replies with | for CRLF. */
+  /** Sends inline commands, and returns the replies with | for CRLF. */
   private String ask(String... commands) {
     return client.ask(String.join("\r\n", commands) + "\r\n").replace("\r\n", "|");
   }
 
   @Test
-  void numbersAreCounted() {
+  void incrbyAndDecrbyUpdateIntegersAndRejectOtherValues() {
     assertThat(ask("INCRBY n 5", "DECR n", "DECRBY n 10", "INCRBY n -1", "GET n"))
         .isEqualTo(":5|:4|:-6|:-7|$2|-7|");
     assertThat(ask("INCRBY n 1.5", "DECRBY n x", "SET n x", "DECR n", "GET n"))
@@ -44,7 +44,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void aSumHas64Bits() {
+  void incrementsThatOverflow64BitsAreRejected() {
     assertThat(ask("DECRBY n -9223372036854775808", "DECRBY n 9223372036854775807", "DECR n"))
         .isEqualTo("-ERR decrement would overflow|:-9223372036854775807|:-9223372036854775808|");
     assertThat(ask("DECR n", "INCRBY n -1", "INCRBY n 9223372036854775807", "INCRBY n 2"))
@@ -61,13 +61,13 @@ final class ValueCommandsTest {
     "0.1,0.2,0.3",
     "1e-30,0,0"
   })
-  void decimalsAreAddedExactly(String number, String amount, String sum) {
+  void incrbyfloatAddsDecimalsExactly(String number, String amount, String sum) {
     assertThat(ask("SET n " + number, "INCRBYFLOAT n " + amount, "GET n"))
         .isEqualTo("+OK|" + ("$" + sum.length() + "|" + sum + "|").repeat(2));
   }
 
   @Test
-  void whatIsNoDecimalIsRefused() {
+  void incrbyfloatRejectsNonNumericAndInfiniteValues() {
     assertThat(ask("INCRBYFLOAT n x", "INCRBYFLOAT n \"\"", "INCRBYFLOAT n 1e999999999"))
         .isEqualTo(NOT_A_FLOAT.repeat(3));
     assertThat(ask("INCRBYFLOAT n -inf", "SET n x", "INCRBYFLOAT n 1", "GET n"))
@@ -75,7 +75,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void valuesGrow() {
+  void appendAndSetrangeExtendValuesUpToTheSizeLimit() {
     assertThat(ask("APPEND a Hello", "APPEND a \" World\"", "GET a", "APPEND a \"\""))
         .isEqualTo(":5|:11|$11|Hello World|:11|");
     assertThat(ask("SETRANGE a 6 Redis", "GET a", "SETRANGE b 2 x", "GET b"))
@@ -97,7 +97,7 @@ final class ValueCommandsTest {
     "-100,0,T",
     "16,20,''"
   })
-  void aPartIsRead(String from, String to, String part) {
+  void getrangeAndSubstrReturnTheRequestedSubstring(String from, String to, String part) {
     assertThat(
             ask(
                 "SET a \"This is a string\"",
@@ -108,7 +108,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void bitsAreSetAndRead() {
+  void setbitAndGetbitAccessSingleBitsAndRejectBadOffsets() {
     assertThat(ask("SETBIT a 7 1", "GETBIT a 0", "GETBIT a 7", "GETBIT a 100", "GETBIT b 0"))
         .isEqualTo(":0|:0|:1|:0|:0|");
     assertThat(ask("SETBIT a 7 0", "SETBIT a 15 0", "STRLEN a", "BITCOUNT a"))
@@ -128,13 +128,13 @@ final class ValueCommandsTest {
     "' -1 -2',0",
     "' -2 -1',7"
   })
-  void bitsAreCounted(String part, int count) {
+  void bitcountCountsSetBitsInARange(String part, int count) {
     assertThat(ask("SET a foobar", "BITCOUNT a" + part, "BITCOUNT b" + part))
         .isEqualTo("+OK|:" + count + "|:0|");
   }
 
   @Test
-  void aBitIsFound() {
+  void bitposFindsTheFirstMatchingBit() {
     assertThat(ask("SET a \"\\xff\\xf0\\x00\"", "BITPOS a 0", "BITPOS a 1 2", "BITPOS a 1 1"))
         .isEqualTo("+OK|:12|:-1|:8|");
     assertThat(ask("SET a \"\\xff\\xff\"", "BITPOS a 0", "BITPOS a 0 0 -1", "BITPOS a 1 7 15 BIT"))
@@ -149,7 +149,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void aValueIsTakenAway() {
+  void getsetGetdelSetnxAndUnlinkReplyAsInRedis() {
     assertThat(ask("GETSET a 1", "GETSET a 2", "GETDEL a", "GETDEL a", "SETNX a 3", "SETNX a 4"))
         .isEqualTo("$-1|$1|1|$1|2|$-1|:1|:0|");
     assertThat(
@@ -159,11 +159,11 @@ final class ValueCommandsTest {
                 "TOUCH a",
                 "GETDEL fail:OVERLOADED",
                 "SETNX fail:NO_SPACE x"))
-        .isEqualTo("$1|3|:1|:0|-BUSY as was asked for|-OOM as was asked for|");
+        .isEqualTo("$1|3|:1|:0|-BUSY injected failure|-OOM injected failure|");
   }
 
   @Test
-  void aValueIsCopied() {
+  void copyHonorsTheReplaceAndDbOptions() {
     assertThat(ask("COPY a b", "SET a 1", "TYPE a", "TYPE b", "COPY a b", "COPY a b", "GET b"))
         .isEqualTo(":0|+OK|+string|+none|:1|:0|$1|1|");
     assertThat(ask("SET a 2", "COPY a b REPLACE", "COPY a a DB 1", "SELECT 1", "MGET a b"))
@@ -176,7 +176,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void keysAreListedAndRemoved() {
+  void keysListsMatchingKeysAndFlushdbDeletesAll() {
     assertThat(ask("MSET one 1 two 2 three 3", "KEYS t*", "KEYS *o*", "KEYS x"))
         .isEqualTo("+OK|*2|$5|three|$3|two|*2|$3|one|$3|two|*0|");
     assertThat(ask("FLUSHDB FOO", "DBSIZE", "FLUSHDB ASYNC", "DBSIZE", "FLUSHDB"))
@@ -184,7 +184,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void moreKeysThanAPageAreListed() {
+  void keysCommandListsMoreKeysThanFitInOnePage() {
     long count = ScanCommand.MAX_KEYS + 5;
     for (int i = 0; i < count; i++) {
       client.ask("SET k" + i + " x\r\n");

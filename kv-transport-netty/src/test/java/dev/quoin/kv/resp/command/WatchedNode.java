@@ -36,7 +36,7 @@ final class WatchedNode implements RequestHandler {
     if (!(request instanceof Request.Watch watch)) {
       entries.handle(context, request, responder);
     } else if (forbidden.contains(watch.keyspace())) {
-      responder.fail(KvException.notApplied(ErrorCode.FORBIDDEN, "not for you"));
+      responder.fail(KvException.notApplied(ErrorCode.FORBIDDEN, "access denied"));
     } else {
       waiting.add(new Waiting(watch, responder));
       answer(watch.token().isEmpty());
@@ -73,7 +73,7 @@ final class WatchedNode implements RequestHandler {
   void fail(ErrorCode code) {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
-    all.forEach(each -> each.responder().fail(KvException.notApplied(code, "as was asked for")));
+    all.forEach(each -> each.responder().fail(KvException.notApplied(code, "injected failure")));
   }
 
   private void answer(boolean beginsNow) {

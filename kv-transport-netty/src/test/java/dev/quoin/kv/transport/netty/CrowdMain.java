@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one clumsy client does to a healthy one: {@code HOST:PORT SECONDS [KIND…]}, at a node that
- * runs. Prints the healthy one's latency alone, beside each kind of clumsiness, and afterwards.
+ * Measures how a misbehaving client affects a healthy one on a running node. Arguments: {@code
+ * HOST:PORT SECONDS [KIND…]}. Prints the healthy client's latency alone, during each kind of
+ * misbehavior, and afterwards.
  */
 final class CrowdMain {
   private static final int CONNECTIONS = 400;
 
-  /** Between two acts of clumsiness: without it, one measures who gets the processors. */
+  /** The pause between two actions. Without it, the result measures only CPU contention. */
   private static final long PAUSE_MILLIS = Long.getLong("pause", 10);
 
   private static final byte[] VALUE = "v".repeat(990_000).getBytes(StandardCharsets.US_ASCII);
@@ -32,10 +33,10 @@ final class CrowdMain {
   private final Endpoint node;
 
   /**
-   * Where the clumsy one is: {@code -Dcrowd=HOST:PORT} sends it to another node of this machine,
-   * which tells what the processors alone do to the healthy one.
+   * The misbehaving client's node. {@code -Dcrowd=HOST:PORT} selects another node on the same
+   * machine, which isolates the effect of CPU contention.
    */
-  private final Endpoint crowded;
+  private final Endpoint target;
 
   private final long phaseNanos;
   private final List<Socket> sockets = new ArrayList<>();
@@ -44,15 +45,15 @@ final class CrowdMain {
 
   private CrowdMain(Endpoint node, int seconds) {
     this.node = node;
-    this.crowded = Endpoint.parse(System.getProperty("crowd", node.toString()));
+    this.target = Endpoint.parse(System.getProperty("crowd", node.toString()));
     this.phaseNanos = seconds * 1_000_000_000L;
   }
 
-  private interface Clumsiness {
+  private interface Misbehavior {
     void once(CrowdMain crowd, int number) throws Exception;
   }
 
-  private static final Map<String, Clumsiness> KINDS =
+  private static final Map<String, Misbehavior> KINDS =
       new TreeMap<>(
           Map.of(
               "names", CrowdMain::name,
@@ -72,13 +73,13 @@ final class CrowdMain {
       crowd.measure(healthy, "warming up");
       for (String kind : kinds) {
         double alone = crowd.measure(healthy, "alone");
-        Thread clumsy = new Thread(() -> crowd.repeat(KINDS.get(kind)));
-        clumsy.start();
+        Thread misbehaving = new Thread(() -> crowd.repeat(KINDS.get(kind)));
+        misbehaving.start();
         double beside = crowd.measure(healthy, "beside " + kind);
         crowd.stopped = true;
-        clumsy.join();
+        misbehaving.join();
         crowd.stopped = false;
-        crowd.hangUp();
+        crowd.closeSockets();
         System.out.printf(
             Locale.ROOT,
             "  %.1f times as long; %d times refused%n",
@@ -97,7 +98,7 @@ final class CrowdMain {
     return socket;
   }
 
-  /** Returns the 99th percentile in milliseconds, of a SET and a GET in turn. */
+  /** Returns the p99 latency in milliseconds of alternating writes and reads. */
   private double measure(Socket healthy, String what) throws IOException {
     long[] nanos = new long[1 << 20];
     int count = 0;
@@ -133,30 +134,30 @@ final class CrowdMain {
     while (length == 0 || answer[length - 1] != '\n') {
       int more = in.read(answer, length, answer.length - length);
       if (more <= 0) {
-        throw new IOException("hung up");
+        throw new IOException("connection closed");
       }
       length += more;
     }
     return new String(answer, 0, length, StandardCharsets.US_ASCII);
   }
 
-  /** Goes on until stopped, with so many connections at a time. */
-  private void repeat(Clumsiness clumsiness) {
+  /** Repeats the action until stopped, with at most {@link #CONNECTIONS} connections open. */
+  private void repeat(Misbehavior misbehavior) {
     for (int i = 0; !stopped; i++) {
       try {
-        clumsiness.once(this, i);
+        misbehavior.once(this, i);
         if (sockets.size() >= CONNECTIONS) {
-          hangUp();
+          closeSockets();
         }
         Thread.sleep(PAUSE_MILLIS);
       } catch (Exception refused) {
-        // Clumsy clients just go on.
+        // The client ignores the error and continues.
         refusals++;
       }
     }
   }
 
-  private void hangUp() throws IOException {
+  private void closeSockets() throws IOException {
     for (Socket socket : sockets) {
       socket.close();
     }
@@ -164,29 +165,29 @@ final class CrowdMain {
   }
 
   private Socket connect() throws IOException {
-    Socket socket = socket(crowded);
+    Socket socket = socket(target);
     sockets.add(socket);
     return socket;
   }
 
-  private void say(Socket socket, String begin, byte[] rest) throws IOException {
+  private void send(Socket socket, String begin, byte[] rest) throws IOException {
     socket.getOutputStream().write(begin.getBytes(StandardCharsets.US_ASCII));
     socket.getOutputStream().write(rest);
   }
 
   private void name(int number) throws IOException {
     String begin = "*3\r\n$6\r\nCLIENT\r\n$7\r\nSETNAME\r\n$" + VALUE.length + "\r\n";
-    say(connect(), begin, VALUE);
+    send(connect(), begin, VALUE);
   }
 
   private void unfinished(int number) throws IOException {
-    say(connect(), "PING\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1000000\r\n", VALUE);
+    send(connect(), "PING\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1000000\r\n", VALUE);
   }
 
   private void unread(int number) throws IOException {
     Socket socket = connect();
-    say(socket, "*3\r\n$3\r\nSET\r\n$3\r\nbig\r\n$" + VALUE.length + "\r\n", VALUE);
-    say(socket, "\r\n" + "GET big\r\n".repeat(100), new byte[0]);
+    send(socket, "*3\r\n$3\r\nSET\r\n$3\r\nbig\r\n$" + VALUE.length + "\r\n", VALUE);
+    send(socket, "\r\n" + "GET big\r\n".repeat(100), new byte[0]);
   }
 
   private void keyspace(int number) throws IOException {
@@ -197,9 +198,9 @@ final class CrowdMain {
 
   private void session(int number) throws Exception {
     try (ClientTransport client = NettyTransport.client()) {
-      Connection connection = client.connect(crowded, Duration.ofSeconds(5)).get();
+      Connection connection = client.connect(target, Duration.ofSeconds(5)).get();
       for (int i = 0; i < 1_000 && !stopped; i++) {
-        Told.of(connection, new Request.OpenSession(number * 1_000L + i + 1)).answer();
+        CallResult.of(connection, new Request.OpenSession(number * 1_000L + i + 1)).answer();
       }
     }
   }

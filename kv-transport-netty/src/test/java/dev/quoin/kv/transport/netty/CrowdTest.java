@@ -31,9 +31,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many connections that hold places and memory, and one that only wants its answer. */
+/** Tests the listener's limits on connections, memory and the time to send a request. */
 final class CrowdTest {
-  private static final Duration LONG = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int HELD_BYTES = 4 << 20;
   private static final int VALUE_BYTES = 1 << 20;
 
@@ -59,98 +59,100 @@ final class CrowdTest {
                 ListenOptions.at(new Endpoint("127.0.0.1", 0))
                     .maxFrameBytes(2 * VALUE_BYTES)
                     .maxConnections(connections)
-                    .timeouts(handshake, LONG),
+                    .timeouts(handshake, TIMEOUT),
                 new MapNode()));
   }
 
-  private RawPeer peer(Listener listener, String said) throws Exception {
+  private RawPeer peer(Listener listener, String input) throws Exception {
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
-    peer.send(said.getBytes(StandardCharsets.ISO_8859_1));
+    peer.send(input.getBytes(StandardCharsets.ISO_8859_1));
     return peer;
   }
 
-  private static String heard(RawPeer peer) throws Exception {
+  private static String received(RawPeer peer) throws Exception {
     return new String(peer.readAll(), StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns how many have been told more than this. */
+  /** Returns the number of peers that have received more bytes than {@code answer} has. */
   private static int count(List<RawPeer> peers, String answer) throws Exception {
     int count = 0;
     for (RawPeer peer : peers) {
-      count += peer.waiting() > answer.length() ? 1 : 0;
+      count += peer.available() > answer.length() ? 1 : 0;
     }
     return count;
   }
 
-  /** Returns all but the end of a long SET, behind something that is answered. */
+  /** Returns a PING followed by a large, incomplete SET. */
   private static String unfinished() {
     return "PING\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$" + VALUE_BYTES + "\r\n" + "v".repeat(900_000);
   }
 
   @Test
-  void whoeverIsOneTooManyIsHungUpOnThoughHeSaysNothing() throws Exception {
-    Listener listener = listen(2, LONG);
+  void connectionOverTheLimitIsRejectedEvenIfItSendsNothing() throws Exception {
+    Listener listener = listen(2, TIMEOUT);
     peer(listener, "");
     peer(listener, "PING\r\n");
-    Awaits.until("two are taken", () -> listener.connections() == 2);
-    assertThat(heard(peer(listener, ""))).isEqualTo("-ERR max number of clients reached\r\n");
-    assertThat(heard(peer(listener, "PING\r\n"))).startsWith("-BUSY too many connections");
+    Awaits.until("two connections are accepted", () -> listener.connections() == 2);
+    assertThat(received(peer(listener, ""))).isEqualTo("-ERR max number of clients reached\r\n");
+    assertThat(received(peer(listener, "PING\r\n"))).startsWith("-BUSY too many connections");
   }
 
   @Test
-  void whoeverNeverSaidAnythingMakesRoomWhenItIsNeeded() throws Exception {
-    Listener roomy = listen(3, Duration.ofMillis(100));
-    RawPeer silent = peer(roomy, "");
+  void silentConnectionIsClosedOnlyWhenTheListenerIsFull() throws Exception {
+    Listener belowLimit = listen(3, Duration.ofMillis(100));
+    RawPeer silent = peer(belowLimit, "");
     Thread.sleep(300);
     silent.send("PING\r\nQUIT\r\n".getBytes(StandardCharsets.US_ASCII));
-    assertThat(heard(silent)).as("there was room").isEqualTo("+PONG\r\n+OK\r\n");
+    assertThat(received(silent)).as("below the connection limit").isEqualTo("+PONG\r\n+OK\r\n");
 
     Listener full = listen(1, Duration.ofMillis(100));
-    assertThat(heard(peer(full, ""))).isEqualTo("-ERR max number of clients reached\r\n");
+    assertThat(received(peer(full, ""))).isEqualTo("-ERR max number of clients reached\r\n");
   }
 
   @Test
-  void everyCommandHasATimeLimitFromItsFirstByte() throws Exception {
+  void incompleteRequestTimesOutInEveryProtocol() throws Exception {
     Listener listener = listen(10, Duration.ofMillis(200));
-    assertThat(heard(peer(listener, "PING\r\n*2\r\n$3\r\nGET\r\n")))
+    assertThat(received(peer(listener, "PING\r\n*2\r\n$3\r\nGET\r\n")))
         .isEqualTo("+PONG\r\n-TIMEOUT no complete request was received within 200 ms\r\n");
-    assertThat(heard(peer(listener, "{\"Get\":{\"key\":\"a\"}}\n{\"Get\"")))
+    assertThat(received(peer(listener, "{\"Get\":{\"key\":\"a\"}}\n{\"Get\"")))
         .isEqualTo(
             "{\"Ok\":null}\n"
                 + "{\"Err\":\"DEADLINE_EXCEEDED: no complete request was received within 200"
                 + " ms\"}\n");
     RawPeer nativePeer = closing(RawPeer.welcomed(listener.endpoint()));
     nativePeer.send(new byte[] {0, 0, 0, 9, 1});
-    assertThat(heard(nativePeer)).contains("no complete request was received within 200 ms");
+    assertThat(received(nativePeer)).contains("no complete request was received within 200 ms");
   }
 
   @Test
-  void unfinishedCommandsLeaveRoomForOthersAndNothingBehind() throws Exception {
-    Listener listener = listen(1_000, LONG);
+  void incompleteLargeCommandsNeitherBlockOtherClientsNorLeakMemory() throws Exception {
+    Listener listener = listen(1_000, TIMEOUT);
     List<RawPeer> refused = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       refused.add(peer(listener, unfinished()));
     }
-    // Those with small commands do not notice.
-    assertThat(heard(peer(listener, "SET b 1\r\nGET b\r\nQUIT\r\n")))
+    // Clients with small commands are not affected.
+    assertThat(received(peer(listener, "SET b 1\r\nGET b\r\nQUIT\r\n")))
         .isEqualTo("+OK\r\n$1\r\n1\r\n+OK\r\n");
-    int most = HELD_BYTES / 900_000;
-    Awaits.until("all others are refused", () -> 12 - count(refused, "+PONG\r\n") <= most);
+    int maxAdmitted = HELD_BYTES / 900_000;
+    Awaits.until(
+        "the commands over budget are rejected",
+        () -> 12 - count(refused, "+PONG\r\n") <= maxAdmitted);
     for (RawPeer peer : refused) {
       peer.halfClose();
-      assertThat(heard(peer))
+      assertThat(received(peer))
           .containsPattern("^\\+PONG\r\n(-BUSY incomplete requests and unread responses.*\r\n)?$");
     }
-    Awaits.until("all are gone", () -> listener.connections() == 0);
+    Awaits.until("all connections are closed", () -> listener.connections() == 0);
     String whole = "SET a " + "v".repeat(60_000) + "\r\nQUIT\r\n";
-    assertThat(heard(peer(listener, whole))).isEqualTo("+OK\r\n+OK\r\n");
+    assertThat(received(peer(listener, whole))).isEqualTo("+OK\r\n+OK\r\n");
   }
 
   @Test
-  void aFrameWithoutRoomIsRefusedAndItsConnectionGoesOn() throws Exception {
-    Listener listener = listen(1_000, LONG);
+  void frameOverTheMemoryBudgetIsRejectedAndTheConnectionStaysOpen() throws Exception {
+    Listener listener = listen(1_000, TIMEOUT);
     ClientTransport client = closing(NettyTransport.client());
-    Connection connection = client.connect(listener.endpoint(), LONG).get();
+    Connection connection = client.connect(listener.endpoint(), TIMEOUT).get();
     byte[] frame = put();
     List<RawPeer> others = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -166,16 +168,17 @@ final class CrowdTest {
             PutOptions.ALWAYS);
     int admitted = HELD_BYTES / frame.length;
     Awaits.until("the memory is reserved", () -> count(others, "") == others.size() - admitted);
-    assertThatThrownBy(() -> Told.of(connection, put).answer())
+    assertThatThrownBy(() -> CallResult.of(connection, put).answer())
         .cause()
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
-    assertThat(Told.of(connection, new Request.Ping()).answer()).isEqualTo(new Response.Done());
+    assertThat(CallResult.of(connection, new Request.Ping()).answer())
+        .isEqualTo(new Response.Done());
     for (RawPeer other : others) {
       other.close();
     }
-    Awaits.until("the others are gone", () -> listener.connections() == 1);
-    assertThat(Told.of(connection, put).answer()).isInstanceOf(Response.Written.class);
+    Awaits.until("the other connections are closed", () -> listener.connections() == 1);
+    assertThat(CallResult.of(connection, put).answer()).isInstanceOf(Response.Written.class);
   }
 
   private static byte[] put() {
@@ -184,7 +187,7 @@ final class CrowdTest {
     writer.begin(out, 2 * VALUE_BYTES, Frame.REQUEST, 0, 1);
     RequestCodec.write(
         writer,
-        RequestContext.until(LONG.toNanos()),
+        RequestContext.until(TIMEOUT.toNanos()),
         0,
         0,
         new Request.Put(

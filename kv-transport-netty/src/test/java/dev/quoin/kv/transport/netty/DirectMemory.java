@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 
-/** How much memory outside the heap Netty has taken for buffers, used or kept for the next. */
+/** Reports the direct memory of Netty's allocator, including pooled buffers that are unused. */
 final class DirectMemory {
   private DirectMemory() {}
 

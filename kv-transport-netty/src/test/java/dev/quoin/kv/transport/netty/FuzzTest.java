@@ -24,10 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Noise on a connection ends that connection and nothing else, and leaves no buffer behind: every
- * buffer is watched by Netty's leak detector.
- */
+/** Malformed input must close only its own connection, and must leak no buffer. */
 final class FuzzTest {
   private static final List<byte[]> FRAMES = goldenFrames();
 
@@ -53,19 +50,20 @@ final class FuzzTest {
     leaks.close();
   }
 
-  private void assertUnharmed() throws Exception {
-    assertThat(Told.of(bystander, new Request.Ping()).answer()).isEqualTo(new Response.Done());
+  private void assertHealthyAndNoLeaks() throws Exception {
+    assertThat(CallResult.of(bystander, new Request.Ping()).answer())
+        .isEqualTo(new Response.Done());
     Awaits.until("only the bystander is left", () -> listener.connections() == 1);
     leaks.assertNone();
   }
 
-  private static byte[] noise(Random random, int most) {
-    byte[] bytes = new byte[1 + random.nextInt(most)];
+  private static byte[] noise(Random random, int maxBytes) {
+    byte[] bytes = new byte[1 + random.nextInt(maxBytes)];
     random.nextBytes(bytes);
     return bytes;
   }
 
-  /** Returns frames, some of them changed, cut or repeated. */
+  /** Returns random golden frames, some of them mutated or truncated. */
   private static List<byte[]> mutated(Random random) {
     List<byte[]> parts = new ArrayList<>();
     for (int count = 1 + random.nextInt(20); count > 0; count--) {
@@ -82,7 +80,7 @@ final class FuzzTest {
   }
 
   @Test
-  void noiseInsteadOfAHello() throws Exception {
+  void randomBytesAsHandshakeLeakNothingAndAffectNoOtherClient() throws Exception {
     Random random = new Random(Seeds.next("noiseInsteadOfAHello"));
     for (int round = 0; round < Seeds.rounds(100); round++) {
       try (RawPeer peer = new RawPeer(listener.endpoint())) {
@@ -91,11 +89,11 @@ final class FuzzTest {
         peer.readAll();
       }
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   @Test
-  void noiseInsteadOfFrames() throws Exception {
+  void randomBytesAsFramesLeakNothingAndAffectNoOtherClient() throws Exception {
     Random random = new Random(Seeds.next("noiseInsteadOfFrames"));
     for (int round = 0; round < Seeds.rounds(100); round++) {
       try (RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
@@ -104,11 +102,11 @@ final class FuzzTest {
         peer.readAll();
       }
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   @Test
-  void mutatedFrames() throws Exception {
+  void mutatedFramesLeakNothingAndAffectNoOtherClient() throws Exception {
     Random random = new Random(Seeds.next("mutatedFrames"));
     for (int round = 0; round < Seeds.rounds(200); round++) {
       try (RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
@@ -119,31 +117,31 @@ final class FuzzTest {
         peer.readAll();
       }
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   @Test
-  void aPeerThatResetsInMidFrame() throws Exception {
+  void disconnectInMidFrameLeaksNothingAndAffectsNoOtherClient() throws Exception {
     for (int round = 0; round < 50; round++) {
       RawPeer peer = RawPeer.welcomed(listener.endpoint());
       peer.send(new byte[] {0, 1, 0, 0, 1, 0, 0, 0, 0, 1, 2});
       peer.close();
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   @Test
-  void aFrameThatMakesNoSenseIsToldOf() throws Exception {
+  void unknownFrameKindIsReportedToTheSender() throws Exception {
     try (RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
       peer.send(new byte[] {0, 0, 0, 6, 99, 0, 0, 0, 0, 1});
       assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
           .contains("malformed frame: unexpected kind 99 (expected: ");
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   @Test
-  void manyPromisesOfHugeFramesTakeNoMemory() throws Exception {
+  void declaredFrameLengthIsNotAllocatedUpFront() throws Exception {
     List<RawPeer> peers = new ArrayList<>();
     long before = DirectMemory.bytes();
     for (int i = 0; i < 200; i++) {
@@ -151,15 +149,16 @@ final class FuzzTest {
       peer.send(new byte[] {0, 0x0F, (byte) 0xFF, (byte) 0xFF, 1, 0, 0, 0, 0, 1});
       peers.add(peer);
     }
-    assertThat(Told.of(bystander, new Request.Ping()).answer()).isEqualTo(new Response.Done());
+    assertThat(CallResult.of(bystander, new Request.Ping()).answer())
+        .isEqualTo(new Response.Done());
     long taken = DirectMemory.bytes() - before;
     assertThat(taken)
-        .as("bytes for 200 frames of 1 MiB of which 10 bytes came")
+        .as("direct memory for the headers of 200 frames of 1 MiB")
         .isLessThan(64 << 20);
     for (RawPeer peer : peers) {
       peer.close();
     }
-    assertUnharmed();
+    assertHealthyAndNoLeaks();
   }
 
   private static List<byte[]> goldenFrames() {

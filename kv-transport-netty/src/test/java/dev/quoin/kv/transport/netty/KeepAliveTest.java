@@ -26,24 +26,24 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class KeepAliveTest {
-  private static final Duration LONG = Duration.ofSeconds(10);
-  private static final NettyOptions IMPATIENT =
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final NettyOptions SHORT_KEEP_ALIVE =
       NettyOptions.builder().keepAlive(Duration.ofMillis(100)).build();
 
-  /** A machine whose power goes off is a socket that says nothing and closes nothing. */
+  /** After a power failure, the remote socket sends nothing and is never closed. */
   @Test
-  void aNodeThatIsSilentForTooLongIsTakenForDead() throws Exception {
+  void keepAliveClosesTheConnectionToASilentNode() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ClientTransport client = NettyTransport.client(IMPATIENT)) {
+        ClientTransport client = NettyTransport.client(SHORT_KEEP_ALIVE)) {
       Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
-      CompletableFuture<Connection> connecting = client.connect(endpoint, LONG);
+      CompletableFuture<Connection> connecting = client.connect(endpoint, TIMEOUT);
       try (Socket socket = server.accept()) {
         ByteBuf welcome = Unpooled.buffer();
         Welcome.of(1 << 20, "").write(welcome);
         socket.getOutputStream().write(ByteBufUtil.getBytes(welcome));
         Connection connection = connecting.get();
-        Told told = Told.of(connection, new Request.Ping(), LONG);
-        KvException failure = told.failure();
+        CallResult call = CallResult.of(connection, new Request.Ping(), TIMEOUT);
+        KvException failure = call.failure();
         assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(failure).hasMessageContaining("no data received for more than 200 ms");
         assertThat(connection.isOpen()).isFalse();
@@ -52,30 +52,31 @@ final class KeepAliveTest {
   }
 
   @Test
-  void aNodeThatAnswersPingsIsNot() throws Exception {
-    CompletableFuture<Runnable> later = new CompletableFuture<>();
+  void slowCallSurvivesWhileTheNodeAnswersKeepAlivePings() throws Exception {
+    CompletableFuture<Runnable> pendingAnswer = new CompletableFuture<>();
     try (Listener listener =
             NettyTransport.server()
                 .listen(
                     ListenOptions.at(new Endpoint("127.0.0.1", 0)),
                     (context, request, responder) ->
-                        later.complete(() -> responder.answer(Response.Done.INSTANCE, true)));
-        ClientTransport client = NettyTransport.client(IMPATIENT)) {
-      Connection connection = client.connect(listener.endpoint(), LONG).get();
-      Told told = Told.of(connection, new Request.Ping(), LONG);
-      Runnable answer = later.get();
-      // Some ten silences, each of which would be the end without the pongs.
+                        pendingAnswer.complete(
+                            () -> responder.answer(Response.Done.INSTANCE, true)));
+        ClientTransport client = NettyTransport.client(SHORT_KEEP_ALIVE)) {
+      Connection connection = client.connect(listener.endpoint(), TIMEOUT).get();
+      CallResult call = CallResult.of(connection, new Request.Ping(), TIMEOUT);
+      Runnable answer = pendingAnswer.get();
+      // About ten keep-alive intervals, which the connection survives only because of the pongs.
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(answer);
-      assertThat(told.answer()).isEqualTo(new Response.Done());
+      assertThat(call.answer()).isEqualTo(new Response.Done());
     }
   }
 
   @Test
-  void aServerOfLinesIsShownAsItIs() throws Exception {
+  void connectToATextProtocolServerFailsAndQuotesItsReply() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ClientTransport client = NettyTransport.client()) {
       Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
-      CompletableFuture<Connection> connecting = client.connect(endpoint, LONG);
+      CompletableFuture<Connection> connecting = client.connect(endpoint, TIMEOUT);
       try (Socket socket = server.accept()) {
         ByteBuf hello = Unpooled.buffer();
         Hello.of(1 << 20, Hello.CLIENT, "", "").write(hello);
@@ -84,7 +85,7 @@ final class KeepAliveTest {
             .getOutputStream()
             .write("-ERR unknown command\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(connecting)
-            .failsWithin(LONG)
+            .failsWithin(TIMEOUT)
             .withThrowableThat()
             .withMessageContaining(
                 endpoint

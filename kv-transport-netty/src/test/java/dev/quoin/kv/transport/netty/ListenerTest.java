@@ -38,9 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a listener does beyond the contract that the kit checks. */
+/** Tests listener behavior that the conformance kit does not cover. */
 final class ListenerTest {
-  private static final Duration LONG = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -65,12 +65,12 @@ final class ListenerTest {
   }
 
   private Connection connect(ClientTransport client, Listener listener) throws Exception {
-    return client.connect(listener.endpoint(), LONG).get();
+    return client.connect(listener.endpoint(), TIMEOUT).get();
   }
 
   private static KvException refusal(ClientTransport client, Endpoint endpoint) {
     try {
-      throw new AssertionError(client.connect(endpoint, LONG).get() + " is connected");
+      throw new AssertionError(client.connect(endpoint, TIMEOUT).get() + " is connected");
     } catch (ExecutionException e) {
       return (KvException) e.getCause();
     } catch (InterruptedException e) {
@@ -79,21 +79,21 @@ final class ListenerTest {
   }
 
   @Test
-  void oneConnectionTooManyIsToldSo() throws Exception {
+  void connectOverTheConnectionLimitFailsWithOverloaded() throws Exception {
     Listener listener = listen(options().maxConnections(2), new MapNode());
     ClientTransport client = closing(NettyTransport.client());
     Connection first = connect(client, listener);
     connect(client, listener);
-    KvException why = refusal(client, listener.endpoint());
-    assertThat(why.code()).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(why).hasMessageContaining("too many connections (the limit is 2)");
+    KvException failure = refusal(client, listener.endpoint());
+    assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(failure).hasMessageContaining("too many connections (the limit is 2)");
     first.close();
-    Awaits.until("there is room", () -> listener.connections() == 1);
+    Awaits.until("the first connection is closed", () -> listener.connections() == 1);
     connect(client, listener);
   }
 
   @Test
-  void aClientThatNamesAnotherClusterIsRefused() throws Exception {
+  void clientWithAnotherClusterIdIsRejected() throws Exception {
     Listener listener = listen(options().clusterId("ours"), new MapNode());
     ClientTransport theirs =
         closing(NettyTransport.client(NettyOptions.builder().clusterId("theirs").build()));
@@ -106,7 +106,7 @@ final class ListenerTest {
   }
 
   @Test
-  void aVersionThatIsNotSpokenIsRefused() throws Exception {
+  void handshakeRejectsUnsupportedProtocolVersions() throws Exception {
     Listener listener = listen(options(), new MapNode());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.hello(
@@ -121,7 +121,7 @@ final class ListenerTest {
   }
 
   @Test
-  void aClientAtThePortForNodesIsTold() throws Exception {
+  void peerPortRejectsAClientWithAnExplanation() throws Exception {
     var peers = closing(NettyTransport.peer());
     Listener listener = peers.listen(options(), (node, group, payload) -> {});
     assertThat(refusal(closing(NettyTransport.client()), listener.endpoint()))
@@ -129,8 +129,8 @@ final class ListenerTest {
   }
 
   @Test
-  void whoeverBeginsAHelloAndStopsIsToldAndHungUpOn() throws Exception {
-    Listener listener = listen(options().timeouts(Duration.ofMillis(200), LONG), new MapNode());
+  void incompleteHandshakeTimesOutWithAnError() throws Exception {
+    Listener listener = listen(options().timeouts(Duration.ofMillis(200), TIMEOUT), new MapNode());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send(new byte[] {(byte) 0xF5, 'Q', 'K', 'V', '\r', '\n', 0});
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
@@ -145,17 +145,18 @@ final class ListenerTest {
         "PRI * HTTP/2.0|but received HTTP_2",
         "?!|ERR this port expects native"
       })
-  void aStrangerIsToldWhatIsSpokenHere(String said, String heard) throws Exception {
+  void unknownProtocolGetsAnErrorNamingTheExpectedProtocols(String input, String expected)
+      throws Exception {
     Listener listener = listen(options(), new MapNode());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
-    peer.send((said + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    peer.send((input + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
-        .contains(heard)
+        .contains(expected)
         .contains("this port expects");
   }
 
   @Test
-  void tlsIsAnsweredByAnAlert() throws Exception {
+  void tlsHandshakeOnAPlaintextPortGetsATlsAlert() throws Exception {
     Listener listener = listen(options(), new MapNode());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01});
@@ -165,7 +166,7 @@ final class ListenerTest {
   private static byte[] gets(int count, Bytes key) {
     ByteBuf out = Unpooled.buffer();
     FrameWriter writer = new FrameWriter();
-    RequestContext context = RequestContext.until(LONG.toNanos());
+    RequestContext context = RequestContext.until(TIMEOUT.toNanos());
     for (int id = 1; id <= count; id++) {
       writer.begin(out, 1 << 20, Frame.REQUEST, 0, id);
       RequestCodec.write(
@@ -176,29 +177,31 @@ final class ListenerTest {
   }
 
   @Test
-  void whoeverAsksForMuchAndReadsNothingTakesLittleMemoryAndIsHungUpOn() throws Exception {
-    Listener listener = listen(options().timeouts(LONG, Duration.ofSeconds(1)), new MapNode());
+  void clientThatNeverReadsUsesBoundedMemoryAndIsDisconnected() throws Exception {
+    Listener listener = listen(options().timeouts(TIMEOUT, Duration.ofSeconds(1)), new MapNode());
     Connection bystander = connect(closing(NettyTransport.client()), listener);
     Bytes big = UnsafeBytes.wrap(new byte[1 << 20]);
-    Told.of(bystander, new Request.Put("default", utf8("k"), big, PutOptions.ALWAYS)).answer();
+    CallResult.of(bystander, new Request.Put("default", utf8("k"), big, PutOptions.ALWAYS))
+        .answer();
     long before = DirectMemory.bytes();
     RawPeer peer = closing(RawPeer.welcomed(listener.endpoint()));
-    // A quarter of the answers would be more than the heap, let alone all.
+    // Even a quarter of the responses would not fit in the heap.
     peer.send(gets(5_000, utf8("k")));
-    long most = 0;
+    long peak = 0;
     while (listener.connections() > 1) {
-      most = Math.max(most, DirectMemory.bytes() - before);
-      assertThat(Told.of(bystander, new Request.Ping()).answer()).isEqualTo(new Response.Done());
+      peak = Math.max(peak, DirectMemory.bytes() - before);
+      assertThat(CallResult.of(bystander, new Request.Ping()).answer())
+          .isEqualTo(new Response.Done());
     }
-    assertThat(most).as("most direct memory taken meanwhile").isBetween(1L, 64L << 20);
+    assertThat(peak).as("peak direct memory").isBetween(1L, 64L << 20);
   }
 
   @Test
-  void aSlowReaderGetsAllOfIt() throws Exception {
+  void pendingResponsesAreSentBeforeAMalformedFrameClosesTheConnection() throws Exception {
     Listener listener = listen(options(), new MapNode());
     Connection writer = connect(closing(NettyTransport.client()), listener);
     Bytes value = UnsafeBytes.wrap(new byte[64 << 10]);
-    Told.of(writer, new Request.Put("default", utf8("k"), value, PutOptions.ALWAYS)).answer();
+    CallResult.of(writer, new Request.Put("default", utf8("k"), value, PutOptions.ALWAYS)).answer();
     RawPeer peer = closing(RawPeer.welcomed(listener.endpoint()));
     int count = 500;
     peer.send(gets(count, utf8("k")));
@@ -207,21 +210,22 @@ final class ListenerTest {
   }
 
   @Test
-  void onNioItIsTheSame() throws Exception {
+  void putGetAndDrainWorkWithNioInsteadOfEpoll() throws Exception {
     NettyOptions nio = NettyOptions.builder().epoll(false).threads(1).build();
     Listener listener = closing(NettyTransport.server(nio).listen(options(), new MapNode()));
     Connection connection = connect(closing(NettyTransport.client(nio)), listener);
-    Told.of(connection, new Request.Put("default", utf8("k"), utf8("v"), PutOptions.ALWAYS))
+    CallResult.of(connection, new Request.Put("default", utf8("k"), utf8("v"), PutOptions.ALWAYS))
         .answer();
     Response found =
-        Told.of(connection, new Request.Get("default", utf8("k"), ReadOptions.DEFAULT)).answer();
+        CallResult.of(connection, new Request.Get("default", utf8("k"), ReadOptions.DEFAULT))
+            .answer();
     assertThat(((Response.Found) found).entry().value()).isEqualTo(utf8("v"));
-    assertThat(listener.drain(LONG)).isTrue();
-    Awaits.until("told to drain", () -> !connection.isOpen());
+    assertThat(listener.drain(TIMEOUT)).isTrue();
+    Awaits.until("the client sees the drain", () -> !connection.isOpen());
   }
 
   @Test
-  void anAddressThatIsNotHereIsRefused() {
+  void listenOnANonLocalAddressFailsWithInvalidArgument() {
     assertThatThrownBy(
             () ->
                 NettyTransport.server()

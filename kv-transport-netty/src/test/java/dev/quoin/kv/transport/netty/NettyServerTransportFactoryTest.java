@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class NettyServerTransportFactoryTest {
-  private static ServerTransportFactory found() {
+  private static ServerTransportFactory serverFactory() {
     return ServiceLoader.load(ServerTransportFactory.class).stream()
         .map(ServiceLoader.Provider::get)
         .filter(factory -> factory.name().equals("netty"))
@@ -28,10 +28,10 @@ final class NettyServerTransportFactoryTest {
   }
 
   @Test
-  void isFoundByName() {
+  void serverFactoryIsFoundByServiceLoader() {
     Map<String, String> settings =
         Map.of("threads", "1", "epoll", "false", "default-keyspace", "users");
-    assertThat(found().create(Platform.system(), settings).name()).isEqualTo("netty");
+    assertThat(serverFactory().create(Platform.system(), settings).name()).isEqualTo("netty");
   }
 
   @ParameterizedTest
@@ -41,14 +41,14 @@ final class NettyServerTransportFactoryTest {
     "epoll,yes,epoll: yes (expected: false or true)",
     "thread,1,setting of transport netty: thread (expected: one of"
   })
-  void refusesWhatItDoesNotUnderstand(String name, String value, String why) {
-    assertThatThrownBy(() -> found().create(Platform.system(), Map.of(name, value)))
+  void serverFactoryRejectsUnknownOrInvalidSettings(String name, String value, String message) {
+    assertThatThrownBy(() -> serverFactory().create(Platform.system(), Map.of(name, value)))
         .isInstanceOf(KvException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(message);
   }
 
   @Test
-  void thatOfPeersIsFoundByName() {
+  void peerFactoryIsFoundByServiceLoader() {
     PeerTransportFactory found =
         ServiceLoader.load(PeerTransportFactory.class).findFirst().orElseThrow();
     assertThat(found.name()).isEqualTo("netty");
@@ -56,7 +56,7 @@ final class NettyServerTransportFactoryTest {
   }
 
   @Test
-  void theModuleBindsAllEnds() {
+  void guiceModuleBindsAServerAndSingletonClientAndPeerTransports() {
     Injector injector = Guice.createInjector(new NettyTransportModule(NettyOptions.defaults()));
     assertThat(injector.getInstance(ServerTransport.class).name()).isEqualTo("netty");
     try (ClientTransport client = injector.getInstance(ClientTransport.class);

@@ -6,7 +6,7 @@ import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.tck.transport.TransportTck;
 import java.util.Optional;
 
-/** The native protocol keeps the contract of transports. */
+/** Runs the transport conformance kit on the native protocol. */
 final class NettyTransportTckTest extends TransportTck {
   @Override
   protected ServerTransport server() {

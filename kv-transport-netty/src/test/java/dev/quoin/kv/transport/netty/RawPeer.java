@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketException;
 
-/** Somebody at the other end of a socket who sends what he likes. */
+/** A client socket that sends arbitrary bytes. */
 final class RawPeer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -24,7 +24,7 @@ final class RawPeer implements AutoCloseable {
     socket.setTcpNoDelay(true);
   }
 
-  /** Returns one who has shaken hands as a client. */
+  /** Returns a peer that has completed the client handshake. */
   static RawPeer welcomed(Endpoint endpoint) throws IOException {
     RawPeer peer = new RawPeer(endpoint);
     peer.hello(Hello.of(20 << 20, Hello.CLIENT, "", ""));
@@ -45,18 +45,17 @@ final class RawPeer implements AutoCloseable {
     return Welcome.read(Unpooled.wrappedBuffer(head, in.readNBytes(length)));
   }
 
-  /** Sends; what cannot be sent because the other side hung up is dropped. */
+  /** Sends the bytes, or drops them if the server has closed the connection. */
   void send(byte[] bytes) throws IOException {
     try {
       socket.getOutputStream().write(bytes);
       socket.getOutputStream().flush();
     } catch (SocketException e) {
-      // Hung up: what it said before is read by readAll.
+      // The server has closed the connection. readAll still returns its last output.
       return;
     }
   }
 
-  /** Says that nothing more will be sent. */
   void halfClose() throws IOException {
     try {
       socket.shutdownOutput();
@@ -65,12 +64,12 @@ final class RawPeer implements AutoCloseable {
     }
   }
 
-  /** Returns how many bytes have come and were not read. */
-  int waiting() throws IOException {
+  /** Returns the number of bytes received but not read yet. */
+  int available() throws IOException {
     return socket.getInputStream().available();
   }
 
-  /** Returns all that the other side says until it hangs up. */
+  /** Reads until the server closes the connection. */
   byte[] readAll() throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     byte[] part = new byte[8_192];
@@ -81,7 +80,7 @@ final class RawPeer implements AutoCloseable {
         all.write(part, 0, n);
       }
     } catch (SocketException e) {
-      // A reset: what was unread there when it hung up.
+      // The server resets a connection that it closes with unread input.
       return all.toByteArray();
     }
     return all.toByteArray();

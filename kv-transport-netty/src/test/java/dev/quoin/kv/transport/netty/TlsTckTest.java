@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The native protocol keeps the contract of transports with TLS as well. */
+/** Runs the transport conformance kit on the native protocol over TLS. */
 @Tag("campaign")
 final class TlsTckTest extends TransportTck {
   @TempDir private static Path directory;
@@ -22,7 +22,7 @@ final class TlsTckTest extends TransportTck {
 
   @BeforeAll
   static void makeCertificates() throws Exception {
-    tls = Tls.open(new Authority(directory, "authority").files("node"));
+    tls = Tls.open(new TestCa(directory, "authority").files("node"));
   }
 
   private static NettyOptions options() {

@@ -67,22 +67,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who reaches a port with TLS, and what the others are told. */
 @Timeout(60)
 final class TlsTest {
-  private static final Duration LONG = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration DAY = Duration.ofDays(1);
 
   @TempDir private Path directory;
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-  private Authority authority;
-  private Authority stranger;
+  private TestCa authority;
+  private TestCa otherCa;
 
   @BeforeEach
   void makeAuthorities() throws Exception {
-    authority = new Authority(directory, "authority");
-    stranger = new Authority(directory, "stranger");
+    authority = new TestCa(directory, "authority");
+    otherCa = new TestCa(directory, "stranger");
   }
 
   @AfterEach
@@ -109,31 +108,33 @@ final class TlsTest {
   }
 
   private static void ping(Connection connection) throws Exception {
-    assertThat(Told.of(connection, new Request.Ping()).answer()).isEqualTo(new Response.Done());
+    assertThat(CallResult.of(connection, new Request.Ping()).answer())
+        .isEqualTo(new Response.Done());
   }
 
   private static KvException refusal(ClientTransport client, Listener listener) throws Exception {
     try {
-      throw new AssertionError(client.connect(listener.endpoint(), LONG).get() + " is connected");
+      throw new AssertionError(
+          client.connect(listener.endpoint(), TIMEOUT).get() + " is connected");
     } catch (ExecutionException e) {
       return (KvException) e.getCause();
     }
   }
 
   @Test
-  void aClientThatKnowsTheAuthorityIsServed() throws Exception {
-    Listener listener = listen(Authority.forAnybody(authority.files("node")));
-    ping(client(authority.trust()).connect(listener.endpoint(), LONG).get());
+  void clientThatTrustsTheCaCanConnect() throws Exception {
+    Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
+    ping(client(authority.trust()).connect(listener.endpoint(), TIMEOUT).get());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"PING\r\n", "{\"op\":\"ping\"}\n"})
-  void theProtocolsOfTextAreSpokenAsWell(String said) throws Exception {
-    Listener listener = listen(Authority.forAnybody(authority.files("node")));
-    String plain = say(said, listen(ListenOptions.at(new Endpoint("localhost", 0))));
+  void respAndJsonReplyTheSameOverTlsAsInPlaintext(String input) throws Exception {
+    Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
+    String plain = send(input, listen(ListenOptions.at(new Endpoint("localhost", 0))));
     try (SSLSocket socket = socket(authority.trust(), listener)) {
-      socket.getOutputStream().write(said.getBytes(UTF_8));
-      // As for a client without TLS, what was asked before is answered.
+      socket.getOutputStream().write(input.getBytes(UTF_8));
+      // As without TLS, requests sent before the half-close are answered.
       socket.shutdownOutput();
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).isEqualTo(plain);
     }
@@ -143,55 +144,57 @@ final class TlsTest {
     Endpoint at = listener.endpoint();
     SSLSocket socket =
         (SSLSocket) tls.context().getSocketFactory().createSocket(at.host(), at.port());
-    socket.setSoTimeout((int) LONG.toMillis());
+    socket.setSoTimeout((int) TIMEOUT.toMillis());
     return socket;
   }
 
-  private static String say(String words, Listener listener) throws Exception {
+  private static String send(String text, Listener listener) throws Exception {
     try (RawPeer peer = new RawPeer(listener.endpoint())) {
-      peer.send(words.getBytes(UTF_8));
+      peer.send(text.getBytes(UTF_8));
       peer.halfClose();
       return new String(peer.readAll(), UTF_8);
     }
   }
 
   @Test
-  void aNodeThatIsNotTheOneIsNotSpokenTo() throws Exception {
-    TlsFiles over = authority.files("over", "localhost", Duration.ofHours(-1));
-    TlsFiles elsewhere = authority.files("elsewhere", "elsewhere.example", DAY);
+  void clientRejectsExpiredWrongHostAndUntrustedServerCertificates() throws Exception {
+    TlsFiles expired = authority.files("over", "localhost", Duration.ofHours(-1));
+    TlsFiles wrongHost = authority.files("elsewhere", "elsewhere.example", DAY);
     ClientTransport client = client(authority.trust());
-    assertThat(refusal(client, listen(Authority.forAnybody(over))))
+    assertThat(refusal(client, listen(TestCa.noClientAuth(expired))))
         .hasMessageContaining("has an expired certificate");
-    assertThat(refusal(client, listen(Authority.forAnybody(elsewhere))))
+    assertThat(refusal(client, listen(TestCa.noClientAuth(wrongHost))))
         .hasMessageContaining("failed verification")
         .hasMessageContaining("localhost");
-    assertThat(refusal(client, listen(Authority.forAnybody(stranger.files("other")))))
+    assertThat(refusal(client, listen(TestCa.noClientAuth(otherCa.files("other")))))
         .hasMessageContaining("has a certificate that was not issued by the configured CA");
   }
 
   @Test
-  void whereClientsNeedACertificateNobodyElseIsServed() throws Exception {
+  void mutualTlsRejectsMissingUntrustedAndExpiredClientCertificates() throws Exception {
     Listener listener = listen(authority.files("node"));
-    ping(client(Tls.open(authority.files("alice"))).connect(listener.endpoint(), LONG).get());
-    TlsFiles theirs = stranger.files("mallory");
-    TlsFiles over = authority.files("late", "localhost", Duration.ofHours(-1));
+    ping(client(Tls.open(authority.files("alice"))).connect(listener.endpoint(), TIMEOUT).get());
+    TlsFiles untrusted = otherCa.files("mallory");
+    TlsFiles expired = authority.files("late", "localhost", Duration.ofHours(-1));
     for (Tls tls :
         new Tls[] {
           authority.trust(),
-          Tls.open(new TlsFiles(theirs.certificate(), theirs.key(), authority.file())),
-          Tls.open(over)
+          Tls.open(new TlsFiles(untrusted.certificate(), untrusted.key(), authority.file())),
+          Tls.open(expired)
         }) {
-      KvException why = refusal(client(tls), listener);
-      assertThat(why.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-      assertThat(why).hasMessageContaining("if it requires a client certificate, accepts this one");
+      KvException failure = refusal(client(tls), listener);
+      assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
+      assertThat(failure)
+          .hasMessageContaining("if it requires a client certificate, accepts this one");
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aProtocolIsToldWhoTheClientIs(boolean known) throws Exception {
+  void clientCertificateSubjectIsAvailableOnlyWithMutualTls(boolean requiresClientAuth)
+      throws Exception {
     TlsFiles files = authority.files("node");
-    Tls tls = Tls.open(known ? files : Authority.forAnybody(files));
+    Tls tls = Tls.open(requiresClientAuth ? files : TestCa.noClientAuth(files));
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0)).tls(tls);
     ListenerContext service =
         new ListenerContext(
@@ -202,11 +205,11 @@ final class TlsTest {
     try (SSLSocket socket = socket(Tls.open(authority.files("alice")), listener)) {
       socket.getOutputStream().write('?');
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
-          .isEqualTo(known ? "CN=alice" : "null");
+          .isEqualTo(requiresClientAuth ? "CN=alice" : "null");
     }
   }
 
-  /** Answers anything with whom the client's certificate names. */
+  /** Responds to any input with the subject of the client's certificate. */
   private static final class WhoAmI implements WireProtocol {
     @Override
     public String name() {
@@ -224,35 +227,35 @@ final class TlsTest {
     }
 
     @Override
-    public ByteBuf refusal(ByteBufAllocator allocator, KvException why) {
-      return Unpooled.copiedBuffer(String.valueOf(why.getMessage()), UTF_8);
+    public ByteBuf refusal(ByteBufAllocator allocator, KvException failure) {
+      return Unpooled.copiedBuffer(String.valueOf(failure.getMessage()), UTF_8);
     }
   }
 
   @Test
-  void whoeverStopsWithinTheHandshakeIsHungUpOn() throws Exception {
+  void stalledTlsHandshakeIsDisconnected() throws Exception {
     Listener listener =
         listen(
             ListenOptions.at(new Endpoint("localhost", 0))
                 .tls(Tls.open(authority.files("node")))
-                .timeouts(Duration.ofMillis(200), LONG));
+                .timeouts(Duration.ofMillis(200), TIMEOUT));
     byte[] hello = ClientHello.of(authority.trust());
     try (RawPeer peer = new RawPeer(listener.endpoint())) {
       peer.send(Arrays.copyOf(hello, hello.length / 2));
       peer.readAll();
-      Awaits.until("it has gone", () -> listener.connections() == 0);
+      Awaits.until("the connection is closed", () -> listener.connections() == 0);
     }
   }
 
   @Test
-  void whoeverSpeaksPlainToTlsIsToldSoAndTheOtherWayRound() throws Exception {
+  void mismatchOfTlsAndPlaintextIsExplainedInBothDirections() throws Exception {
     Listener secure = listen(authority.files("node"));
     Listener plain = listen(ListenOptions.at(new Endpoint("localhost", 0)));
-    ClientTransport unaware = NettyTransport.client();
-    opened.push(unaware);
-    assertThat(refusal(unaware, secure)).hasMessageContaining("this port requires TLS");
-    assertThat(say("PING\r\n", secure)).startsWith("-").contains("this port requires TLS");
-    assertThat(say("GET / HTTP/1.1\r\n\r\n", secure))
+    ClientTransport plaintextClient = NettyTransport.client();
+    opened.push(plaintextClient);
+    assertThat(refusal(plaintextClient, secure)).hasMessageContaining("this port requires TLS");
+    assertThat(send("PING\r\n", secure)).startsWith("-").contains("this port requires TLS");
+    assertThat(send("GET / HTTP/1.1\r\n\r\n", secure))
         .startsWith("HTTP/1.1 400")
         .contains("this port expects TLS");
     assertThat(refusal(client(authority.trust()), plain))
@@ -260,17 +263,21 @@ final class TlsTest {
   }
 
   @Test
-  void certificatesAreExchangedWhileConnectionsStay() throws Exception {
-    Listener listener = listen(Authority.forAnybody(authority.files("node")));
+  void certificateReloadKeepsExistingConnectionsOpen() throws Exception {
+    Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
     ClientTransport before = client(authority.trust());
-    Connection old = before.connect(listener.endpoint(), LONG).get();
-    ClientTransport after = client(stranger.trust());
+    Connection old = before.connect(listener.endpoint(), TIMEOUT).get();
+    ClientTransport after = client(otherCa.trust());
     assertThat(refusal(after, listener)).hasMessageContaining("not issued by the configured CA");
 
-    TlsFiles files = stranger.files("node");
+    TlsFiles files = otherCa.files("node");
     Awaits.until(
         "the listener has its new certificate",
-        () -> after.connect(listener.endpoint(), LONG).handle((made, why) -> why == null).get());
+        () ->
+            after
+                .connect(listener.endpoint(), TIMEOUT)
+                .handle((made, failure) -> failure == null)
+                .get());
     ping(old);
     assertThat(refusal(before, listener)).hasMessageContaining("not issued by the configured CA");
 
@@ -278,23 +285,24 @@ final class TlsTest {
     Path seen = directory.resolve("later.pem");
     Tls later = Tls.open(TlsFiles.authority(Files.copy(authority.file(), seen)));
     var context = later.context();
-    Files.copy(stranger.file(), seen, StandardCopyOption.REPLACE_EXISTING);
-    Awaits.until("the files were looked at again", () -> later.context() != context);
-    ping(after.connect(listener.endpoint(), LONG).get());
+    Files.copy(otherCa.file(), seen, StandardCopyOption.REPLACE_EXISTING);
+    Awaits.until("the files are reloaded", () -> later.context() != context);
+    ping(after.connect(listener.endpoint(), TIMEOUT).get());
     ping(old);
   }
 
   @Test
-  void filesThatMakeNoSenseAreNamed() throws Exception {
+  void invalidCertificateOrKeyFileIsNamedInTheError() throws Exception {
     TlsFiles good = authority.files("node");
     TlsFiles other = authority.files("other");
     Path missing = directory.resolve("missing");
-    refused(new TlsFiles(missing, good.key(), null), missing + ": no such file");
-    refused(new TlsFiles(good.key(), good.key(), null), good.key() + ": no readable certificate");
-    refused(
+    assertOpenFails(new TlsFiles(missing, good.key(), null), missing + ": no such file");
+    assertOpenFails(
+        new TlsFiles(good.key(), good.key(), null), good.key() + ": no readable certificate");
+    assertOpenFails(
         new TlsFiles(good.certificate(), good.certificate(), null),
         good.certificate() + ": CERTIFICATE (expected: an unencrypted private key in PKCS#8");
-    refused(
+    assertOpenFails(
         new TlsFiles(good.certificate(), other.key(), null),
         other.key() + ": the key of another certificate (expected: the key of the certificate in ");
     assertThatThrownBy(() -> new TlsFiles(good.certificate(), null, null))
@@ -309,22 +317,22 @@ final class TlsTest {
     for (String content : new String[] {certificate + key, key + certificate}) {
       Path both = Files.writeString(Files.createTempFile(directory, "both", ".pem"), content);
       Listener listener =
-          listen(Authority.forAnybody(new TlsFiles(both, both, separate.authority())));
-      ping(client(authority.trust()).connect(listener.endpoint(), LONG).get());
+          listen(TestCa.noClientAuth(new TlsFiles(both, both, separate.authority())));
+      ping(client(authority.trust()).connect(listener.endpoint(), TIMEOUT).get());
     }
   }
 
-  private static void refused(TlsFiles files, String why) {
+  private static void assertOpenFails(TlsFiles files, String message) {
     assertThatThrownBy(() -> Tls.open(files))
         .isInstanceOf(KvException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(message);
   }
 
   @Test
-  void malformedRecordsEndTheirConnectionOnly() throws Exception {
+  void malformedTlsRecordsCloseOnlyTheirOwnConnection() throws Exception {
     Random random = new Random(Seeds.next("malformed TLS"));
-    Listener listener = listen(Authority.forAnybody(authority.files("node")));
-    Connection bystander = client(authority.trust()).connect(listener.endpoint(), LONG).get();
+    Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
+    Connection bystander = client(authority.trust()).connect(listener.endpoint(), TIMEOUT).get();
     byte[] hello = ClientHello.of(authority.trust());
     for (int i = 0; i < 300; i++) {
       byte[] bytes = hello.clone();
@@ -338,18 +346,18 @@ final class TlsTest {
       }
     }
     ping(bystander);
-    Awaits.until("they have gone", () -> listener.connections() == 1);
+    Awaits.until("the bad connections are closed", () -> listener.connections() == 1);
   }
 
   @Test
-  void aNodeSaysThatItsCertificateEndsSoon() throws Exception {
+  void certificateCloseToExpiryIsLogged() throws Exception {
     Logger logger = Logger.getLogger(Tls.class.getName());
-    List<String> told = new CopyOnWriteArrayList<>();
+    List<String> warnings = new CopyOnWriteArrayList<>();
     Handler handler =
         new Handler() {
           @Override
           public void publish(LogRecord line) {
-            told.add(line.getMessage());
+            warnings.add(line.getMessage());
           }
 
           @Override
@@ -361,9 +369,9 @@ final class TlsTest {
     logger.addHandler(handler);
     try {
       Tls.open(authority.files("later", "localhost", Duration.ofDays(60)));
-      assertThat(told).noneMatch(line -> line.contains("is valid until"));
+      assertThat(warnings).noneMatch(line -> line.contains("is valid until"));
       Tls.open(authority.files("soon", "localhost", DAY));
-      assertThat(told).filteredOn(line -> line.contains("is valid until")).hasSize(1);
+      assertThat(warnings).filteredOn(line -> line.contains("is valid until")).hasSize(1);
     } finally {
       logger.removeHandler(handler);
     }
@@ -374,37 +382,37 @@ final class TlsTest {
   void openSslIsUsedForTheKeysThatItSupports(
       CertificateBuilder.Algorithm algorithm, boolean isNative) throws Exception {
     assumeTrue(OpenSsl.isAvailable(), "no native TLS library for this platform");
-    Authority issuer = new Authority(directory, "issuer", algorithm);
+    TestCa issuer = new TestCa(directory, "issuer", algorithm);
     Tls tls = Tls.open(issuer.files("node"));
     for (SslHandler handler :
         List.of(
             TlsHandlers.accepting(
-                Tls.open(Authority.forAnybody(issuer.files("open"))), ByteBufAllocator.DEFAULT),
+                Tls.open(TestCa.noClientAuth(issuer.files("open"))), ByteBufAllocator.DEFAULT),
             TlsHandlers.connecting(tls, ByteBufAllocator.DEFAULT, "localhost", 1))) {
       assertThat(handler.engine() instanceof OpenSslEngine).isEqualTo(isNative);
     }
     Listener listener = listen(issuer.files("node"));
-    ping(client(Tls.open(issuer.files("alice"))).connect(listener.endpoint(), LONG).get());
-    ping(client(Tls.client(tls::context)).connect(listener.endpoint(), LONG).get());
+    ping(client(Tls.open(issuer.files("alice"))).connect(listener.endpoint(), TIMEOUT).get());
+    ping(client(Tls.client(tls::context)).connect(listener.endpoint(), TIMEOUT).get());
   }
 
   @ParameterizedTest
   @CsvSource({"ed25519, true", "ed25519, false", "ed448, true", "ed448, false"})
-  void aPeerMayHaveAnotherKindOfKeyThanTheAuthority(
+  void certificateMayUseAnotherKeyAlgorithmThanItsCa(
       CertificateBuilder.Algorithm algorithm, boolean isServer) throws Exception {
     TlsFiles usual = authority.files("usual");
     authority.issueFor(algorithm);
     TlsFiles other = authority.files("other");
     ping(
         client(Tls.open(isServer ? usual : other))
-            .connect(listen(isServer ? other : usual).endpoint(), LONG)
+            .connect(listen(isServer ? other : usual).endpoint(), TIMEOUT)
             .get());
   }
 
   @Test
-  void dataThatHasTheSizeOfAnAlertIsNotLostInAHalfClose() throws Exception {
-    Listener listener = listen(Authority.forAnybody(authority.files("node")));
-    String plain = say("PING\r\nPING\r\n", listen(ListenOptions.at(new Endpoint("localhost", 0))));
+  void dataRecordWithTheSizeOfATlsAlertIsNotLostOnHalfClose() throws Exception {
+    Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
+    String plain = send("PING\r\nPING\r\n", listen(ListenOptions.at(new Endpoint("localhost", 0))));
     Endpoint at = listener.endpoint();
     try (CorkedSocket raw = new CorkedSocket(at);
         SSLSocket socket =
@@ -414,7 +422,7 @@ final class TlsTest {
                     .context()
                     .getSocketFactory()
                     .createSocket(raw, at.host(), at.port(), true)) {
-      socket.setSoTimeout((int) LONG.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.startHandshake();
       raw.cork();
       socket.getOutputStream().write("PING\r\nPING".getBytes(UTF_8));
@@ -465,20 +473,20 @@ final class TlsTest {
   @Test
   void aClientDoesNotReconnectAfterTheCertificateHasExpired() throws Exception {
     Listener listener =
-        listen(Authority.forAnybody(authority.files("node", "localhost", Duration.ofSeconds(4))));
+        listen(TestCa.noClientAuth(authority.files("node", "localhost", Duration.ofSeconds(4))));
     ClientTransport client = client(authority.trust());
-    ping(client.connect(listener.endpoint(), LONG).get());
+    ping(client.connect(listener.endpoint(), TIMEOUT).get());
     Awaits.until(
         "the client rejects the certificate",
         () ->
             client
-                .connect(listener.endpoint(), LONG)
+                .connect(listener.endpoint(), TIMEOUT)
                 .handle(
-                    (made, why) -> {
+                    (made, failure) -> {
                       if (made != null) {
                         made.close();
                       }
-                      return why != null;
+                      return failure != null;
                     })
                 .get());
   }
@@ -488,7 +496,7 @@ final class TlsTest {
   void aSlowReaderGetsAllRepliesAfterItsHalfClose(boolean isSecure, int closesAt) throws Exception {
     Listener listener =
         isSecure
-            ? listen(Authority.forAnybody(authority.files("node")))
+            ? listen(TestCa.noClientAuth(authority.files("node")))
             : listen(ListenOptions.at(new Endpoint("localhost", 0)));
     Endpoint at = listener.endpoint();
     String value = "x".repeat(100_000);
@@ -497,7 +505,7 @@ final class TlsTest {
         "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + value + "\r\n" + "GET k\r\n".repeat(gets);
     try (Socket socket =
         isSecure ? socket(authority.trust(), listener) : new Socket(at.host(), at.port())) {
-      socket.setSoTimeout((int) LONG.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write(commands.getBytes(UTF_8));
       if (closesAt == 0) {
         socket.shutdownOutput();
@@ -519,7 +527,7 @@ final class TlsTest {
   }
 
   @Test
-  void aReplyOutlastsTheClientsCloseNotify() throws Exception {
+  void pendingReplyIsSentAfterTheClientsTlsCloseNotify() throws Exception {
     MapNode node = new MapNode();
     RequestHandler slow =
         (context, request, responder) ->
@@ -529,7 +537,7 @@ final class TlsTest {
         NettyTransport.server()
             .listen(
                 ListenOptions.at(new Endpoint("localhost", 0))
-                    .tls(Tls.open(Authority.forAnybody(authority.files("node")))),
+                    .tls(Tls.open(TestCa.noClientAuth(authority.files("node")))),
                 slow);
     opened.push(listener);
     Endpoint at = listener.endpoint();
@@ -542,7 +550,7 @@ final class TlsTest {
                     .context()
                     .getSocketFactory()
                     .createSocket(raw, at.host(), at.port(), false)) {
-      socket.setSoTimeout((int) LONG.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write("GET k\r\n".getBytes(UTF_8));
       socket.shutdownOutput();
       assertThat(socket.getInputStream().readNBytes(5)).asString().isEqualTo("$-1\r\n");

@@ -7,13 +7,13 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameWriter;
 import dev.quoin.kv.transport.netty.codec.RequestCodec;
@@ -21,49 +21,38 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A handler that is slow can tell for how long the requests behind have waited for it. */
+/** Tests the queueing time that a handler sees for requests behind a slow one. */
 final class WaitingTest {
   private static final long SERVICE_NANOS = 30_000_000;
 
-  private final AtomicLong now = new AtomicLong(1_000_000_000);
+  private final FakeClock clock = new FakeClock();
   private final BlockingQueue<Long> waited = new LinkedBlockingQueue<>();
 
-  /** Takes the same time for each request. */
-  private final class Slow implements RequestHandler {
+  /** Records each request's queueing time, and takes {@link #SERVICE_NANOS} to serve it. */
+  private final class SlowHandler implements RequestHandler {
     @Override
     public void handle(RequestContext context, Request request, Responder responder) {
-      waited.add(responder.waitedNanos(now.get()));
-      now.addAndGet(SERVICE_NANOS);
+      waited.add(responder.waitedNanos(clock.nanos()));
+      clock.advance(Duration.ofNanos(SERVICE_NANOS));
       responder.answer(Response.Found.NOTHING, true);
     }
   }
 
   private Listener listen() {
-    Clock clock =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return now.get();
-          }
 
-          @Override
-          public long wallMillis() {
-            return 0;
-          }
-        };
     NettyOptions options =
         NettyOptions.builder().platform(Platform.system().withClock(clock)).threads(1).build();
     return NettyTransport.server(options)
-        .listen(ListenOptions.at(new Endpoint("127.0.0.1", 0)), new Slow());
+        .listen(ListenOptions.at(new Endpoint("127.0.0.1", 0)), new SlowHandler());
   }
 
-  private void expect(int... services) throws InterruptedException {
+  private void assertWaitedInServiceTimes(int... services) throws InterruptedException {
     for (int each : services) {
       assertThat(waited.poll(20, TimeUnit.SECONDS)).isEqualTo(each * SERVICE_NANOS);
     }
@@ -86,33 +75,33 @@ final class WaitingTest {
   }
 
   @Test
-  void nativeRequestsThatAreReadTogetherWaitForEachOther() throws Exception {
+  void queueTimeOfANativeRequestIncludesEarlierRequestsOfTheSameRead() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
       peer.send(gets(3));
-      expect(0, 1, 2);
+      assertWaitedInServiceTimes(0, 1, 2);
     }
   }
 
   @Test
-  void commandsOfOneReadWaitForEachOther() throws Exception {
+  void queueTimeOfARespCommandIncludesEarlierCommandsOfTheSameRead() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = new RawPeer(listener.endpoint())) {
       peer.send("GET a\r\nGET b\r\nGET c\r\n".getBytes(StandardCharsets.US_ASCII));
-      expect(0, 1, 2);
+      assertWaitedInServiceTimes(0, 1, 2);
     }
   }
 
   @Test
-  void whatCameMeanwhileHasWaitedForAllOfThem() throws Exception {
+  void queueTimeIncludesThePreviousEventLoopIteration() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint());
         RawPeer other = RawPeer.welcomed(listener.endpoint())) {
       peer.send(gets(2));
-      expect(0, 1);
-      // No time passes between two turns: this may have come while those two were at work.
+      assertWaitedInServiceTimes(0, 1);
+      // No time passes between loop iterations, so this may have arrived during those two.
       other.send(gets(1));
-      expect(2);
+      assertWaitedInServiceTimes(2);
     }
   }
 }

@@ -30,20 +30,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is shared outlives the request of somebody's service that happened to begin it, and takes
- * over nothing of its thread.
+ * Shared connections and threads must inherit neither the gRPC context nor the thread state of the
+ * application code that first uses them.
  */
 final class RootContextTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
-  private static final InheritableThreadLocal<String> OF_CALLER = new InheritableThreadLocal<>();
+  private static final InheritableThreadLocal<String> CALLER_STATE = new InheritableThreadLocal<>();
 
-  private final Context.CancellableContext request = Context.current().withCancellation();
+  private final Context.CancellableContext callerContext = Context.current().withCancellation();
 
   private static CompletableFuture<Response> ping(Connection connection) {
     CompletableFuture<Response> answer = new CompletableFuture<>();
     connection.call(
-        RequestContext.until(Platform.system().clock().nanos() + LONG.toNanos()),
+        RequestContext.until(Platform.system().clock().nanos() + TIMEOUT.toNanos()),
         new Request.Ping(),
         new Answer(answer));
     return answer;
@@ -63,14 +63,14 @@ final class RootContextTest {
   }
 
   @Test
-  void aConnectionAndItsCallsOutliveTheRequestThatBeganThem() throws Exception {
+  void connectionAndCallsSurviveCancellationOfTheCallersGrpcContext() throws Exception {
     CompletableFuture<Responder> held = new CompletableFuture<>();
     AtomicReference<Context> seen = new AtomicReference<>();
     try (Listener listener =
             GrpcTransport.server()
                 .listen(
                     ANY_PORT,
-                    (context, asked, responder) -> {
+                    (context, request, responder) -> {
                       seen.set(Context.current());
                       if (!held.complete(responder)) {
                         responder.answer(Response.Done.INSTANCE, true);
@@ -78,41 +78,43 @@ final class RootContextTest {
                     });
         ClientTransport client = GrpcTransport.client()) {
       Connection connection =
-          request.call(() -> client.connect(listener.endpoint(), LONG)).get(30, TimeUnit.SECONDS);
-      CompletableFuture<Response> begun = request.call(() -> ping(connection));
+          callerContext
+              .call(() -> client.connect(listener.endpoint(), TIMEOUT))
+              .get(30, TimeUnit.SECONDS);
+      CompletableFuture<Response> inFlight = callerContext.call(() -> ping(connection));
       Responder responder = held.get(30, TimeUnit.SECONDS);
-      request.cancel(null);
+      callerContext.cancel(null);
       assertThat(ping(connection).get(30, TimeUnit.SECONDS)).isEqualTo(Response.Done.INSTANCE);
       assertThat(responder.isCancelled()).isFalse();
       responder.answer(Response.Done.INSTANCE, true);
-      assertThat(begun.get(30, TimeUnit.SECONDS)).isEqualTo(Response.Done.INSTANCE);
+      assertThat(inFlight.get(30, TimeUnit.SECONDS)).isEqualTo(Response.Done.INSTANCE);
       assertThat(connection.isOpen()).isTrue();
-      assertThat(seen.get()).as("where requests are answered").isSameAs(Context.ROOT);
+      assertThat(seen.get()).as("the handler's gRPC context").isSameAs(Context.ROOT);
     }
   }
 
   @Test
-  void aLinkOutlivesTheRequestThatBeganIt() throws Exception {
+  void peerLinkSurvivesCancellationOfTheCallersGrpcContext() throws Exception {
     AtomicInteger received = new AtomicInteger();
     try (PeerTransport one = GrpcTransport.peer();
         PeerTransport other = GrpcTransport.peer()) {
       Listener listener =
           one.listen(ANY_PORT, (node, group, payload) -> received.incrementAndGet());
       PeerLink link = other.link(listener.endpoint(), "", "n2");
-      request.run(() -> link.send(1, Bytes.EMPTY));
-      Awaits.until("the link is there", () -> received.get() == 1);
-      request.cancel(null);
+      callerContext.run(() -> link.send(1, Bytes.EMPTY));
+      Awaits.until("the first message arrives", () -> received.get() == 1);
+      callerContext.cancel(null);
       for (int i = 0; i < 100; i++) {
         assertThat(link.send(1, Bytes.EMPTY)).isTrue();
       }
-      Awaits.until("all have come", () -> received.get() == 101);
+      Awaits.until("all messages arrive", () -> received.get() == 101);
     }
   }
 
   @Test
-  void nodesAreLinkedPastTheProxyOfTheirProcess() throws Exception {
+  void peerLinkIgnoresTheJvmProxySelector() throws Exception {
     AtomicInteger received = new AtomicInteger();
-    ProxySelector usual = ProxySelector.getDefault();
+    ProxySelector original = ProxySelector.getDefault();
     ProxySelector.setDefault(
         ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
     try (PeerTransport one = GrpcTransport.peer();
@@ -120,41 +122,41 @@ final class RootContextTest {
       Listener listener =
           one.listen(ANY_PORT, (node, group, payload) -> received.incrementAndGet());
       PeerLink link = other.link(listener.endpoint(), "", "n2");
-      Awaits.until("a message comes", () -> link.send(1, Bytes.EMPTY) && received.get() > 0);
+      Awaits.until("a message arrives", () -> link.send(1, Bytes.EMPTY) && received.get() > 0);
     } finally {
-      ProxySelector.setDefault(usual);
+      ProxySelector.setDefault(original);
     }
   }
 
   @Test
-  void threadsTakeOverNothingOfWhoeverNeedsThemFirst() throws Exception {
-    ClassLoader own = Thread.currentThread().getContextClassLoader();
+  void eventLoopThreadsInheritNoThreadLocalsOrContextClassLoader() throws Exception {
+    ClassLoader original = Thread.currentThread().getContextClassLoader();
     CompletableFuture<String> inherited = new CompletableFuture<>();
     CompletableFuture<ClassLoader> loader = new CompletableFuture<>();
-    OF_CALLER.set("of a caller");
-    Thread.currentThread().setContextClassLoader(new ClassLoader(own) {});
-    try (EventLoops loops = new EventLoops("of-everybody", 1)) {
+    CALLER_STATE.set("caller state");
+    Thread.currentThread().setContextClassLoader(new ClassLoader(original) {});
+    try (EventLoops loops = new EventLoops("shared", 1)) {
       loops
           .group()
           .execute(
               () -> {
-                inherited.complete(String.valueOf(OF_CALLER.get()));
+                inherited.complete(String.valueOf(CALLER_STATE.get()));
                 loader.complete(Thread.currentThread().getContextClassLoader());
               });
       assertThat(inherited.get(30, TimeUnit.SECONDS)).isEqualTo("null");
       assertThat(loader.get(30, TimeUnit.SECONDS)).isSameAs(EventLoops.class.getClassLoader());
     } finally {
-      OF_CALLER.remove();
-      Thread.currentThread().setContextClassLoader(own);
+      CALLER_STATE.remove();
+      Thread.currentThread().setContextClassLoader(original);
     }
   }
 
   @Test
-  void whoeverIsInterruptedConnectsAllTheSame() throws Exception {
+  void connectSucceedsOnAnInterruptedThreadAndKeepsTheInterruptFlag() throws Exception {
     Thread.currentThread().interrupt();
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ClientTransport client = GrpcTransport.client()) {
-      CompletableFuture<Connection> connecting = client.connect(listener.endpoint(), LONG);
+      CompletableFuture<Connection> connecting = client.connect(listener.endpoint(), TIMEOUT);
       assertThat(Thread.interrupted()).isTrue();
       assertThat(connecting.get(30, TimeUnit.SECONDS).isOpen()).isTrue();
     }

@@ -31,10 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A node whose greeting is that of the first release is not sent what it would do by half. */
+/** A node of the first release would apply newer requests only in part, so it must get none. */
 final class FirstReleaseTest {
   @Test
-  void whatCameLaterIsRefused() throws Exception {
+  void clientRejectsRequestsThatAFirstReleaseNodeDoesNotSupport() throws Exception {
     Server node =
         NettyServerBuilder.forAddress(new InetSocketAddress("localhost", 0))
             .addService(
@@ -42,8 +42,8 @@ final class FirstReleaseTest {
                     .addMethod(
                         RpcMethods.HELLO,
                         ServerCalls.<HelloRequest, HelloResponse>asyncServerStreamingCall(
-                            (asked, answers) ->
-                                answers.onNext(
+                            (hello, responses) ->
+                                responses.onNext(
                                     HelloResponse.newBuilder()
                                         .setMaxRequestBytes(1 << 20)
                                         .build())))

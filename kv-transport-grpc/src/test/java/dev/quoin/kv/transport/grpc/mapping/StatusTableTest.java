@@ -14,13 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The table of {@code docs/reference/grpc.md}, the names of the {@code .proto}, and the code agree.
- */
+/** Checks the error codes against {@code docs/reference/grpc.md} and the {@code .proto}. */
 final class StatusTableTest {
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
-  void theDocumentSaysTheStatusOfEveryCode(ErrorCode code) throws Exception {
+  void docsListTheGrpcStatusAndRetryabilityOfEveryErrorCode(ErrorCode code) throws Exception {
     String row =
         documentation().stream()
             .filter(line -> line.startsWith("| `" + code + "` |"))
@@ -32,20 +30,20 @@ final class StatusTableTest {
 
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
-  void theProtoHasEveryCodeUnderItsNumber(ErrorCode code) {
+  void protoEnumHasEveryErrorCodeWithTheSameNumber(ErrorCode code) {
     assertThat(dev.quoin.kv.transport.grpc.v1.ErrorCode.forNumber(code.number()))
         .hasToString("ERROR_CODE_" + code);
   }
 
   @ParameterizedTest
   @EnumSource(Status.Code.class)
-  void aStatusThatIsNotOursHasAMeaning(Status.Code code) {
+  void everyGrpcStatusWithoutDetailsMapsToAnErrorCode(Status.Code code) {
     assertThat(Failures.codeOf(Status.fromCode(code))).isNotNull();
     assertThat(Failures.read(new Metadata())).isNull();
   }
 
   @Test
-  void detailsOfALaterVersionAreReadAsFarAsTheyGo() {
+  void unknownErrorReasonAndOutcomeDecodeAsInternalAndInDoubt() {
     Metadata trailers = new Metadata();
     trailers.put(
         Failures.DETAILS,
@@ -66,7 +64,7 @@ final class StatusTableTest {
   }
 
   @Test
-  void detailsOfOthersAreNotOurs() {
+  void malformedOrForeignErrorDetailsAreIgnored() {
     Metadata trailers = new Metadata();
     com.google.protobuf.Any broken =
         com.google.protobuf.Any.newBuilder()

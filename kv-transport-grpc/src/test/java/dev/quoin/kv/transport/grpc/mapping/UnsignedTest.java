@@ -32,12 +32,12 @@ import io.grpc.StatusRuntimeException;
 import java.util.Iterator;
 import org.junit.jupiter.api.Test;
 
-/** Numbers that Java holds as negative ones mean what they are in every other language. */
+/** Tests unsigned protobuf values that Java represents as negative numbers. */
 final class UnsignedTest {
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
 
   /** 2^32 - 1, or 2^64 - 1. */
-  private static final int LARGEST = -1;
+  private static final int MAX_UNSIGNED = -1;
 
   private static int entries(Iterator<ScanResponse> pages) {
     int entries = 0;
@@ -48,48 +48,50 @@ final class UnsignedTest {
   }
 
   @Test
-  void asMuchAsCanBeSaidIsAllThereIs() throws Exception {
+  void scanWithMaximumUnsignedLimitsReturnsAllEntries() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       for (int i = 0; i < 40; i++) {
         client.call(PutRequest.newBuilder().setKey(utf8("k" + i)).setValue(utf8("v")).build());
       }
       ScanRequest.Builder scan = ScanRequest.newBuilder().setPageBytes(10);
-      assertThat(entries(client.stream(scan.clone().setLimit(LARGEST).build()))).isEqualTo(40);
-      assertThat(entries(client.stream(scan.clone().setMaxPages(LARGEST).build()))).isEqualTo(40);
-      assertThat(entries(client.stream(scan.clone().setPageBytes(LARGEST).build()))).isEqualTo(40);
+      assertThat(entries(client.stream(scan.clone().setLimit(MAX_UNSIGNED).build()))).isEqualTo(40);
+      assertThat(entries(client.stream(scan.clone().setMaxPages(MAX_UNSIGNED).build())))
+          .isEqualTo(40);
+      assertThat(entries(client.stream(scan.clone().setPageBytes(MAX_UNSIGNED).build())))
+          .isEqualTo(40);
       assertThat(
               entries(
                   client.stream(
-                      ScanByPageRequest.newBuilder().setScan(scan).setPages(LARGEST).build())))
+                      ScanByPageRequest.newBuilder().setScan(scan).setPages(MAX_UNSIGNED).build())))
           .isEqualTo(40);
     }
   }
 
   @Test
-  void aVersionComesBackAsItWas() throws Exception {
+  void maximumUnsignedVersionRoundTrips() throws Exception {
     dev.quoin.kv.Version largest = new dev.quoin.kv.Version(-1, -1);
     try (Listener listener =
             GrpcTransport.server()
                 .listen(
                     ANY_PORT,
                     (context, request, responder) -> {
-                      dev.quoin.kv.Version asked =
+                      dev.quoin.kv.Version expected =
                           ((Request.Put) request).options().expectedVersion();
-                      assertThat(asked)
+                      assertThat(expected)
                           .isEqualTo(largest)
                           .hasToString("18446744073709551615.4294967295");
                       responder.answer(new Response.Written(largest), true);
                     });
         ForeignClient client = new ForeignClient(listener.endpoint())) {
-      Version sent = Version.newBuilder().setIndex(LARGEST).setOrdinal(LARGEST).build();
+      Version sent = Version.newBuilder().setIndex(MAX_UNSIGNED).setOrdinal(MAX_UNSIGNED).build();
       PutResponse written = client.call(PutRequest.newBuilder().setIfVersion(sent).build());
       assertThat(written.getVersion()).isEqualTo(sent);
     }
   }
 
   @Test
-  void aSequenceThatCannotBeToldFromOthersIsRefused() throws Exception {
+  void sessionSequenceAboveLongMaxValueIsRejected() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =
@@ -98,7 +100,7 @@ final class UnsignedTest {
               () ->
                   client.call(
                       PingRequest.newBuilder()
-                          .setContext(Context.newBuilder().setSession(1).setSequence(LARGEST))
+                          .setContext(Context.newBuilder().setSession(1).setSequence(MAX_UNSIGNED))
                           .build()));
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
       assertThat(failure).hasMessageContaining("sequence: 18446744073709551615 (expected: <= ");
@@ -106,24 +108,25 @@ final class UnsignedTest {
   }
 
   @Test
-  void aContextNeverGoesBackBehindZero() {
+  void maximumUnsignedHopsAndEpochDoNotDecodeAsNegative() {
     RequestContext context =
         Contexts.decode(
-            Context.newBuilder().setHops(LARGEST).setMapEpoch(LARGEST).build(), null, 0);
+            Context.newBuilder().setHops(MAX_UNSIGNED).setMapEpoch(MAX_UNSIGNED).build(), null, 0);
     assertThat(context.hops()).isGreaterThanOrEqualTo(RequestContext.MAX_HOPS);
     assertThat(context.mapEpoch()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void answersAreReadInTheSameWay() {
-    assertThat(Responses.count(CountResponse.newBuilder().setCount(LARGEST).build()))
+  void unsignedResponseFieldsAreClampedOrRejectedWhenTooLarge() {
+    assertThat(Responses.count(CountResponse.newBuilder().setCount(MAX_UNSIGNED).build()))
         .isEqualTo(new Response.Counted(Long.MAX_VALUE));
-    assertThat(Responses.deleteRange(DeleteRangeResponse.newBuilder().setCount(LARGEST).build()))
+    assertThat(
+            Responses.deleteRange(DeleteRangeResponse.newBuilder().setCount(MAX_UNSIGNED).build()))
         .isEqualTo(new Response.Removed(Long.MAX_VALUE, false));
-    ShardMap.Builder map = ShardMap.newBuilder().setEpoch(LARGEST);
+    ShardMap.Builder map = ShardMap.newBuilder().setEpoch(MAX_UNSIGNED);
     Response read = ClusterMessages.shardMap(GetShardMapResponse.newBuilder().setMap(map).build());
     assertThat(((Response.Mapped) read).map().epoch()).isEqualTo(Long.MAX_VALUE);
-    map.addNodesBuilder().setName("n1").addEndpointsBuilder().setHost("::1").setPort(LARGEST);
+    map.addNodesBuilder().setName("n1").addEndpointsBuilder().setHost("::1").setPort(MAX_UNSIGNED);
     assertThatThrownBy(
             () -> ClusterMessages.shardMap(GetShardMapResponse.newBuilder().setMap(map).build()))
         .extracting("code")

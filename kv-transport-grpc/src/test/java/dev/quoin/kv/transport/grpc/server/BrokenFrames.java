@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Makes connections on which nearly nothing is right, one seed one connection: messages that are
- * none, frames that should not be, headers that say nonsense. All but the last frame leave the
- * connection as it is by the rules of HTTP/2, so that those behind them are looked at as well.
+ * Generates the bytes of one HTTP/2 connection from a seed, with malformed messages, frames and
+ * headers. Only the last frame may cause a connection error, so the server processes all of them.
  */
 final class BrokenFrames {
   private static final int RST_STREAM = 3;
@@ -22,7 +21,7 @@ final class BrokenFrames {
   private static final int PRIORITY = 2;
   private static final int FIRST_UNKNOWN_TYPE = 0x10;
   private static final int PADDED = 8;
-  private static final int LONGEST_NOISE = 200;
+  private static final int MAX_NOISE_BYTES = 200;
 
   private static final List<byte[]> REQUESTS = new ArrayList<>();
   private static final List<byte[]> HEADERS = new ArrayList<>();
@@ -30,8 +29,8 @@ final class BrokenFrames {
   static {
     for (RpcMethod<?, ?, ?> rpc : RpcMethods.ALL) {
       HEADERS.add(Http2Bytes.headers("/" + rpc.method().getFullMethodName()));
-      Message nothing = rpc.method().parseRequest(InputStream.nullInputStream());
-      REQUESTS.add(filled(nothing, 3).toByteArray());
+      Message empty = rpc.method().parseRequest(InputStream.nullInputStream());
+      REQUESTS.add(filled(empty, 3).toByteArray());
     }
   }
 
@@ -43,10 +42,10 @@ final class BrokenFrames {
     random = new SplittableRandom(seed);
   }
 
-  /** Returns a message with something in each of its fields. */
-  private static Message filled(Message nothing, int depth) {
-    Message.Builder all = nothing.toBuilder();
-    for (FieldDescriptor field : nothing.getDescriptorForType().getFields()) {
+  /** Returns a message with every field set. */
+  private static Message filled(Message empty, int depth) {
+    Message.Builder all = empty.toBuilder();
+    for (FieldDescriptor field : empty.getDescriptorForType().getFields()) {
       Object value =
           switch (field.getJavaType()) {
             case INT -> 7;
@@ -68,8 +67,8 @@ final class BrokenFrames {
     return all.build();
   }
 
-  /** Begins a connection, and returns all of it but its last frame. */
-  byte[] all(int frames, long ping) {
+  /** Returns the connection preface, {@code frames} malformed calls and a PING. */
+  byte[] calls(int frames, long ping) {
     bytes.begin();
     for (int i = 0; i < frames; i++) {
       stream += 2;
@@ -86,7 +85,10 @@ final class BrokenFrames {
     int kind = random.nextInt(16);
     if (kind == 0) {
       bytes.frame(
-          Http2Bytes.HEADERS, Http2Bytes.END_HEADERS | Http2Bytes.END_STREAM, stream, nonsense());
+          Http2Bytes.HEADERS,
+          Http2Bytes.END_HEADERS | Http2Bytes.END_STREAM,
+          stream,
+          invalidHeaders());
       return;
     }
     bytes.frame(Http2Bytes.HEADERS, Http2Bytes.END_HEADERS, stream, HEADERS.get(rpc));
@@ -123,7 +125,7 @@ final class BrokenFrames {
     return new Http2Bytes().number(value, length).toByteArray();
   }
 
-  private byte[] nonsense() {
+  private byte[] invalidHeaders() {
     String[] names = {
       ":method", ":scheme", ":path", "content-type", "te", "grpc-timeout", "grpc-encoding", "x-bin"
     };
@@ -140,12 +142,12 @@ final class BrokenFrames {
   }
 
   private byte[] noise() {
-    byte[] noise = new byte[random.nextInt(LONGEST_NOISE)];
+    byte[] noise = new byte[random.nextInt(MAX_NOISE_BYTES)];
     random.nextBytes(noise);
     return noise;
   }
 
-  /** Changes some bytes, and cuts the rest off or not. */
+  /** Changes a few bytes and may truncate the message. */
   private byte[] brokenMessage(byte[] whole) {
     if (whole.length == 0 || random.nextInt(8) == 0) {
       return noise();
@@ -158,7 +160,7 @@ final class BrokenFrames {
     return broken;
   }
 
-  /** Returns a frame that nobody has to put up with. */
+  /** Returns a frame after which the server may close the connection. */
   byte[] last() {
     Http2Bytes last = new Http2Bytes();
     int on = random.nextBoolean() ? stream + 2 : random.nextInt(stream + 4);

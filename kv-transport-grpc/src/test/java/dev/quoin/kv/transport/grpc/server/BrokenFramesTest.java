@@ -28,28 +28,30 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Broken frames by the thousand, or with {@code -Dquoin.grpc.frames=10000000} as many: no defect
- * shows, everybody else is answered meanwhile, and nothing is left of them.
+ * Sends malformed HTTP/2 frames while a healthy client keeps calling. {@code -Dquoin.grpc.frames}
+ * sets the number of frames.
  */
 final class BrokenFramesTest {
   private static final long FRAMES = Long.getLong("quoin.grpc.frames", 20_000);
   private static final int MAX_DOUBLINGS = 10;
   private static final int THREADS = 2;
   private static final long REPORTS = 10;
-  private static final long MAY_BE_LEFT_BYTES = 32L << 20;
+  private static final long MAX_HEAP_GROWTH_BYTES = 32L << 20;
 
-  /** gRPC warns, with a stack trace, of much that strangers say. Kept, as loggers are forgotten. */
-  private static final Logger OF_GRPC = Logger.getLogger("io.grpc.netty.shaded");
+  /**
+   * gRPC logs a stack trace for most bad input. The field keeps the logger from being collected.
+   */
+  private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc.netty.shaded");
 
-  private static final Logger ALL = Logger.getLogger("");
+  private static final Logger ROOT_LOGGER = Logger.getLogger("");
 
-  private final Queue<String> defects = new ConcurrentLinkedQueue<>();
-  private final Handler watch =
+  private final Queue<String> severeLogs = new ConcurrentLinkedQueue<>();
+  private final Handler logCollector =
       new Handler() {
         @Override
         public void publish(LogRecord entry) {
           if (entry.getLevel().intValue() >= Level.SEVERE.intValue()) {
-            defects.add(entry.getMessage() + ": " + entry.getThrown());
+            severeLogs.add(entry.getMessage() + ": " + entry.getThrown());
           }
         }
 
@@ -61,19 +63,20 @@ final class BrokenFramesTest {
       };
   private final MemoryBudget budget = MemoryBudget.of(ListenOptions.DEFAULT_MAX_FRAME_BYTES);
   private final AtomicLong connections = new AtomicLong();
-  private final AtomicLong looked = new AtomicLong();
+  private final AtomicLong processed = new AtomicLong();
   private final long seed = Seeds.next("broken frames");
   private GrpcListener listener;
 
   @BeforeEach
   void open() {
-    OF_GRPC.setLevel(Level.SEVERE);
-    ALL.addHandler(watch);
+    GRPC_LOGGER.setLevel(Level.SEVERE);
+    ROOT_LOGGER.addHandler(logCollector);
     listener =
         new GrpcListener(
             ListenOptions.at(new Endpoint("127.0.0.1", 0)),
             GrpcOptions.defaults(),
-            // One that forgets, as some of what is broken is still a write.
+            // A new store per request, so that the frames that are valid writes do not grow the
+            // heap.
             (context, request, responder) -> new MemoryNode().handle(context, request, responder),
             budget);
   }
@@ -81,32 +84,32 @@ final class BrokenFramesTest {
   @AfterEach
   void close() {
     listener.close();
-    ALL.removeHandler(watch);
-    OF_GRPC.setLevel(null);
+    ROOT_LOGGER.removeHandler(logCollector);
+    GRPC_LOGGER.setLevel(null);
   }
 
   @Test
-  void brokenFramesLeaveNothingBehind() throws Exception {
-    try (ForeignClient unhurt = new ForeignClient(listener.endpoint())) {
+  void malformedHttp2FramesLeakNothingAndLogNoErrors() throws Exception {
+    try (ForeignClient healthy = new ForeignClient(listener.endpoint())) {
       send(Math.min(FRAMES, 10_000));
       long before = usedBytes();
       long began = System.nanoTime();
       for (long part = 1; part <= REPORTS; part++) {
         send(FRAMES * part / REPORTS);
-        unhurt.call(dev.quoin.kv.transport.grpc.v1.PingRequest.getDefaultInstance());
+        healthy.call(dev.quoin.kv.transport.grpc.v1.PingRequest.getDefaultInstance());
         if (FRAMES > 1_000_000) {
           System.out.printf(
               "%,d frames on %,d connections in %d s, %d MiB used%n",
-              looked.get(),
+              processed.get(),
               connections.get(),
               (System.nanoTime() - began) / 1_000_000_000,
               usedBytes() >> 20);
         }
       }
-      Awaits.until("only ours is connected", () -> listener.connections() == 1);
-      Awaits.until("no call takes memory", () -> budget.taken() == 0);
-      assertThat(defects).isEmpty();
-      assertThat(usedBytes() - before).as("bytes left behind").isLessThan(MAY_BE_LEFT_BYTES);
+      Awaits.until("only the healthy client is connected", () -> listener.connections() == 1);
+      Awaits.until("all memory is released", () -> budget.taken() == 0);
+      assertThat(severeLogs).isEmpty();
+      assertThat(usedBytes() - before).as("heap growth in bytes").isLessThan(MAX_HEAP_GROWTH_BYTES);
     }
   }
 
@@ -116,57 +119,61 @@ final class BrokenFramesTest {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  /** Sends until so many were looked at, counted from the beginning. */
+  /** Sends until the server has processed {@code frames} frames in total. */
   private void send(long frames) {
     List<CompletableFuture<Void>> senders = new ArrayList<>();
     for (int i = 0; i < THREADS; i++) {
       senders.add(
           CompletableFuture.runAsync(
               () -> {
-                while (looked.get() < frames) {
+                while (processed.get() < frames) {
                   connect(seed + connections.getAndIncrement());
                 }
               },
-              task -> new Thread(task, "strangers").start()));
+              task -> new Thread(task, "frame-sender").start()));
     }
     senders.forEach(CompletableFuture::join);
   }
 
-  private void connect(long itsSeed) {
-    BrokenFrames broken = new BrokenFrames(itsSeed);
-    int frames = 1 << Math.floorMod(itsSeed, MAX_DOUBLINGS);
-    byte[] answer = new Http2Bytes().number(itsSeed, 8).toByteArray();
+  private void connect(long connectionSeed) {
+    BrokenFrames broken = new BrokenFrames(connectionSeed);
+    int frames = 1 << Math.floorMod(connectionSeed, MAX_DOUBLINGS);
+    byte[] pingPayload = new Http2Bytes().number(connectionSeed, 8).toByteArray();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port())) {
       socket.setSoTimeout(60_000);
-      // So that ports do not run out.
+      // Avoids TIME_WAIT, which would exhaust the ephemeral ports.
       socket.setSoLinger(true, 0);
-      socket.getOutputStream().write(broken.all(frames, itsSeed));
-      // What was sent before a ping that is answered was looked at before.
-      assertThat(readTo(socket.getInputStream(), answer)).as("seed %d", itsSeed).isTrue();
-      looked.addAndGet(frames);
+      socket.getOutputStream().write(broken.calls(frames, connectionSeed));
+      // The PING acknowledgement proves that the server has processed all earlier frames.
+      assertThat(readTo(socket.getInputStream(), pingPayload))
+          .as("seed %d", connectionSeed)
+          .isTrue();
+      processed.addAndGet(frames);
       socket.getOutputStream().write(broken.last());
       socket.shutdownOutput();
-      looked.incrementAndGet();
+      processed.incrementAndGet();
       readTo(socket.getInputStream(), null);
     } catch (java.net.SocketTimeoutException e) {
-      throw new AssertionError("neither answered nor hung up on: seed " + itsSeed, e);
+      throw new AssertionError("no response and no close: seed " + connectionSeed, e);
     } catch (IOException reset) {
-      // Hung up on, as the last frame deserves.
+      // The server may reset the connection after the last frame.
       Thread.onSpinWait();
     }
   }
 
-  /** Reads up to these bytes, and returns whether they came; without any, up to the end. */
+  /**
+   * Reads until {@code end} arrives and returns true, or returns false at the end of the stream.
+   */
   private static boolean readTo(InputStream in, byte[] end) throws IOException {
-    byte[] heard = new byte[64 << 10];
+    byte[] buffer = new byte[64 << 10];
     int matched = 0;
     while (true) {
-      int length = in.read(heard);
+      int length = in.read(buffer);
       if (length < 0) {
         return false;
       }
       for (int i = 0; end != null && i < length; i++) {
-        matched = heard[i] == end[matched] ? matched + 1 : heard[i] == end[0] ? 1 : 0;
+        matched = buffer[i] == end[matched] ? matched + 1 : buffer[i] == end[0] ? 1 : 0;
         if (matched == end.length) {
           return true;
         }

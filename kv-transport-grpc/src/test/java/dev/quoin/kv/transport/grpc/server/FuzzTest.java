@@ -16,6 +16,7 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.MemoryNode;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Broken input of all kinds: its connection may end, the node and everybody else go on. */
+/** Malformed input may close its own connection, but must not affect the node or other clients. */
 final class FuzzTest {
   private static final int ROUNDS = 300;
   private static final ListenOptions ANY_PORT =
@@ -50,36 +51,30 @@ final class FuzzTest {
           .timeouts(Duration.ofSeconds(5), Duration.ofSeconds(5));
   private static final Clock CLOCK = Platform.system().clock();
 
-  private final SplittableRandom random = new SplittableRandom(seed());
+  private final SplittableRandom random = new SplittableRandom(Seeds.next("grpc fuzz"));
   private Listener listener;
   private ClientTransport client;
-  private Connection unhurt;
-
-  private static long seed() {
-    long seed = Long.getLong("quoin.tck.seed", CLOCK.nanos());
-    System.out.println("[grpc fuzz] repeat with -Dquoin.tck.seed=" + seed);
-    return seed;
-  }
+  private Connection healthy;
 
   @BeforeEach
   void open() throws Exception {
     listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
     client = GrpcTransport.client();
-    unhurt = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get(30, TimeUnit.SECONDS);
-    assertUnhurt();
+    healthy = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get(30, TimeUnit.SECONDS);
+    assertHealthyClientIsServed();
   }
 
   @AfterEach
   void close() throws Exception {
-    assertUnhurt();
-    unhurt.close();
+    assertHealthyClientIsServed();
+    healthy.close();
     client.close();
-    assertThat(listener.drain(Duration.ofSeconds(20))).as("no call is left over").isTrue();
+    assertThat(listener.drain(Duration.ofSeconds(20))).as("no call is still in flight").isTrue();
   }
 
-  private void assertUnhurt() throws Exception {
+  private void assertHealthyClientIsServed() throws Exception {
     CompletableFuture<Response> answer = new CompletableFuture<>();
-    unhurt.call(
+    healthy.call(
         RequestContext.until(CLOCK.nanos() + Duration.ofSeconds(30).toNanos()),
         new Request.Get("default", Bytes.utf8("k"), ReadOptions.DEFAULT),
         new AnswerListener() {
@@ -96,7 +91,7 @@ final class FuzzTest {
     assertThat(answer.get(30, TimeUnit.SECONDS)).isEqualTo(Response.Found.NOTHING);
   }
 
-  /** A call of our methods whose messages are whatever bytes they are. */
+  /** Returns a descriptor for the method that sends and receives raw bytes. */
   private static MethodDescriptor<byte[], byte[]> raw(RpcMethod<?, ?, ?> rpc) {
     MethodDescriptor.Marshaller<byte[]> bytes =
         new MethodDescriptor.Marshaller<>() {
@@ -121,7 +116,7 @@ final class FuzzTest {
   }
 
   @Test
-  void brokenMessagesAreRefusedOneByOne() throws Exception {
+  void malformedProtobufMessageFailsOnlyItsOwnCall() throws Exception {
     byte[] valid =
         ManyRequest.newBuilder()
             .addOperations(
@@ -147,7 +142,7 @@ final class FuzzTest {
         } catch (StatusRuntimeException e) {
           assertThat(e.getStatus().getCode())
               .as("%s of %s", e.getStatus(), rpc.method().getFullMethodName())
-              // Some happen to be whole, and ask for a watch, which this node does not have.
+              // Some messages are valid by chance, but need a feature that this node lacks.
               .isIn(Status.Code.INVALID_ARGUMENT, Status.Code.UNIMPLEMENTED);
           refused++;
         }
@@ -157,10 +152,10 @@ final class FuzzTest {
   }
 
   @Test
-  void aMessageNestedTooDeeplyIsRefused() throws Exception {
+  void deeplyNestedProtobufMessageIsRejected() throws Exception {
     ByteString.Output deep = ByteString.newOutput();
     for (int i = 0; i < 10_000; i++) {
-      // A group of an unknown field begins, and none ends.
+      // The start-group tag of an unknown field, never closed.
       deep.write(0x7B);
     }
     try (ForeignClient foreign = new ForeignClient(listener.endpoint())) {
@@ -179,15 +174,15 @@ final class FuzzTest {
   }
 
   @Test
-  void aLengthIsNotBelieved() throws Exception {
+  void declaredMessageLengthIsNotAllocatedUpFront() throws Exception {
     long before = used();
     for (int i = 0; i < 50; i++) {
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port());
       socket.getOutputStream().write(Http2Bytes.callOfLength("/quoin.kv.v1.Kv/Put", 19 << 20));
       socket.close();
     }
-    assertUnhurt();
-    assertThat(used() - before).as("bytes kept for what was announced").isLessThan(300L << 20);
+    assertHealthyClientIsServed();
+    assertThat(used() - before).as("heap growth in bytes").isLessThan(300L << 20);
   }
 
   private static long used() {
@@ -201,7 +196,7 @@ final class FuzzTest {
     return bytes;
   }
 
-  /** Changes some bytes, and cuts the rest off or not. */
+  /** Changes a few bytes and may truncate the message. */
   private byte[] mutated(byte[] valid) {
     int length = random.nextBoolean() ? valid.length : random.nextInt(valid.length);
     byte[] bytes = java.util.Arrays.copyOf(valid, length);

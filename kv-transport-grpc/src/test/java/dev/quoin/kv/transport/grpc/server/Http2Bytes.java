@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.grpc.server;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** What a client of gRPC writes to its socket, made by hand, right or wrong. */
+/** Builds the raw HTTP/2 bytes of a gRPC client, valid or not. */
 final class Http2Bytes {
   static final int DATA = 0;
   static final int HEADERS = 1;
@@ -23,7 +23,7 @@ final class Http2Bytes {
     return new Http2Bytes().begin().call(1, path, message).toByteArray();
   }
 
-  /** Returns the beginning of a call whose message is announced and never comes. */
+  /** Returns the start of a call that declares a message length but sends no message. */
   static byte[] callOfLength(String path, int length) {
     return new Http2Bytes()
         .begin()
@@ -41,7 +41,7 @@ final class Http2Bytes {
     return frame(SETTINGS, 0, 0, new byte[0]);
   }
 
-  /** Begins by leaving so much room for what is answered, on each stream and on all together. */
+  /** Writes the preface with this flow control window for the connection and for each stream. */
   Http2Bytes begin(int window) {
     bytes.writeBytes(PREFACE);
     Http2Bytes setting = new Http2Bytes();
@@ -77,9 +77,9 @@ final class Http2Bytes {
     return bytes.toByteArray();
   }
 
-  /** Returns a message as gRPC frames it, of whatever length it says it has. */
-  static byte[] message(byte[] message, int announced) {
-    return new Http2Bytes().number(0, 1).number(announced, 4).raw(message).toByteArray();
+  /** Returns a gRPC length-prefixed message, whose declared length may be wrong. */
+  static byte[] message(byte[] message, int declaredLength) {
+    return new Http2Bytes().number(0, 1).number(declaredLength, 4).raw(message).toByteArray();
   }
 
   static byte[] headers(String path) {

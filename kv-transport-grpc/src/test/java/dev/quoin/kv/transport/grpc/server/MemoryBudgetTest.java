@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Memory is counted before it is taken, and one who takes all there is keeps nobody else out. */
+/** Memory is reserved before it is allocated, and one connection cannot starve the others. */
 final class MemoryBudgetTest {
   private static final int LIMIT = 2 << 20;
   private static final int VALUE = 100_000;
@@ -59,7 +59,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void whoeverTakesLessThanHisShareFindsRoom() {
+  void connectionCanReserveItsFairShareWhenTheBudgetIsExhausted() {
     MemoryBudget.Share greedy = budget.share();
     assertThat(greedy.tryReserve(LIMIT)).isTrue();
     assertThat(greedy.tryReserve(1)).isFalse();
@@ -84,25 +84,25 @@ final class MemoryBudgetTest {
     try (ForeignClient modest = new ForeignClient(listener.endpoint());
         ForeignClient greedy = ForeignClient.withWindow(listener.endpoint(), VALUE / 2)) {
       put(modest);
-      Queue<Status.Code> ends = new ConcurrentLinkedQueue<>();
+      Queue<Status.Code> statuses = new ConcurrentLinkedQueue<>();
       List<ClientCall<ScanRequest, ScanResponse>> unread = new ArrayList<>();
       for (int i = 0; i < CALLS; i++) {
-        unread.add(begin(greedy, ends));
+        unread.add(begin(greedy, statuses));
       }
       Awaits.until(
-          "the calls over budget are rejected", () -> ends.size() >= CALLS - LIMIT / VALUE);
-      assertThat(ends).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
+          "the calls over budget are rejected", () -> statuses.size() >= CALLS - LIMIT / VALUE);
+      assertThat(statuses).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
       GetResponse read = modest.call(GetRequest.newBuilder().setKey(utf8("large")).build());
       assertThat(read.getEntry().getValue().size()).isEqualTo(VALUE);
       unread.forEach(call -> call.cancel("enough", null));
-      Awaits.until("all is given back", () -> budget.taken() == 0);
+      Awaits.until("all memory is released", () -> budget.taken() == 0);
     }
   }
 
-  /** Begins a scan, of which not even the first page is asked for. */
+  /** Starts a scan without requesting any response. */
   @SuppressWarnings("unchecked")
   private static ClientCall<ScanRequest, ScanResponse> begin(
-      ForeignClient client, Queue<Status.Code> ends) {
+      ForeignClient client, Queue<Status.Code> statuses) {
     MethodDescriptor<?, ?> scan =
         RpcMethods.ALL.stream()
             .map(RpcMethod::method)
@@ -120,7 +120,7 @@ final class MemoryBudgetTest {
         new ClientCall.Listener<>() {
           @Override
           public void onClose(Status status, Metadata trailers) {
-            ends.add(status.getCode());
+            statuses.add(status.getCode());
           }
         },
         new Metadata());
@@ -130,14 +130,14 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void aSecondRequestInOneCallEndsIt() throws Exception {
+  void secondRequestMessageCancelsAUnaryCall() throws Exception {
     try (ForeignClient client = new ForeignClient(listener.endpoint())) {
       CompletableFuture<Status.Code> end = new CompletableFuture<>();
       ClientCall<PutRequest, PutResponse> call =
           client
               .channel()
               .newCall(
-                  severalAtATime(), CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS));
+                  putAsBidiStream(), CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS));
       call.start(
           new ClientCall.Listener<>() {
             @Override
@@ -149,12 +149,12 @@ final class MemoryBudgetTest {
       call.sendMessage(PutRequest.getDefaultInstance());
       call.sendMessage(PutRequest.getDefaultInstance());
       assertThat(end.get(30, TimeUnit.SECONDS)).isEqualTo(Status.Code.CANCELLED);
-      Awaits.until("all is given back", () -> budget.taken() == 0);
+      Awaits.until("all memory is released", () -> budget.taken() == 0);
     }
   }
 
   @SuppressWarnings("unchecked")
-  private static MethodDescriptor<PutRequest, PutResponse> severalAtATime() {
+  private static MethodDescriptor<PutRequest, PutResponse> putAsBidiStream() {
     return ((MethodDescriptor<PutRequest, PutResponse>)
             RpcMethods.of(new Request.Put("k", Bytes.EMPTY, Bytes.EMPTY, PutOptions.ALWAYS))
                 .method())
@@ -162,7 +162,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void requestsThatNeverEndFindNoRoomAndThenNoTime() throws Exception {
+  void incompleteRequestsUseBoundedMemoryAndReleaseItOnTimeout() throws Exception {
     List<Socket> sockets = new ArrayList<>();
     try (ForeignClient modest = new ForeignClient(listener.endpoint())) {
       put(modest);
@@ -178,9 +178,9 @@ final class MemoryBudgetTest {
         sockets.add(socket);
         socket.getOutputStream().write(beginning);
       }
-      Awaits.until("all are there", () -> listener.connections() == CALLS + 1);
+      Awaits.until("all connections are accepted", () -> listener.connections() == CALLS + 1);
       assertThat(budget.taken()).isBetween(1L, 2L * LIMIT);
-      Awaits.until("their time is up", () -> budget.taken() == 0);
+      Awaits.until("the requests time out", () -> budget.taken() == 0);
       put(modest);
     } finally {
       for (Socket socket : sockets) {

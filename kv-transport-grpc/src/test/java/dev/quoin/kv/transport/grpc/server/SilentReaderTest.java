@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whoever reads nothing is hung up on within the time for that, whatever keeps the answers from
- * him: gRPC itself would take 11 seconds at least, or wait for ever.
+ * The listener closes a connection whose client stops reading. gRPC alone would take at least 11
+ * seconds to do so, or wait forever.
  */
 final class SilentReaderTest {
   private static final Duration STALL = Duration.ofSeconds(1);
@@ -33,20 +33,20 @@ final class SilentReaderTest {
   private static final int HUGE_WINDOW = Integer.MAX_VALUE;
   private static final int UNKNOWN_FRAME = 0x20;
 
-  /** Small ones, of which never so many wait that the connection counts as not writable. */
+  /** Small enough that the queued pages never make the channel unwritable. */
   private static final Response PAGE =
       new Response.Page(
           List.of(new Entry(Bytes.utf8("k"), UnsafeBytes.wrap(new byte[4_096]), new Version(1, 0))),
           true);
 
-  /** What keeps the answers from being sent. */
+  /** The reason why responses cannot be sent. */
   enum Reader {
-    /** HTTP/2 leaves no room, and what was sent fits into the sockets. */
+    /** The flow control window is exhausted, but the socket buffers are not full. */
     WITHOUT_WINDOW,
-    /** The sockets are full. */
+    /** The socket buffers are full. */
     WITH_FULL_SOCKETS,
-    /** The same, of one who goes on talking. */
-    WHO_TALKS
+    /** The socket buffers are full, and the client keeps sending frames. */
+    STILL_SENDING
   }
 
   private static void answer(RequestContext context, Request request, Responder responder) {
@@ -62,7 +62,7 @@ final class SilentReaderTest {
 
   @ParameterizedTest
   @EnumSource(Reader.class)
-  void whoeverReadsNothingIsHungUpOnInTime(Reader reader) throws Exception {
+  void clientThatStopsReadingIsDisconnectedAfterTheStallTimeout(Reader reader) throws Exception {
     ListenOptions options =
         ListenOptions.at(new Endpoint("127.0.0.1", 0)).timeouts(Duration.ofSeconds(30), STALL);
     try (Listener listener = GrpcTransport.server().listen(options, SilentReaderTest::answer);
@@ -72,14 +72,14 @@ final class SilentReaderTest {
       socket
           .getOutputStream()
           .write(scan.call(1, "/quoin.kv.v1.Kv/Scan", new byte[0]).toByteArray());
-      Awaits.until("the connection is taken", () -> listener.connections() == 1);
+      Awaits.until("the connection is accepted", () -> listener.connections() == 1);
       long began = System.nanoTime();
-      byte[] word = new Http2Bytes().frame(UNKNOWN_FRAME, 0, 0, new byte[0]).toByteArray();
+      byte[] frame = new Http2Bytes().frame(UNKNOWN_FRAME, 0, 0, new byte[0]).toByteArray();
       Awaits.until(
-          "it is hung up on",
+          "the connection is closed",
           () -> {
-            if (reader == Reader.WHO_TALKS) {
-              say(socket, word);
+            if (reader == Reader.STILL_SENDING) {
+              send(socket, frame);
             }
             return listener.connections() == 0;
           });
@@ -87,10 +87,10 @@ final class SilentReaderTest {
     }
   }
 
-  private static void say(Socket socket, byte[] word) {
+  private static void send(Socket socket, byte[] frame) {
     try {
-      socket.getOutputStream().write(word);
-    } catch (IOException hungUp) {
+      socket.getOutputStream().write(frame);
+    } catch (IOException closed) {
       Thread.onSpinWait();
     }
   }

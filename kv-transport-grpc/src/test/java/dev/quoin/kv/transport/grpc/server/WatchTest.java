@@ -37,15 +37,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** One stream of changes, for a client that has nothing but the {@code .proto}. */
+/** Tests the streaming watch method with a third-party client. */
 final class WatchTest {
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
   private static final int VALUE_BYTES = 256 << 10;
 
-  /** What gRPC and the sockets may hold. */
+  /** The number of responses that gRPC and the sockets may buffer. */
   private static final int MAX_AHEAD = 60;
 
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger polls = new AtomicInteger();
 
   private static Response changes(int first, int count, int valueBytes) {
     List<Response.Changed> changes = new ArrayList<>();
@@ -69,13 +69,13 @@ final class WatchTest {
   }
 
   @Test
-  void aStreamTellsAllChangesWithTheirTokens() throws Exception {
+  void watchStreamsEveryChangeWithATokenThatResumesAfterIt() throws Exception {
     RequestHandler node =
         (context, request, responder) -> {
           long from = position(request);
           if (from < 2_500) {
             responder.answer(changes((int) from + 1, 2_500 - (int) from, 1), true);
-          } else if (from == 2_500 && asked.incrementAndGet() == 1) {
+          } else if (from == 2_500 && polls.incrementAndGet() == 1) {
             responder.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "not now"));
           } else {
             responder.fail(KvException.notApplied(ErrorCode.HISTORY_GONE, "too late"));
@@ -100,7 +100,7 @@ final class WatchTest {
           catchThrowableOfType(StatusRuntimeException.class, stream::hasNext);
       assertThat(gone.getStatus().getCode()).isEqualTo(Status.Code.OUT_OF_RANGE);
       assertThat(ForeignClient.errorInfo(gone).getReason()).isEqualTo("HISTORY_GONE");
-      assertThat(asked.get()).isEqualTo(2);
+      assertThat(polls.get()).isEqualTo(2);
 
       WatchRequest rest = WatchRequest.newBuilder().setToken(seen.get(2_498).getToken()).build();
       assertThat(watch(client, rest).next().getChangesList()).containsExactly(seen.get(2_499));
@@ -108,7 +108,7 @@ final class WatchTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() throws Exception {
+  void watchWithAnInvalidTokenOrRangeIsRejected() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       for (WatchRequest request :
@@ -131,42 +131,42 @@ final class WatchTest {
   }
 
   @Test
-  void whatNobodyReadsIsNotAskedFor() throws Exception {
+  void watchFetchesChangesOnlyAsFastAsTheClientReads() throws Exception {
     RequestHandler node =
         (context, request, responder) ->
-            responder.answer(changes(asked.incrementAndGet() * 2 - 1, 1, VALUE_BYTES), true);
+            responder.answer(changes(polls.incrementAndGet() * 2 - 1, 1, VALUE_BYTES), true);
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, node);
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       Iterator<WatchResponse> stream = watch(client, WatchRequest.getDefaultInstance());
-      for (int heard = 1; heard <= 200; heard++) {
-        assertThat(stream.next().getChanges(0).getKey()).isEqualTo(utf8("k" + (heard * 2 - 1)));
-        assertThat(asked.get()).isBetween(heard, heard + MAX_AHEAD);
+      for (int received = 1; received <= 200; received++) {
+        assertThat(stream.next().getChanges(0).getKey()).isEqualTo(utf8("k" + (received * 2 - 1)));
+        assertThat(polls.get()).isBetween(received, received + MAX_AHEAD);
       }
     }
   }
 
   private void answerOnce(RequestContext context, Request request, Responder responder) {
-    if (asked.incrementAndGet() == 1) {
+    if (polls.incrementAndGet() == 1) {
       responder.answer(changes(1, 1, 1), true);
     }
   }
 
   @Test
-  void aNodeThatIsAboutToStopEndsIt() throws Exception {
+  void drainEndsAWatchWithARetryableUnavailableStatus() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, this::answerOnce);
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       Iterator<WatchResponse> stream = watch(client, WatchRequest.getDefaultInstance());
       stream.next();
       assertThat(listener.drain(Duration.ofSeconds(30))).isTrue();
-      StatusRuntimeException over =
+      StatusRuntimeException failure =
           catchThrowableOfType(StatusRuntimeException.class, stream::hasNext);
-      assertThat(over.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      assertThat(ForeignClient.maySimplyBeRepeated(over)).isTrue();
+      assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(ForeignClient.hasRetryInfo(failure)).isTrue();
     }
   }
 
   @Test
-  void whoGoesAwayIsNotWaitedFor() throws Exception {
+  void watchStopsPollingWhenTheClientCancels() throws Exception {
     List<Responder> waiting = new ArrayList<>();
     RequestHandler node =
         (context, request, responder) -> {
@@ -179,15 +179,15 @@ final class WatchTest {
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       try (CancellableContext caller = Context.current().withCancellation()) {
         caller.run(() -> watch(client, WatchRequest.getDefaultInstance()).next());
-        Awaits.until("the node waits for a change", () -> asked.get() == 2);
+        Awaits.until("the node waits for a change", () -> polls.get() == 2);
       }
       Responder last;
       synchronized (waiting) {
         last = waiting.get(1);
       }
-      Awaits.until("the node learns that he has gone", last::isCancelled);
+      Awaits.until("the node sees the cancellation", last::isCancelled);
       last.answer(changes(2, 1, 1), true);
-      assertThat(asked.get()).isEqualTo(2);
+      assertThat(polls.get()).isEqualTo(2);
     }
   }
 }

@@ -47,7 +47,7 @@ final class FrameHandlerTest {
       return paused;
     }
 
-    void goOn() {
+    void resumeReading() {
       resume(channel.pipeline().firstContext());
     }
   }
@@ -72,7 +72,7 @@ final class FrameHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 7, 9, 10, 11, 64, 311, 312, 4_096, 70_333, 1 << 20})
-  void framesAreTheSameHoweverTheyArrive(int step) {
+  void framesDecodeTheSameForAnyChunkSize(int step) {
     ByteBuf all = threeFrames();
     while (all.isReadable()) {
       channel.writeInbound(all.readRetainedSlice(Math.min(step, all.readableBytes())));
@@ -83,19 +83,19 @@ final class FrameHandlerTest {
   }
 
   @Test
-  void aFrameThatIsTooLongIsRefusedByItsLengthAlone() {
+  void oversizedFrameIsRejectedFromItsLengthPrefix() {
     channel.writeInbound(Unpooled.buffer().writeInt(LIMIT + 1));
     assertThat(failures)
         .singleElement()
         .extracting(KvException::code)
         .isEqualTo(ErrorCode.TOO_LARGE);
     channel.writeInbound(threeFrames());
-    assertThat(frames).as("what follows it").isEmpty();
+    assertThat(frames).as("frames after the oversized one").isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5, -1, Integer.MIN_VALUE})
-  void aLengthThatCannotBeIsRefused(int length) {
+  void negativeOrTooSmallFrameLengthIsRejected(int length) {
     channel.writeInbound(Unpooled.buffer().writeInt(length));
     assertThat(failures)
         .singleElement()
@@ -104,7 +104,7 @@ final class FrameHandlerTest {
   }
 
   @Test
-  void whatIsPausedWaits() {
+  void framesReceivedWhilePausedAreDeliveredOnResume() {
     paused = true;
     channel.writeInbound(threeFrames());
     ByteBuf more = Unpooled.buffer();
@@ -112,7 +112,7 @@ final class FrameHandlerTest {
     channel.writeInbound(more);
     assertThat(frames).isEmpty();
     paused = false;
-    handler.goOn();
+    handler.resumeReading();
     assertThat(frames).containsExactly("1:1:0", "2:2:300", "3:3:70000", "4:4:1");
   }
 }

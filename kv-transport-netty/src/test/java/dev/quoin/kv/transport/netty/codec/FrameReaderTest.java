@@ -14,9 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Texts are read as they were written, or refused: never with replacements. */
+/** Invalid UTF-8 must be rejected, never decoded with replacement characters. */
 final class FrameReaderTest {
-  private static @Nullable String strictly(byte[] bytes) {
+  private static @Nullable String decodeStrictly(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
@@ -24,12 +24,12 @@ final class FrameReaderTest {
     }
   }
 
-  private static @Nullable String read(byte[] bytes, Function<FrameReader, String> how) {
+  private static @Nullable String read(byte[] bytes, Function<FrameReader, String> decoder) {
     ByteBuf buffer = Unpooled.buffer().writeByte(bytes.length).writeBytes(bytes);
     FrameReader reader = new FrameReader();
     reader.beginFields(buffer, buffer.readableBytes());
     try {
-      return how.apply(reader);
+      return decoder.apply(reader);
     } catch (KvException e) {
       assertThat(e).hasMessage("malformed frame: a string is not valid UTF-8");
       return null;
@@ -37,9 +37,9 @@ final class FrameReaderTest {
   }
 
   @Test
-  void whatIsNoTextIsRefused() {
-    Random random = new Random(Seeds.next("whatIsNoTextIsRefused"));
-    // Where the forms of UTF-8 begin and end, and a letter.
+  void stringDecodingAgreesWithTheStrictUtf8Decoder() {
+    Random random = new Random(Seeds.next("invalid UTF-8"));
+    // The boundary bytes of UTF-8 sequences, and one letter.
     int[] edges = {
       'a', 0x7F, 0x80, 0x8F, 0x90, 0x9F, 0xA0, 0xBF, 0xC0, 0xC1, 0xC2, 0xDF, 0xE0, 0xE1, 0xEC, 0xED,
       0xEE, 0xEF, 0xF0, 0xF1, 0xF3, 0xF4, 0xF5, 0xFF
@@ -49,8 +49,8 @@ final class FrameReaderTest {
       for (int i = 0; i < bytes.length; i++) {
         bytes[i] = (byte) edges[random.nextInt(edges.length)];
       }
-      assertThat(read(bytes, FrameReader::text)).isEqualTo(strictly(bytes));
-      assertThat(read(bytes, FrameReader::name)).isEqualTo(strictly(bytes));
+      assertThat(read(bytes, FrameReader::text)).isEqualTo(decodeStrictly(bytes));
+      assertThat(read(bytes, FrameReader::name)).isEqualTo(decodeStrictly(bytes));
     }
   }
 }

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Every message has the bytes it had when version 1 of the protocol was made. A test that fails
- * here says that nodes and clients of two builds would not understand each other.
+ * Pins the encoding of version 1 of the protocol. A failure means that clients and nodes of
+ * different builds are no longer compatible.
  */
 final class GoldenBytesTest {
   private static final Map<String, String> GOLDEN = read();
 
   @TestFactory
-  Iterable<DynamicTest> everyMessageHasItsBytes() {
+  Iterable<DynamicTest> everyMessageEncodesToItsGoldenBytesAndDecodesBack() {
     return Samples.all().entrySet().stream()
         .map(
             sample ->
@@ -40,7 +40,7 @@ final class GoldenBytesTest {
     assertThat(hex).as(name).isEqualTo(GOLDEN.get(name));
     ByteBuf golden = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
     Object read = SampleCodec.readAs(sample, golden);
-    assertThat(golden.isReadable()).as("something is left").isFalse();
+    assertThat(golden.isReadable()).as("unread bytes remain").isFalse();
     if (sample instanceof KvException failure) {
       KvException found = (KvException) read;
       assertThat(found.code()).isEqualTo(failure.code());
@@ -56,7 +56,7 @@ final class GoldenBytesTest {
   }
 
   @Test
-  void allGoldenBytesAreOfAMessage() {
+  void goldenFileListsExactlyTheSampleMessages() {
     assertThat(Samples.all().keySet()).containsExactlyElementsOf(GOLDEN.keySet());
   }
 

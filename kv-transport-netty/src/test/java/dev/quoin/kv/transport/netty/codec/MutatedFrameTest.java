@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A frame that is not what it was is read as something else, or refused, and never worse. */
+/** A corrupt frame must either decode or fail with INVALID_ARGUMENT. */
 final class MutatedFrameTest {
   private static final int FIRST_OF_BODY = Frame.LENGTH_BYTES + Frame.HEAD_BYTES;
 
@@ -23,7 +23,7 @@ final class MutatedFrameTest {
         .toList();
   }
 
-  private static void readOrRefuse(byte[] frame) {
+  private static void assertDecodesOrIsRejected(byte[] frame) {
     try {
       SampleCodec.readFrame(Unpooled.wrappedBuffer(frame));
     } catch (KvException e) {
@@ -33,31 +33,31 @@ final class MutatedFrameTest {
   }
 
   @Test
-  void aFrameThatWasCutIsRefused() {
+  void truncatedFrameDecodesOrIsRejectedAsMalformed() {
     for (byte[] frame : frames()) {
       for (int length = FIRST_OF_BODY; length < frame.length; length++) {
         ByteBuf cut = Unpooled.copiedBuffer(frame, 0, length);
         cut.setInt(0, length - Frame.LENGTH_BYTES);
-        readOrRefuse(ByteBufUtil.getBytes(cut));
+        assertDecodesOrIsRejected(ByteBufUtil.getBytes(cut));
       }
     }
   }
 
   @Test
-  void aFrameWithAnyByteChangedIsReadOrRefused() {
+  void frameWithOneChangedByteDecodesOrIsRejectedAsMalformed() {
     for (byte[] frame : frames()) {
       for (int at = Frame.LENGTH_BYTES; at < frame.length; at++) {
         for (int value = 0; value < 256; value += at < 12 ? 1 : 15) {
           byte[] changed = frame.clone();
           changed[at] = (byte) value;
-          readOrRefuse(changed);
+          assertDecodesOrIsRejected(changed);
         }
       }
     }
   }
 
   @Test
-  void framesOfNoiseAreReadOrRefused() {
+  void randomlyMutatedFrameDecodesOrIsRejectedAsMalformed() {
     Random random = new Random(Seeds.next("framesOfNoise"));
     List<byte[]> frames = frames();
     for (int round = 0; round < Seeds.rounds(20_000); round++) {
@@ -66,7 +66,7 @@ final class MutatedFrameTest {
         frame[Frame.LENGTH_BYTES + random.nextInt(frame.length - Frame.LENGTH_BYTES)] =
             (byte) random.nextInt();
       }
-      readOrRefuse(frame);
+      assertDecodesOrIsRejected(frame);
     }
   }
 }

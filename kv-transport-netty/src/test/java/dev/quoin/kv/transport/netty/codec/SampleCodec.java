@@ -31,26 +31,26 @@ final class SampleCodec {
     if (sample instanceof Samples.Plain plain) {
       return plain.kind();
     }
-    return sample instanceof Samples.Asked
+    return sample instanceof Samples.RequestFrame
         ? Frame.REQUEST
-        : sample instanceof Samples.Answered
+        : sample instanceof Samples.ResponseFrame
             ? Frame.ANSWER
             : sample instanceof Samples.Peer ? Frame.PEER : Frame.FAILURE;
   }
 
   private static int flags(Object sample) {
-    if (sample instanceof Samples.Asked asked) {
-      return RequestCodec.flags(asked.context());
+    if (sample instanceof Samples.RequestFrame frame) {
+      return RequestCodec.flags(frame.context());
     }
-    return sample instanceof Samples.Answered answered && answered.last() ? Frame.LAST : 0;
+    return sample instanceof Samples.ResponseFrame frame && frame.last() ? Frame.LAST : 0;
   }
 
   private static void writeBody(FrameWriter out, Object sample) {
-    if (sample instanceof Samples.Asked asked) {
-      int flags = RequestCodec.flags(asked.context());
-      RequestCodec.write(out, asked.context(), flags, 0, asked.request());
-    } else if (sample instanceof Samples.Answered answered) {
-      ResponseCodec.write(out, answered.response());
+    if (sample instanceof Samples.RequestFrame frame) {
+      int flags = RequestCodec.flags(frame.context());
+      RequestCodec.write(out, frame.context(), flags, 0, frame.request());
+    } else if (sample instanceof Samples.ResponseFrame frame) {
+      ResponseCodec.write(out, frame.response());
     } else if (sample instanceof KvException failure) {
       ResponseCodec.writeFailure(out, failure);
     } else if (sample instanceof Samples.Peer peer) {
@@ -67,7 +67,7 @@ final class SampleCodec {
     }
   }
 
-  /** Reads what {@link #write} wrote of a sample like this one. */
+  /** Reads a message of the same type as {@code sample}. */
   static Object readAs(Object sample, ByteBuf buffer) {
     if (sample instanceof Hello) {
       return Hello.read(buffer);
@@ -82,9 +82,9 @@ final class SampleCodec {
     in.begin(buffer, length);
     return switch (in.kind()) {
       case Frame.REQUEST ->
-          new Samples.Asked(RequestCodec.readContext(in, 0), RequestCodec.read(in));
+          new Samples.RequestFrame(RequestCodec.readContext(in, 0), RequestCodec.read(in));
       case Frame.ANSWER ->
-          new Samples.Answered(ResponseCodec.read(in), in.flags(Frame.LAST) == Frame.LAST);
+          new Samples.ResponseFrame(ResponseCodec.read(in), in.flags(Frame.LAST) == Frame.LAST);
       case Frame.FAILURE -> ResponseCodec.readFailure(in);
       case Frame.PEER -> new Samples.Peer(in.fixedLong(), in.rest());
       default -> new Samples.Plain(in.kind(), fields(in));

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One message of each kind and form, by name, for the golden bytes and for what is mutated. */
+/** One named message of each kind and variant, for the golden file and the mutation tests. */
 final class Samples {
   /** Five seconds after the clock's zero. */
   private static final long DEADLINE = 5_000_000_000L;
@@ -38,7 +38,7 @@ final class Samples {
 
   private Samples() {}
 
-  /** Returns all frames and handshakes, in the order in which they are to be read. */
+  /** Returns all frames and handshakes, in the order of the golden file. */
   static Map<String, Object> all() {
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("hello-client", Hello.of(20 << 20, Hello.CLIENT, "", ""));
@@ -83,14 +83,17 @@ final class Samples {
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
-    contexts().forEach((name, context) -> all.put("context-" + name, new Asked(context, ping())));
+    contexts()
+        .forEach((name, context) -> all.put("context-" + name, new RequestFrame(context, ping())));
     requests()
         .forEach(
             (name, request) ->
-                all.put("request-" + name, new Asked(RequestContext.until(DEADLINE), request)));
+                all.put(
+                    "request-" + name, new RequestFrame(RequestContext.until(DEADLINE), request)));
     responses()
-        .forEach((name, response) -> all.put("answer-" + name, new Answered(response, true)));
-    all.put("answer-of-a-stream", new Answered(new Response.Page(List.of(ENTRY), true), false));
+        .forEach((name, response) -> all.put("answer-" + name, new ResponseFrame(response, true)));
+    all.put(
+        "answer-of-a-stream", new ResponseFrame(new Response.Page(List.of(ENTRY), true), false));
     for (ErrorCode code : ErrorCode.values()) {
       for (Outcome outcome : Outcome.values()) {
         all.put("failure-" + code.number() + "-" + outcome, new KvException(code, outcome, "why"));
@@ -215,14 +218,14 @@ final class Samples {
   }
 
   /** A request with its context. */
-  record Asked(RequestContext context, Request request) {}
+  record RequestFrame(RequestContext context, Request request) {}
 
-  /** An answer, the last one or not. */
-  record Answered(Response response, boolean last) {}
+  /** A response, which may be the last of its call. */
+  record ResponseFrame(Response response, boolean last) {}
 
-  /** A frame of a few numbers and texts. */
+  /** A control frame with integer and string fields. */
   record Plain(int kind, List<Object> fields) {}
 
-  /** What a node says to a node. */
+  /** A message between nodes. */
   record Peer(long group, Bytes payload) {}
 }

@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The messages of {@link Samples} that only nodes with {@code TRANSACTIONS} know. */
+/** The {@link Samples} that need the feature {@code TRANSACTIONS}. */
 final class TransactionSamples {
   private static final Request GET = new Request.Get("a", utf8("x"), ReadOptions.DEFAULT);
   private static final List<Request> WRITES =

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The messages of {@link Samples} that only nodes with {@code UPDATES} know. */
+/** The {@link Samples} that need the feature {@code UPDATES}. */
 final class UpdateSamples {
   private static final Expiry AFTER = Expiry.after(Duration.ofMinutes(5));
   private static final Expiry AT = Expiry.at(Instant.parse("2030-01-01T00:00:00Z"));

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The messages of {@link Samples} that only nodes with {@code WATCHES} know. */
+/** The {@link Samples} that need the feature {@code WATCHES}. */
 final class WatchSamples {
   private WatchSamples() {}
 

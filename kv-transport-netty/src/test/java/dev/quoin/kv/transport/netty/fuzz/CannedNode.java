@@ -11,7 +11,7 @@ import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
 import java.util.Map;
 
-/** A node that keeps nothing and always gives the same answers, each fitting its request. */
+/** A stateless node that returns a fixed response of the right type for each request. */
 final class CannedNode implements RequestHandler {
   private static final Version VERSION = new Version(1, 0);
   private static final Entry ENTRY = new Entry(Bytes.utf8("a"), Bytes.utf8("1"), VERSION);

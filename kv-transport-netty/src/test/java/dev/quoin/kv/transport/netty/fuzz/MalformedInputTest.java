@@ -28,22 +28,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Malformed messages, {@code -Dquoin.tck.rounds} for each protocol, on the pipeline that sockets
- * have: each is answered or ends its connection, nothing is thrown, and no memory is left.
+ * Sends malformed messages through the real pipeline of each protocol, and checks that nothing is
+ * thrown or leaked. {@code -Dquoin.tck.rounds} sets the number of messages.
  */
 final class MalformedInputTest {
-  private static final int USUAL_ROUNDS = 4_000;
+  private static final int ROUNDS = 4_000;
 
-  /** Up to here buffers are watched for leaks; more take too long. */
-  private static final int MAX_WATCHED = 1_000_000;
+  /** Leak detection is too slow for more rounds than this. */
+  private static final int MAX_ROUNDS_WITH_LEAK_DETECTION = 1_000_000;
 
-  private static final int MESSAGES_OF_A_CONNECTION = 50;
+  private static final int MESSAGES_PER_CONNECTION = 50;
 
   private final Logger logger = Logger.getLogger("dev.quoin.kv");
   private final Queue<String> defects = new ConcurrentLinkedQueue<>();
   private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
 
-  private final Handler defectsOnly =
+  private final Handler exceptionCollector =
       new Handler() {
         @Override
         public void publish(LogRecord logged) {
@@ -60,27 +60,27 @@ final class MalformedInputTest {
       };
 
   @BeforeEach
-  void watch() {
+  void collectDefects() {
     logger.setUseParentHandlers(false);
-    logger.addHandler(defectsOnly);
-    if (Seeds.rounds(USUAL_ROUNDS) <= MAX_WATCHED) {
+    logger.addHandler(exceptionCollector);
+    if (Seeds.rounds(ROUNDS) <= MAX_ROUNDS_WITH_LEAK_DETECTION) {
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
     ByteBufUtil.setLeakListener((type, records) -> defects.add("leak of " + type + " " + records));
   }
 
   @AfterEach
-  void unwatch() {
+  void restoreLogging() {
     ByteBufUtil.setLeakListener(null);
     ResourceLeakDetector.setLevel(levelBefore);
-    logger.removeHandler(defectsOnly);
+    logger.removeHandler(exceptionCollector);
     logger.setUseParentHandlers(true);
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void isAnsweredOrEndsItsConnection(Wire wire) {
-    SplittableRandom random = new SplittableRandom(Seeds.next("malformed " + wire));
+  @EnumSource(FuzzedProtocol.class)
+  void malformedMessagesCauseNoInternalErrorOrMemoryLeak(FuzzedProtocol fuzzed) {
+    SplittableRandom random = new SplittableRandom(Seeds.next("malformed " + fuzzed));
     UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0)).maxFrameBytes(1 << 20);
     ListenerContext service =
@@ -90,54 +90,54 @@ final class MalformedInputTest {
             Platform.system().clock(),
             "default",
             MemoryBudget.of(0, options.maxFrameBytes()));
-    EmbeddedListener listener = new EmbeddedListener(wire.protocol(), service, allocator);
-    Mutator mutator = new Mutator(random, wire.messages(), wire.isBinary());
-    byte[] hello = wire.hello();
+    EmbeddedListener listener = new EmbeddedListener(fuzzed.protocol(), service, allocator);
+    Mutator mutator = new Mutator(random, fuzzed.messages(), fuzzed.isBinary());
+    byte[] hello = fuzzed.hello();
 
-    int rounds = Seeds.rounds(USUAL_ROUNDS);
+    int rounds = Seeds.rounds(ROUNDS);
     long heapBefore = 0;
-    int said = 0;
-    while (said < rounds) {
+    int sent = 0;
+    while (sent < rounds) {
       EmbeddedChannel channel = listener.connect();
-      say(channel, hello);
-      for (int i = 0; i < MESSAGES_OF_A_CONNECTION && channel.isOpen(); i++) {
-        say(channel, mutator.next());
-        said++;
+      send(channel, hello);
+      for (int i = 0; i < MESSAGES_PER_CONNECTION && channel.isOpen(); i++) {
+        send(channel, mutator.next());
+        sent++;
       }
-      hear(channel);
+      checkLastOutput(channel);
       channel.finishAndReleaseAll();
       if (!defects.isEmpty() || heldBytes(allocator) + listener.heldBytes() != 0) {
         break;
       }
-      if (heapBefore == 0 && said >= rounds / 10) {
+      if (heapBefore == 0 && sent >= rounds / 10) {
         heapBefore = usedHeapBytes();
       }
     }
-    assertThat(defects).as("after %d messages", said).isEmpty();
-    assertThat(heldBytes(allocator)).as("bytes of buffers after %d messages", said).isZero();
-    assertThat(listener.heldBytes()).as("bytes counted after %d messages", said).isZero();
+    assertThat(defects).as("after %d messages", sent).isEmpty();
+    assertThat(heldBytes(allocator)).as("bytes of buffers after %d messages", sent).isZero();
+    assertThat(listener.heldBytes()).as("reserved bytes after %d messages", sent).isZero();
     long grown = usedHeapBytes() - heapBefore;
-    System.out.printf("[fuzz] %s: %d messages, heap grown by %d KiB%n", wire, said, grown >> 10);
-    assertThat(grown).as("bytes that the heap has grown by").isLessThan(16 << 20);
+    System.out.printf("[fuzz] %s: %d messages, heap grown by %d KiB%n", fuzzed, sent, grown >> 10);
+    assertThat(grown).as("heap growth in bytes").isLessThan(16 << 20);
   }
 
-  private static void say(EmbeddedChannel channel, byte[] bytes) {
+  private static void send(EmbeddedChannel channel, byte[] bytes) {
     if (bytes.length > 0 && channel.isOpen()) {
       ByteBuf buffer = channel.alloc().buffer(bytes.length).writeBytes(bytes);
       channel.writeInbound(buffer);
     }
   }
 
-  /** Last words that speak of a defect are one. */
-  private void hear(EmbeddedChannel channel) {
+  /** Records a defect if the connection's last output reports an internal error. */
+  private void checkLastOutput(EmbeddedChannel channel) {
     ByteBuf last = Unpooled.EMPTY_BUFFER;
     for (ByteBuf next = channel.readOutbound(); next != null; next = channel.readOutbound()) {
       last.release();
       last = next;
     }
-    String words = last.toString(StandardCharsets.ISO_8859_1);
-    if (words.contains("cannot decode a frame") || words.contains("internal error in the node")) {
-      defects.add(words);
+    String output = last.toString(StandardCharsets.ISO_8859_1);
+    if (output.contains("cannot decode a frame") || output.contains("internal error in the node")) {
+      defects.add(output);
     }
     last.release();
   }

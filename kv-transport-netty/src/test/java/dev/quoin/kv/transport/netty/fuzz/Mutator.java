@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Makes malformed messages of well-formed ones: bytes changed, cut, repeated, put in or taken from
- * another message. The same seed makes the same messages.
+ * Derives malformed messages from valid ones by changing, truncating, repeating, inserting or
+ * splicing bytes. The same seed yields the same messages.
  */
 final class Mutator {
-  /** Bytes that mean something in one protocol or another, or stand at an edge. */
-  private static final byte[] TELLING =
+  /** Protocol delimiters and boundary values. */
+  private static final byte[] SPECIAL_BYTES =
       "0123456789-+*$:\r\n\"'\\{}[],ue \t\0\1\177\200\277\300\355\377"
           .getBytes(StandardCharsets.ISO_8859_1);
 
@@ -37,19 +37,14 @@ final class Mutator {
   private final List<byte[]> messages;
   private final boolean lengthFirst;
 
-  /**
-   * Makes a source of messages.
-   *
-   * @param messages well-formed ones
-   * @param lengthFirst whether each begins with four bytes that say how long the rest is
-   */
+  /** Set {@code lengthFirst} if each of the valid messages has a four-byte length prefix. */
   Mutator(SplittableRandom random, List<byte[]> messages, boolean lengthFirst) {
     this.random = random;
     this.messages = messages;
     this.lengthFirst = lengthFirst;
   }
 
-  /** Returns a message that is none of the well-formed ones. */
+  /** Returns a mutation of a random message. */
   byte[] next() {
     byte[] original = any();
     byte[] changed = original.clone();
@@ -58,7 +53,7 @@ final class Mutator {
       for (int changes = 1 + random.nextInt(3); changes > 0 && changed.length > 0; changes--) {
         changed = change(changed);
       }
-      // Mostly the length is right, so that what is wrong is found behind it.
+      // Usually correct the length prefix, so that the decoder reaches the mutated bytes.
       if (lengthFirst && changed.length >= Integer.BYTES && random.nextInt(4) > 0) {
         ByteBuffer.wrap(changed).putInt(0, changed.length - Integer.BYTES);
       }
@@ -74,7 +69,7 @@ final class Mutator {
     int at = random.nextInt(bytes.length);
     return switch (random.nextInt(8)) {
       case 0 -> put(bytes, at, (byte) random.nextInt());
-      case 1, 2 -> put(bytes, at, TELLING[random.nextInt(TELLING.length)]);
+      case 1, 2 -> put(bytes, at, SPECIAL_BYTES[random.nextInt(SPECIAL_BYTES.length)]);
       case 3 -> Arrays.copyOf(bytes, at);
       case 4 -> {
         byte[] noise = new byte[1 + random.nextInt(8)];
@@ -103,7 +98,7 @@ final class Mutator {
     return bytes;
   }
 
-  /** Returns the first bytes of one, a part of another, and the rest of the first from an index. */
+  /** Returns {@code first[0, length) + part[from, to) + first[rest, end)}. */
   private static byte[] join(byte[] first, int length, byte[] part, int from, int to, int rest) {
     byte[] all = Arrays.copyOf(first, length + (to - from) + (first.length - rest));
     System.arraycopy(part, from, all, length, to - from);

@@ -9,8 +9,8 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.netty.server.Match;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.transport.netty.text.Conversation;
-import dev.quoin.kv.transport.netty.text.LaterExecutor;
+import dev.quoin.kv.transport.netty.text.EmbeddedClient;
+import dev.quoin.kv.transport.netty.text.ManualExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -25,31 +25,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each request is answered. */
+/** Checks the responses of the JSON lines protocol. */
 final class JsonLinesTest {
   private final MemoryHandler node = new MemoryHandler();
   private final JsonProtocol protocol = new JsonProtocol(TextConnection.REQUEST_TIMEOUT);
-  private final Conversation client = new Conversation(protocol, node);
+  private final EmbeddedClient client = new EmbeddedClient(protocol, node);
 
   @AfterEach
   void close() {
-    assertThat(client.escaped()).isNull();
+    assertThat(client.uncaught()).isNull();
     client.close();
   }
 
   private String ask(String... lines) {
     for (String line : lines) {
-      client.say((line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
+      client.send((line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
     }
-    String heard = client.hear();
-    return new String(heard.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+    String received = client.receive();
+    return new String(received.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
         .replace('"', '\'')
         .replace('\n', ' ')
         .strip();
   }
 
   @Test
-  void theFourRequests() {
+  void setGetScanAndRemoveWorkOverJsonLines() {
     assertThat(ask("{'Set':{'key':'user:1','value':'Alice'}}")).isEqualTo("{'Ok':null}");
     assertThat(ask("{'Get':{'key':'user:1'}}")).isEqualTo("{'Ok':'Alice'}");
     assertThat(ask("{'Scan':{'prefix':'user:'}}")).isEqualTo("{'Ok':[['user:1','Alice']]}");
@@ -60,7 +60,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void entriesExpireAndAreChangedInPlace() {
+  void incrAppendAndExpireUpdateAnEntryInPlace() {
     assertThat(ask("{'Incr':{'key':'n'}}", "{'Incr':{'key':'n','by':-5}}", "{'Get':{'key':'n'}}"))
         .isEqualTo("{'Ok':1} {'Ok':-4} {'Ok':'-4'}");
     assertThat(ask("{'Append':{'key':'n','value':'x'}}", "{'Incr':{'key':'n'}}"))
@@ -83,7 +83,7 @@ final class JsonLinesTest {
     "'2h',7200000",
     "'7d',604800000"
   })
-  void aTimeToLiveHasAUnit(String ttl, long millis) {
+  void ttlAcceptsSecondsOrANumberWithAUnit(String ttl, long millis) {
     String written = ttl.matches("[0-9]+") ? ttl : "'" + ttl + "'";
     assertThat(ask("{'Set':{'key':'a','value':'1','ttl':" + written + "}}"))
         .isEqualTo("{'Ok':null}");
@@ -97,7 +97,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void theKeyspaceMayBeNamed() {
+  void keyspaceFieldSelectsTheKeyspaceOfARequest() {
     ask("{'Set':{'key':'a','value':'1','keyspace':'other'}}", "{'Set':{'key':'a','value':'2'}}");
     assertThat(ask("{'Get':{'keyspace':'other','key':'a'}}", "{'Get':{'key':'a'}}"))
         .isEqualTo("{'Ok':'1'} {'Ok':'2'}");
@@ -107,7 +107,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void textIsKeptAsItIs() {
+  void unicodeEscapedAndEmptyStringsRoundTrip() {
     assertThat(ask("{'Set':{'key':'ключ','value':'a\\n\\u00e9\\ud83d\\ude00 \\u0000'}}"))
         .isEqualTo("{'Ok':null}");
     assertThat(ask("{'Get':{'key':'ключ'}}")).isEqualTo("{'Ok':'a\\né😀 \\u0000'}");
@@ -116,7 +116,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void bytesThatAreNoTextAreBase64() {
+  void binaryKeysAndValuesAreEncodedAsBase64() {
     Bytes binary = Bytes.copyOf(new byte[] {(byte) 0xFF, 0, 1});
     node.execute(new Request.Put("default", binary, binary, PutOptions.ALWAYS));
     assertThat(ask("{'Get':{'key':{'base64':'/wAB'}}}")).isEqualTo("{'Ok':{'base64':'/wAB'}}");
@@ -160,16 +160,16 @@ final class JsonLinesTest {
         "'text' | must be a JSON object",
         "null | must be a JSON object"
       })
-  void whatIsNoRequestIsToldAndTheConnectionGoesOn(String line, String error) {
+  void invalidRequestGetsAnErrorAndTheConnectionStaysOpen(String line, String error) {
     assertThat(ask(line)).startsWith("{'Err':").contains(error).endsWith("}");
     assertThat(node.requests()).isEmpty();
     assertThat(ask("{'Get':{'key':'a'}}")).isEqualTo("{'Ok':null}");
   }
 
-  /** C0 AF, ED A0 80 and a lone FF: a longer form of "/", half of a pair, and nothing at all. */
+  /** An overlong encoding of "/", an unpaired surrogate, and a byte that UTF-8 never uses. */
   @ParameterizedTest
   @ValueSource(strings = {"\u00c0\u00af", "\u00ed\u00a0\u0080", "\u00ff"})
-  void bytesThatAreNoUtf8AreNoKey(String bytes) {
+  void setWithAnInvalidUtf8KeyIsRejectedBeforeReachingTheStore(String bytes) {
     assertThat(client.ask("{\"Set\":{\"key\":\"" + bytes + "\",\"value\":\"1\"}}\n"))
         .startsWith("{\"Err\":\"invalid JSON: the line is not valid UTF-8");
     assertThat(client.isOpen()).isFalse();
@@ -177,7 +177,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void errorsSayWhatWasExpected() {
+  void errorsNameTheValidRequestsAndFields() {
     assertThat(ask("{'Put':{}}"))
         .isEqualTo(
             "{'Err':'unknown request \\'Put\\' (expected: Set, Get, Remove, Scan, Incr, Append,"
@@ -196,21 +196,21 @@ final class JsonLinesTest {
         "{'Get':{'key':tru}}",
         "[[[[[[[[[[[[[[[[[[[["
       })
-  void whatIsNotJsonIsToldAndEndsTheConnection(String line) {
+  void invalidJsonGetsAnErrorAndClosesTheConnection(String line) {
     assertThat(ask(line)).startsWith("{'Err':'invalid JSON: ").endsWith("}");
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
-  void bytesThatAreNotUtf8AreNotJson() {
-    client.say("{\"Get\":{\"key\":\"\u00ff\"}}\n");
-    assertThat(client.hear()).startsWith("{\"Err\":\"invalid JSON: ");
+  void getWithAnInvalidUtf8KeyClosesTheConnection() {
+    client.send("{\"Get\":{\"key\":\"\u00ff\"}}\n");
+    assertThat(client.receive()).startsWith("{\"Err\":\"invalid JSON: ");
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
-  void aLineThatIsTooLongIsToldBeforeItEnds() {
-    try (Conversation small = new Conversation(protocol, node, 20)) {
+  void oversizedLineIsRejectedBeforeItsLineFeedArrives() {
+    try (EmbeddedClient small = new EmbeddedClient(protocol, node, 20)) {
       assertThat(small.ask("{\"Get\":{\"key\":")).isEmpty();
       assertThat(small.ask("\"aaaaaaaaaaaaa"))
           .isEqualTo("{\"Err\":\"the request line exceeds the limit of 20 bytes\"}\n");
@@ -219,35 +219,35 @@ final class JsonLinesTest {
   }
 
   @Test
-  void oneRequestMayEndWithTheConnection() {
-    client.say("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}");
-    assertThat(client.hear()).isEmpty();
-    client.end();
-    assertThat(client.hear()).isEqualTo("{\"Ok\":null}\n");
+  void halfCloseCompletesARequestWithoutALineFeed() {
+    client.send("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}");
+    assertThat(client.receive()).isEmpty();
+    client.halfClose();
+    assertThat(client.receive()).isEqualTo("{\"Ok\":null}\n");
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
-  void theLastLineNeedsNoLineFeed() {
-    client.say("{\"Get\":{\"key\":\"a\"}}\r\n \n\n{\"Get\":{\"key\":\"b\"}}").end();
-    assertThat(client.hear()).isEqualTo("{\"Ok\":null}\n".repeat(2));
+  void blankLinesAreSkippedAndTheLastLineNeedsNoLineFeed() {
+    client.send("{\"Get\":{\"key\":\"a\"}}\r\n \n\n{\"Get\":{\"key\":\"b\"}}").halfClose();
+    assertThat(client.receive()).isEqualTo("{\"Ok\":null}\n".repeat(2));
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
-  void aStreamMayBeCutAnywhere() {
+  void inputSplitAtAnyByteGetsTheSameResponses() {
     String stream = "{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}\n{\"Get\":{\"key\":\"a\"}}\n";
     for (int cut = 0; cut <= stream.length(); cut++) {
-      client.say(stream.substring(0, cut)).say(stream.substring(cut));
-      assertThat(client.hear()).isEqualTo("{\"Ok\":null}\n{\"Ok\":\"1\"}\n");
+      client.send(stream.substring(0, cut)).send(stream.substring(cut));
+      assertThat(client.receive()).isEqualTo("{\"Ok\":null}\n{\"Ok\":\"1\"}\n");
     }
   }
 
   @Test
-  void answersComeInOrder() {
-    LaterExecutor later = new LaterExecutor();
-    try (Conversation slow = new Conversation(protocol, new MemoryHandler(later))) {
-      slow.say(
+  void pipelinedRequestsAreAnsweredInOrder() {
+    ManualExecutor executor = new ManualExecutor();
+    try (EmbeddedClient slow = new EmbeddedClient(protocol, new MemoryHandler(executor))) {
+      slow.send(
           """
           {"Set":{"key":"a","value":"1"}}
           {"Get":{"key":"a"}}
@@ -255,18 +255,18 @@ final class JsonLinesTest {
           {"Remove":{"key":"a"}}
           {"Get":{"key":"a"}}
           """);
-      while (later.waiting() > 0) {
-        later.runOne();
+      while (executor.queued() > 0) {
+        executor.runOne();
         slow.channel().runPendingTasks();
       }
-      assertThat(slow.hear())
+      assertThat(slow.receive())
           .matches(
               "\\{\"Ok\":null}\n\\{\"Ok\":\"1\"}\n\\{\"Err\":.*}\n\\{\"Ok\":null}\n\\{\"Ok\":null}\n");
     }
   }
 
   @Test
-  void aScanIsReadPageByPage() {
+  void largeScanIsReadFromTheStoreInPages() {
     Bytes value = Bytes.utf8("x".repeat(100_000));
     for (int i = 10; i < 30; i++) {
       node.execute(new Request.Put("default", Bytes.utf8("k" + i), value, PutOptions.ALWAYS));
@@ -284,29 +284,29 @@ final class JsonLinesTest {
   }
 
   @Test
-  void aScanThatFailsOnItsWaySaysSo() {
+  void scanThatFailsMidwayReturnsPartialResultsAndTheError() {
     Bytes value = Bytes.utf8("x".repeat(300_000));
     for (String key : new String[] {"a", "b", "xfail:OVERLOADED"}) {
       node.execute(new Request.Put("default", Bytes.utf8(key), value, PutOptions.ALWAYS));
     }
     assertThat(ask("{'Scan':{}}"))
         .startsWith("{'Ok':[['a','xxx")
-        .endsWith("xxx']],'Err':'OVERLOADED: as was asked for'}");
-    assertThat(ask("{'Scan':{'prefix':'x'}}")).isEqualTo("{'Err':'OVERLOADED: as was asked for'}");
+        .endsWith("xxx']],'Err':'OVERLOADED: injected failure'}");
+    assertThat(ask("{'Scan':{'prefix':'x'}}")).isEqualTo("{'Err':'OVERLOADED: injected failure'}");
   }
 
   @ParameterizedTest
   @CsvSource({"OVERLOADED", "DEADLINE_EXCEEDED", "INTERNAL"})
-  void failuresAreErrors(String code) {
-    String error = "{'Err':'" + code + ": as was asked for'}";
+  void storeFailuresAreReportedWithTheirErrorCode(String code) {
+    String error = "{'Err':'" + code + ": injected failure'}";
     assertThat(ask("{'Get':{'key':'fail:" + code + "'}}")).isEqualTo(error);
     assertThat(ask("{'Remove':{'key':'fail:" + code + "'}}")).isEqualTo(error);
     assertThat(ask("{'Set':{'key':'doubt:" + code + "','value':''}}"))
-        .isEqualTo("{'Err':'" + code + ": who knows (in doubt)'}");
+        .isEqualTo("{'Err':'" + code + ": injected failure (in doubt)'}");
   }
 
   @Test
-  void isKnownByItsBraceAndRefusesInItsOwnForm() {
+  void jsonIsDetectedByAnOpeningBraceAndRejectionsAreEncodedAsJson() {
     assertThat(protocol.recognise(Unpooled.wrappedBuffer(new byte[] {'{'}))).isEqualTo(Match.YES);
     assertThat(protocol.recognise(Unpooled.wrappedBuffer(new byte[] {'*'}))).isEqualTo(Match.NO);
     ByteBuf refusal =

@@ -117,13 +117,14 @@ public final class MemoryHandler implements RequestHandler {
     }
     String text = key.toUtf8();
     if (text.startsWith("throw:")) {
-      throw new IllegalStateException("a defect of the handler");
+      throw new IllegalStateException("injected bug");
     }
     if (text.startsWith("fail:")) {
-      throw KvException.notApplied(ErrorCode.valueOf(text.substring(5)), "as was asked for");
+      throw KvException.notApplied(ErrorCode.valueOf(text.substring(5)), "injected failure");
     }
     if (text.startsWith("doubt:")) {
-      throw new KvException(ErrorCode.valueOf(text.substring(6)), Outcome.IN_DOUBT, "who knows");
+      throw new KvException(
+          ErrorCode.valueOf(text.substring(6)), Outcome.IN_DOUBT, "injected failure");
     }
   }
 

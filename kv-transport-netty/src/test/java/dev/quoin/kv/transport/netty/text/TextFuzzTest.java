@@ -6,6 +6,7 @@ import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,9 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Input that nobody means: a connection ends with an error or goes on, and leaves nothing behind.
- */
+/** On malformed input, a connection either continues or closes with an error, and leaks nothing. */
 final class TextFuzzTest {
   private static final int ROUNDS = 3_000;
 
@@ -47,12 +46,6 @@ final class TextFuzzTest {
     return Stream.of(RESP, JSON);
   }
 
-  private static Random random(String test) {
-    long seed = Long.getLong("quoin.tck.seed", new Random().nextLong());
-    System.out.println(test + ": -Dquoin.tck.seed=" + seed);
-    return new Random(seed);
-  }
-
   private static String input(WireProtocol protocol, Random random) {
     List<String> inputs = protocol == RESP ? RESP_INPUT : JSON_INPUT;
     StringBuilder all = new StringBuilder();
@@ -62,58 +55,58 @@ final class TextFuzzTest {
     return all.toString();
   }
 
-  /** Says bytes in pieces, while answers come whenever they come. */
-  private static void say(WireProtocol protocol, byte[] bytes, Random random) {
-    LaterExecutor later = new LaterExecutor();
-    boolean atOnce = random.nextBoolean();
-    MemoryHandler node = atOnce ? new MemoryHandler() : new MemoryHandler(later);
-    try (Conversation conversation = new Conversation(protocol, node, 1_000)) {
+  /** Sends the bytes in random chunks, and completes requests at random moments. */
+  private static void sendAndCheck(WireProtocol protocol, byte[] bytes, Random random) {
+    ManualExecutor executor = new ManualExecutor();
+    boolean synchronous = random.nextBoolean();
+    MemoryHandler node = synchronous ? new MemoryHandler() : new MemoryHandler(executor);
+    try (EmbeddedClient client = new EmbeddedClient(protocol, node, 1_000)) {
       for (int from = 0; from < bytes.length; ) {
         int to = Math.min(bytes.length, from + 1 + random.nextInt(random.nextBoolean() ? 3 : 300));
-        conversation.say(Arrays.copyOfRange(bytes, from, to));
+        client.send(Arrays.copyOfRange(bytes, from, to));
         from = to;
-        if (later.waiting() > 0 && random.nextBoolean()) {
-          later.runOne();
+        if (executor.queued() > 0 && random.nextBoolean()) {
+          executor.runOne();
         }
       }
       boolean ended = random.nextBoolean();
       if (ended) {
-        conversation.end();
+        client.halfClose();
       }
-      conversation.channel().runPendingTasks();
-      while (later.waiting() > 0) {
-        later.runOne();
-        conversation.channel().runPendingTasks();
+      client.channel().runPendingTasks();
+      while (executor.queued() > 0) {
+        executor.runOne();
+        client.channel().runPendingTasks();
       }
-      assertThat(conversation.escaped()).isNull();
-      if (!ended && !conversation.isOpen()) {
-        assertThat(conversation.hear()).as("last words").isNotEmpty();
+      assertThat(client.uncaught()).isNull();
+      if (!ended && !client.isOpen()) {
+        assertThat(client.receive()).as("the error sent before closing").isNotEmpty();
       }
-      assertThat(conversation.inFlight()).isZero();
+      assertThat(client.inFlight()).isZero();
     }
   }
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void bytesAtRandom(WireProtocol protocol) {
-    Random random = random("bytesAtRandom");
+  void randomBytesCauseNoUncaughtExceptionOrBufferLeak(WireProtocol protocol) {
+    Random random = new Random(Seeds.next("random bytes"));
     for (int i = 0; i < ROUNDS; i++) {
       byte[] bytes = new byte[random.nextInt(200)];
       random.nextBytes(bytes);
-      say(protocol, bytes, random);
+      sendAndCheck(protocol, bytes, random);
     }
   }
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void streamsWithSomethingWrong(WireProtocol protocol) {
-    Random random = random("streamsWithSomethingWrong");
+  void mutatedCommandsCauseNoUncaughtExceptionOrBufferLeak(WireProtocol protocol) {
+    Random random = new Random(Seeds.next("mutated commands"));
     for (int i = 0; i < ROUNDS; i++) {
       byte[] bytes = input(protocol, random).getBytes(StandardCharsets.ISO_8859_1);
       for (int changes = random.nextInt(3); changes >= 0 && bytes.length > 0; changes--) {
         bytes = changed(bytes, random);
       }
-      say(protocol, bytes, random);
+      sendAndCheck(protocol, bytes, random);
     }
   }
 
@@ -140,7 +133,7 @@ final class TextFuzzTest {
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void aValidStreamCutAnywhereIsAnsweredTheSame(WireProtocol protocol) {
+  void validInputSplitAtAnyByteGetsTheSameReplies(WireProtocol protocol) {
     String stream = String.join("", protocol == RESP ? RESP_INPUT : JSON_INPUT);
     String whole = answer(protocol, stream, stream.length());
     for (int cut = 1; cut < stream.length(); cut++) {
@@ -149,35 +142,34 @@ final class TextFuzzTest {
   }
 
   private static String answer(WireProtocol protocol, String stream, int cut) {
-    try (Conversation conversation = new Conversation(protocol, new MemoryHandler())) {
-      String heard =
-          conversation.ask(stream.substring(0, cut)) + conversation.ask(stream.substring(cut));
-      // Numbers of connections and cursors differ.
-      return heard.replaceAll("\\$2\r\nid\r\n:\\d+", "id").replaceAll("\\d{10,}", "cursor");
+    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
+      String received = client.ask(stream.substring(0, cut)) + client.ask(stream.substring(cut));
+      // Connection IDs and cursors differ between runs.
+      return received.replaceAll("\\$2\r\nid\r\n:\\d+", "id").replaceAll("\\d{10,}", "cursor");
     }
   }
 
   @Test
-  void whatIsAnnouncedIsNotAllocated() {
-    try (Conversation conversation = new Conversation(RESP, new MemoryHandler())) {
-      conversation.say("*131072\r\n$20971400\r\nabc");
-      assertThat(conversation.isOpen()).isTrue();
-      assertThat(conversation.bufferBytes()).isLessThan(1_000);
+  void declaredBulkLengthIsNotAllocatedUpFront() {
+    try (EmbeddedClient client = new EmbeddedClient(RESP, new MemoryHandler())) {
+      client.send("*131072\r\n$20971400\r\nabc");
+      assertThat(client.isOpen()).isTrue();
+      assertThat(client.bufferBytes()).isLessThan(1_000);
     }
   }
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void aCommandThatComesByteByByteCostsNoMoreThanOneThatComesAtOnce(WireProtocol protocol) {
+  void largeCommandSentByteByByteIsAnswered(WireProtocol protocol) {
     String input =
         protocol == RESP
             ? "*3001\r\n$3\r\nDEL\r\n" + "$4\r\nabcd\r\n".repeat(3_000)
             : "{\"Get\":{\"key\":\"" + "a".repeat(30_000) + "\"}}\n";
-    try (Conversation conversation = new Conversation(protocol, new MemoryHandler())) {
+    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
       for (int i = 0; i < input.length(); i++) {
-        conversation.say(input.substring(i, i + 1));
+        client.send(input.substring(i, i + 1));
       }
-      assertThat(conversation.hear()).isEqualTo(protocol == RESP ? ":0\r\n" : "{\"Ok\":null}\n");
+      assertThat(client.receive()).isEqualTo(protocol == RESP ? ":0\r\n" : "{\"Ok\":null}\n");
     }
   }
 }

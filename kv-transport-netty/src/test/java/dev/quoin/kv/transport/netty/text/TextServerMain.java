@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/** A node in memory, to try redis-cli, redis-benchmark and nc on: {@code PORT [POOL_THREADS]}. */
+/** Runs an in-memory node for redis-cli, redis-benchmark or nc: {@code PORT [POOL_THREADS]}. */
 final class TextServerMain {
   private TextServerMain() {}
 

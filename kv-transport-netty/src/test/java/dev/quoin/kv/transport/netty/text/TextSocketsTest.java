@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both protocols on one port, over real sockets, with a node that answers from a pool. */
+/** Tests RESP and JSON lines on one port over real sockets. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class TextSocketsTest {
   private final ExecutorService pool = Executors.newFixedThreadPool(4);
@@ -82,14 +82,14 @@ final class TextSocketsTest {
     assertThat(new String(read, StandardCharsets.ISO_8859_1)).isEqualTo(answer);
   }
 
-  private static String rest(Socket socket) throws IOException {
+  private static String readAll(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void pipelinesAreAnsweredInOrderAndSeeTheirOwnWrites(boolean later) throws Exception {
-    listen(later ? new MemoryHandler(pool) : new MemoryHandler());
+  void concurrentPipelinesAreAnsweredInOrderAndSeeTheirOwnWrites(boolean async) throws Exception {
+    listen(async ? new MemoryHandler(pool) : new MemoryHandler());
     List<CompletableFuture<Void>> clients = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
       int number = i;
@@ -106,21 +106,21 @@ final class TextSocketsTest {
     Random random = new Random(client);
     try (Socket socket = connect()) {
       for (int round = 0; round < 60; round++) {
-        StringBuilder said = new StringBuilder();
+        StringBuilder input = new StringBuilder();
         StringBuilder answer = new StringBuilder();
         for (int i = random.nextInt(20); i >= 0; i--) {
           String key = "k" + client + "-" + random.nextInt(4);
           String value = "v".repeat(random.nextInt(3_000));
-          said.append("SET " + key + " \"" + value + "\"\r\nGET " + key + "\r\nDEL nothing\r\n");
+          input.append("SET " + key + " \"" + value + "\"\r\nGET " + key + "\r\nDEL nothing\r\n");
           answer.append("+OK\r\n$" + value.length() + "\r\n" + value + "\r\n:0\r\n");
         }
-        said.append("*2\r\n$4\r\nINCR\r\n$6\r\nshared\r\nPING\r\n");
-        socket.getOutputStream().write(ascii(said.toString()));
+        input.append("*2\r\n$4\r\nINCR\r\n$6\r\nshared\r\nPING\r\n");
+        socket.getOutputStream().write(ascii(input.toString()));
         expect(socket, answer.toString());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         assertThat(in.read()).isEqualTo(':');
         while (in.read() != '\n') {
-          // A number that others have raised too.
+          // Skips the counter's value, which other clients also increment.
         }
         expect(socket, "+PONG\r\n");
       }
@@ -130,30 +130,30 @@ final class TextSocketsTest {
   }
 
   @Test
-  void aHalfCloseEndsTheOneRequest() throws Exception {
+  void socketHalfCloseCompletesAJsonRequestWithoutALineFeed() throws Exception {
     listen(new MemoryHandler(pool));
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}"));
       socket.shutdownOutput();
-      assertThat(rest(socket)).isEqualTo("{\"Ok\":null}\n");
+      assertThat(readAll(socket)).isEqualTo("{\"Ok\":null}\n");
     }
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("GET a\r\nQUIT\r\n"));
-      assertThat(rest(socket)).isEqualTo("$1\r\n1\r\n+OK\r\n");
+      assertThat(readAll(socket)).isEqualTo("$1\r\n1\r\n+OK\r\n");
     }
   }
 
   @Test
-  void aFaultIsReadByWhoeverMadeItThoughHeWentOnSending() throws Exception {
+  void protocolErrorReachesAClientThatKeepsSending() throws Exception {
     listen(new MemoryHandler(pool));
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("*1\r\n:1\r\n" + "x".repeat(200_000)));
-      assertThat(rest(socket)).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
+      assertThat(readAll(socket)).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
     }
   }
 
   @Test
-  void aPeerThatDoesNotReadIsNotReadEither() throws Exception {
+  void slowReaderGetsAllRepliesAndDoesNotBlockOtherClients() throws Exception {
     listen(new MemoryHandler(pool));
     try (Socket socket = connect();
         Socket other = connect()) {
@@ -184,7 +184,7 @@ final class TextSocketsTest {
   }
 
   @Test
-  void garbageEndsItsOwnConnectionOnly() throws Exception {
+  void randomBytesCloseOnlyTheirOwnConnection() throws Exception {
     listen(new MemoryHandler(pool));
     Random random = new Random();
     try (Socket good = connect()) {
@@ -196,7 +196,7 @@ final class TextSocketsTest {
           garbage[garbage.length - 1] = '\n';
           bad.getOutputStream().write(garbage);
           bad.shutdownOutput();
-          assertThat(rest(bad)).startsWith(i % 2 == 0 ? "-ERR Protocol error: " : "{\"Err\":");
+          assertThat(readAll(bad)).startsWith(i % 2 == 0 ? "-ERR Protocol error: " : "{\"Err\":");
         } catch (SocketException e) {
           // Closed while we were still sending.
         }
@@ -207,41 +207,41 @@ final class TextSocketsTest {
   }
 
   @Test
-  void aDrainAnswersWhatIsUnderWay() throws Exception {
-    LaterExecutor later = new LaterExecutor();
-    CompletableFuture<Void> asked = new CompletableFuture<>();
-    MemoryHandler node = new MemoryHandler(later);
+  void drainWaitsForInFlightRequests() throws Exception {
+    ManualExecutor executor = new ManualExecutor();
+    CompletableFuture<Void> received = new CompletableFuture<>();
+    MemoryHandler node = new MemoryHandler(executor);
     listen(
         (context, request, responder) -> {
           node.handle(context, request, responder);
-          asked.complete(null);
+          received.complete(null);
         });
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("GET a\r\n"));
-      asked.get(30, TimeUnit.SECONDS);
+      received.get(30, TimeUnit.SECONDS);
       CompletableFuture<Boolean> drained =
           CompletableFuture.supplyAsync(() -> listener.drain(Duration.ofSeconds(30)));
-      later.runOne();
-      assertThat(rest(socket)).isEqualTo("$-1\r\n");
+      executor.runOne();
+      assertThat(readAll(socket)).isEqualTo("$-1\r\n");
       assertThat(drained.get(30, TimeUnit.SECONDS)).isTrue();
     }
   }
 
   @Test
-  void whatWasNotAnsweredWhenTheNodeStopsIsInDoubt() throws Exception {
-    LaterExecutor never = new LaterExecutor();
-    CompletableFuture<Void> asked = new CompletableFuture<>();
+  void writeStillInFlightAtTheDrainTimeoutIsReportedAsInDoubt() throws Exception {
+    ManualExecutor never = new ManualExecutor();
+    CompletableFuture<Void> received = new CompletableFuture<>();
     listen(
         (context, request, responder) -> {
           never.execute(() -> {});
-          asked.complete(null);
+          received.complete(null);
         });
     try (Socket socket = connect()) {
-      // The second is not begun: a client may send it again.
+      // The second command never starts, so the client can safely resend it.
       socket.getOutputStream().write(ascii("INCR a\r\nDEL a\r\n"));
-      asked.get(30, TimeUnit.SECONDS);
+      received.get(30, TimeUnit.SECONDS);
       assertThat(listener.drain(Duration.ofMillis(20))).isFalse();
-      assertThat(rest(socket))
+      assertThat(readAll(socket))
           .isEqualTo("-ERR the node shut down before the request completed (in doubt)\r\n");
     }
   }

@@ -9,27 +9,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Vouches for the certificates of a test, whose files are in one directory. */
-final class Authority {
+/** A certificate authority that writes its PEM files to one directory. */
+final class TestCa {
   private final Path directory;
   private final String name;
   private CertificateBuilder.Algorithm algorithm;
-  private final X509Bundle own;
+  private final X509Bundle root;
 
-  Authority(Path directory, String name) throws Exception {
+  TestCa(Path directory, String name) throws Exception {
     this(directory, name, CertificateBuilder.Algorithm.ecp256);
   }
 
-  Authority(Path directory, String name, CertificateBuilder.Algorithm algorithm) throws Exception {
+  TestCa(Path directory, String name, CertificateBuilder.Algorithm algorithm) throws Exception {
     this.algorithm = algorithm;
     this.directory = directory;
     this.name = name;
-    this.own =
+    this.root =
         valid(Duration.ofDays(1))
             .subject("CN=" + name)
             .setIsCertificateAuthority(true)
             .buildSelfSigned();
-    Files.writeString(file(), own.getCertificatePEM());
+    Files.writeString(file(), root.getCertificatePEM());
   }
 
   private CertificateBuilder valid(Duration fromNow) {
@@ -40,7 +40,7 @@ final class Authority {
         .notAfter(now.plus(fromNow));
   }
 
-  /** Issues further certificates for keys of another kind than the authority's own. */
+  /** Sets the key algorithm of the certificates issued from now on. */
   void issueFor(CertificateBuilder.Algorithm other) {
     algorithm = other;
   }
@@ -49,18 +49,18 @@ final class Authority {
     return directory.resolve(name + ".pem");
   }
 
-  /** Returns the files of a certificate for this machine, of which the other end needs one too. */
+  /** Issues a certificate for localhost. A listener that uses it requires client certificates. */
   TlsFiles files(String subject) throws Exception {
     return files(subject, "localhost", Duration.ofDays(1));
   }
 
-  /** Returns the files of a new certificate, in the place of an earlier one of that subject. */
+  /** Issues a certificate, overwriting the files of an earlier one with the same subject. */
   TlsFiles files(String subject, String host, Duration fromNow) throws Exception {
     CertificateBuilder builder = valid(fromNow).subject("CN=" + subject).addSanDnsName(host);
     if (host.equals("localhost")) {
       builder.addSanIpAddress("127.0.0.1");
     }
-    X509Bundle issued = builder.buildIssuedBy(own);
+    X509Bundle issued = builder.buildIssuedBy(root);
     Path certificate = directory.resolve(subject + ".pem");
     Path key = directory.resolve(subject + ".key");
     Files.writeString(certificate, issued.getCertificatePEM());
@@ -68,13 +68,13 @@ final class Authority {
     return new TlsFiles(certificate, key, file());
   }
 
-  /** Returns what a client needs that shows no certificate. */
+  /** Returns the configuration of a client that trusts this CA and has no certificate. */
   Tls trust() {
     return Tls.open(TlsFiles.authority(file()));
   }
 
-  /** Returns the same files for a listener that takes clients without a certificate. */
-  static TlsFiles forAnybody(TlsFiles files) {
+  /** Returns the same files for a listener that does not require client certificates. */
+  static TlsFiles noClientAuth(TlsFiles files) {
     return new TlsFiles(files.certificate(), files.key(), null);
   }
 }

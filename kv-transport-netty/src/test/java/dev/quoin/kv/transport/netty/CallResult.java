@@ -11,42 +11,42 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The one end of a call, to be waited for. */
-final class Told implements AnswerListener {
+/** The final response or failure of a call. */
+final class CallResult implements AnswerListener {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final CompletableFuture<Response> end = new CompletableFuture<>();
+  private final CompletableFuture<Response> future = new CompletableFuture<>();
 
-  /** Makes a call and returns what will be told. */
-  static Told of(Connection connection, Request request) {
+  /** Starts a call. */
+  static CallResult of(Connection connection, Request request) {
     return of(connection, request, TIMEOUT);
   }
 
-  static Told of(Connection connection, Request request, Duration within) {
-    Told told = new Told();
-    long deadline = Platform.system().clock().nanos() + within.toNanos();
-    connection.call(RequestContext.until(deadline), request, told);
-    return told;
+  static CallResult of(Connection connection, Request request, Duration timeout) {
+    CallResult result = new CallResult();
+    long deadline = Platform.system().clock().nanos() + timeout.toNanos();
+    connection.call(RequestContext.until(deadline), request, result);
+    return result;
   }
 
   @Override
   public void answered(Response response, boolean last) {
     if (last) {
-      end.complete(response);
+      future.complete(response);
     }
   }
 
   @Override
   public void failed(KvException failure) {
-    end.completeExceptionally(failure);
+    future.completeExceptionally(failure);
   }
 
   boolean isDone() {
-    return end.isDone();
+    return future.isDone();
   }
 
   Response answer() throws Exception {
-    return end.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   KvException failure() throws Exception {

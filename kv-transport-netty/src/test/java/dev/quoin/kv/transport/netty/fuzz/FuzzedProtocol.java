@@ -6,7 +6,7 @@ import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.netty.binary.NativeProtocol;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
-import dev.quoin.kv.transport.netty.peer.PeerWire;
+import dev.quoin.kv.transport.netty.peer.PeerProtocols;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** A protocol with examples of what is said by it. */
-enum Wire {
-  /** Clients that speak the native protocol. */
+/** A protocol and valid sample messages for the fuzzer. */
+enum FuzzedProtocol {
+  /** The native client protocol. */
   CLIENT("hello-client") {
     @Override
     WireProtocol protocol() {
@@ -29,25 +29,28 @@ enum Wire {
     List<byte[]> messages() {
       return golden()
           .filter(line -> line.matches("(request|context|cancel|credit|ping).*"))
-          .map(Wire::bytes)
+          .map(FuzzedProtocol::bytes)
           .toList();
     }
   },
 
-  /** Nodes that speak to nodes. */
+  /** The native protocol between nodes. */
   PEER("hello-peer") {
     @Override
     WireProtocol protocol() {
-      return PeerWire.of((node, group, payload) -> {});
+      return PeerProtocols.of((node, group, payload) -> {});
     }
 
     @Override
     List<byte[]> messages() {
-      return golden().filter(line -> line.matches("(peer|ping).*")).map(Wire::bytes).toList();
+      return golden()
+          .filter(line -> line.matches("(peer|ping).*"))
+          .map(FuzzedProtocol::bytes)
+          .toList();
     }
   },
 
-  /** Clients of Redis. */
+  /** The Redis protocol. */
   RESP("") {
     @Override
     WireProtocol protocol() {
@@ -73,7 +76,7 @@ enum Wire {
     }
   },
 
-  /** People with nc. */
+  /** JSON lines. */
   JSON("") {
     @Override
     WireProtocol protocol() {
@@ -95,7 +98,7 @@ enum Wire {
 
   private final String hello;
 
-  Wire(String hello) {
+  FuzzedProtocol(String hello) {
     this.hello = hello;
   }
 
@@ -109,13 +112,13 @@ enum Wire {
     return !hello.isEmpty();
   }
 
-  /** Returns what a connection begins with; may be nothing. */
+  /** Returns the handshake, which is empty for the text protocols. */
   byte[] hello() {
     return hello.isEmpty()
         ? new byte[0]
         : golden()
             .filter(line -> line.startsWith(hello + " "))
-            .map(Wire::bytes)
+            .map(FuzzedProtocol::bytes)
             .findFirst()
             .orElseThrow();
   }

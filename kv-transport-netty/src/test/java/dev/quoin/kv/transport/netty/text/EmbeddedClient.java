@@ -19,20 +19,18 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** One connection without a network: what is said is read at once, in the pieces it is said in. */
-public final class Conversation implements AutoCloseable {
+/** A client connection on an embedded channel. Each {@code send} is one read on the server. */
+public final class EmbeddedClient implements AutoCloseable {
   private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final ConnectionContext context;
-  private @Nullable Throwable escaped;
+  private @Nullable Throwable uncaught;
 
-  /** Begins a conversation with a node. */
-  public Conversation(WireProtocol protocol, RequestHandler handler) {
+  public EmbeddedClient(WireProtocol protocol, RequestHandler handler) {
     this(protocol, handler, ListenOptions.DEFAULT_MAX_FRAME_BYTES);
   }
 
-  /** Begins a conversation with a limit for requests. */
-  public Conversation(WireProtocol protocol, RequestHandler handler, int maxFrameBytes) {
+  public EmbeddedClient(WireProtocol protocol, RequestHandler handler, int maxFrameBytes) {
     channel.config().setAllocator(allocator);
     ListenOptions options =
         ListenOptions.at(new Endpoint("localhost", 0)).maxFrameBytes(maxFrameBytes);
@@ -52,34 +50,33 @@ public final class Conversation implements AutoCloseable {
             new ChannelInboundHandlerAdapter() {
               @Override
               public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                escaped = cause;
+                uncaught = cause;
                 ctx.close();
               }
             });
   }
 
-  /** Returns the channel. */
   public EmbeddedChannel channel() {
     return channel;
   }
 
-  /** Returns how many requests the connection says are under way. */
+  /** Returns the number of in-flight requests. */
   public int inFlight() {
     return context.inFlight();
   }
 
-  /** Returns what a handler threw, or null. */
-  public @Nullable Throwable escaped() {
-    return escaped;
+  /** Returns the exception that reached the end of the pipeline, or null. */
+  public @Nullable Throwable uncaught() {
+    return uncaught;
   }
 
-  /** Returns how much memory the connection has, with replies that were not heard. */
+  /** Returns the size of the connection's buffers, including unread replies. */
   public long bufferBytes() {
     return allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory();
   }
 
-  /** Says bytes, in one read; nobody hears them once the connection is closed. */
-  public Conversation say(byte[] bytes) {
+  /** Sends the bytes, or drops them if the connection is closed. */
+  public EmbeddedClient send(byte[] bytes) {
     if (!channel.isOpen()) {
       return this;
     }
@@ -89,43 +86,42 @@ public final class Conversation implements AutoCloseable {
     return this;
   }
 
-  /** Says text, of which each char is one byte. */
-  public Conversation say(String text) {
-    return say(text.getBytes(StandardCharsets.ISO_8859_1));
+  /** Sends text as ISO 8859-1. */
+  public EmbeddedClient send(String text) {
+    return send(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** Closes the half of the connection that was spoken on. */
-  public Conversation end() {
+  /** Shuts down the client's output. */
+  public EmbeddedClient halfClose() {
     channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
     return this;
   }
 
-  /** Returns what was answered since this was last asked, one char for each byte. */
-  public String hear() {
+  /** Returns the output since the previous call, as ISO 8859-1. */
+  public String receive() {
     channel.runPendingTasks();
-    StringBuilder heard = new StringBuilder();
+    StringBuilder received = new StringBuilder();
     for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
-      heard.append(out.toString(StandardCharsets.ISO_8859_1));
+      received.append(out.toString(StandardCharsets.ISO_8859_1));
       out.release();
     }
-    return heard.toString();
+    return received.toString();
   }
 
-  /** Says text and returns what is answered. */
+  /** Sends text and returns the replies. */
   public String ask(String text) {
-    return say(text).hear();
+    return send(text).receive();
   }
 
-  /** Returns whether the connection is still open. */
   public boolean isOpen() {
     channel.runPendingTasks();
     return channel.isOpen();
   }
 
-  /** Ends the connection, and sees that it leaves no memory behind. */
+  /** Closes the connection, and asserts that all its buffers were released. */
   @Override
   public void close() {
-    hear();
+    receive();
     channel.finishAndReleaseAll();
     assertThat(bufferBytes()).as("bytes of buffers that were not released").isZero();
   }
