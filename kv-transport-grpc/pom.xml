@@ -91,6 +91,12 @@
       </activation>
       <dependencies>
         <dependency>
+          <!-- Tests run on the real store. -->
+          <groupId>dev.quoin</groupId>
+          <artifactId>kv-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>dev.quoin</groupId>
           <artifactId>kv-tck</artifactId>
           <scope>test</scope>

@@ -63,6 +63,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Tests run on the real store. -->
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-tck</artifactId>
       <scope>test</scope>
@@ -80,4 +86,25 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Shares kv-resp's fixtures as sources, because -DskipTests builds no test jar. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../kv-resp/src/testFixtures/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

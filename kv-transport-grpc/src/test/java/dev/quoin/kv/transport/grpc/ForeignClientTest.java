@@ -66,7 +66,7 @@ final class ForeignClientTest {
 
   @BeforeEach
   void open() {
-    listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
     client = new ForeignClient(listener.endpoint());
   }
 
@@ -316,7 +316,7 @@ final class ForeignClientTest {
   @Test
   void oversizedRequestIsRejectedAndTheChannelStaysUsable() throws Exception {
     try (Listener limited =
-            GrpcTransport.server().listen(ANY_PORT.maxFrameBytes(1_000), new MemoryNode());
+            GrpcTransport.server().listen(ANY_PORT.maxFrameBytes(1_000), new StoreNode());
         ForeignClient other = new ForeignClient(limited.endpoint())) {
       StatusRuntimeException failure =
           catchThrowableOfType(
@@ -328,7 +328,7 @@ final class ForeignClientTest {
                           .build()));
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
       assertThat(failure).hasMessageContaining("exceeds maximum size 1000");
-      GetResponse nothing = other.call(GetRequest.getDefaultInstance());
+      GetResponse nothing = other.call(GetRequest.newBuilder().setKey(utf8("k")).build());
       assertThat(nothing.hasEntry()).isFalse();
     }
   }

@@ -45,7 +45,7 @@ final class Ipv6Test {
   void ipv6EndpointAcceptsConnectionsAndPrintsInBrackets(String host) throws Exception {
     assumeTrue(!host.contains("%lo") || java.net.NetworkInterface.getByName("lo") != null);
     ListenOptions anyPort = ListenOptions.at(new Endpoint(host, 0));
-    try (Listener listener = GrpcTransport.server().listen(anyPort, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(anyPort, new StoreNode());
         ClientTransport client = GrpcTransport.client()) {
       Endpoint endpoint = listener.endpoint();
       assertThat(endpoint).hasToString("[" + host + "]:" + endpoint.port());

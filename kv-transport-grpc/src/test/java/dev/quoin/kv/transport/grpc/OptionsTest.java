@@ -81,7 +81,7 @@ final class OptionsTest {
     assertThat(injector.getInstance(ClientTransport.class)).isSameAs(client);
     assertThat(injector.getInstance(PeerTransport.class)).isSameAs(peer);
     try (Listener listener =
-        injector.getInstance(ServerTransport.class).listen(ANY_PORT, new MemoryNode())) {
+        injector.getInstance(ServerTransport.class).listen(ANY_PORT, new StoreNode())) {
       assertThat(connect(client, listener).isOpen()).isTrue();
     }
     peer.close();
@@ -95,8 +95,8 @@ final class OptionsTest {
   @Test
   void connectFailsOnlyWhenClusterIdsConflict() throws Exception {
     try (Listener listener =
-            GrpcTransport.server().listen(ANY_PORT.clusterId("one"), new MemoryNode());
-        Listener open = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+            GrpcTransport.server().listen(ANY_PORT.clusterId("one"), new StoreNode());
+        Listener open = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ClientTransport right = GrpcTransport.client(GrpcOptions.defaults().clusterId("one"));
         ClientTransport wrong = GrpcTransport.client(GrpcOptions.defaults().clusterId("two"));
         ClientTransport any = GrpcTransport.client()) {
@@ -125,8 +125,7 @@ final class OptionsTest {
             () ->
                 GrpcTransport.server()
                     .listen(
-                        ListenOptions.at(new Endpoint("no-such-host.invalid", 0)),
-                        new MemoryNode()))
+                        ListenOptions.at(new Endpoint("no-such-host.invalid", 0)), new StoreNode()))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("no-such-host.invalid");
   }

@@ -74,7 +74,7 @@ final class ToolsTest {
   @Test
   void connectionWithOnlyAHealthWatchOutlivesTheHandshakeTimeout() throws Exception {
     ListenOptions shortTimeouts = ANY_PORT.timeouts(Duration.ofMillis(500), Duration.ofMillis(500));
-    try (Listener listener = GrpcTransport.server().listen(shortTimeouts, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(shortTimeouts, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       Iterator<HealthCheckResponse> watch =
           HealthGrpc.newBlockingStub(client.channel())
@@ -96,7 +96,7 @@ final class ToolsTest {
 
   @Test
   void serverReflectionListsTheServicesAndReturnsTheProtoFile() throws Exception {
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       assertThat(
               reflect(client, ServerReflectionRequest.newBuilder().setListServices(""))
@@ -141,7 +141,7 @@ final class ToolsTest {
 
   @Test
   void unknownRpcMethodFailsWithUnimplemented() throws Exception {
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =
           catchThrowableOfType(

@@ -3,12 +3,13 @@ package dev.quoin.kv.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
@@ -16,12 +17,6 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.tck.Awaits;
-import dev.quoin.kv.transport.netty.codec.Frame;
-import dev.quoin.kv.transport.netty.codec.FrameWriter;
-import dev.quoin.kv.transport.netty.codec.RequestCodec;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,7 +55,7 @@ final class CrowdTest {
                     .maxFrameBytes(2 * VALUE_BYTES)
                     .maxConnections(connections)
                     .timeouts(handshake, TIMEOUT),
-                new MapNode()));
+                new StoreHandler()));
   }
 
   private RawPeer peer(Listener listener, String input) throws Exception {
@@ -153,19 +148,17 @@ final class CrowdTest {
     Listener listener = listen(1_000, TIMEOUT);
     ClientTransport client = closing(NettyTransport.client());
     Connection connection = client.connect(listener.endpoint(), TIMEOUT).get();
-    byte[] frame = put();
+    Request put =
+        new Request.Put(
+            "default", Bytes.utf8("k"), UnsafeBytes.wrap(new byte[VALUE_BYTES]), PutOptions.ALWAYS);
+    byte[] frame = RawPeer.requestFrames(1, put);
     List<RawPeer> others = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       RawPeer other = closing(RawPeer.welcomed(listener.endpoint()));
       other.send(java.util.Arrays.copyOf(frame, frame.length - 1));
       others.add(other);
     }
-    Request.Put put =
-        new Request.Put(
-            "default",
-            dev.quoin.kv.Bytes.utf8("k"),
-            UnsafeBytes.wrap(new byte[VALUE_BYTES]),
-            PutOptions.ALWAYS);
+
     int admitted = HELD_BYTES / frame.length;
     Awaits.until("the memory is reserved", () -> count(others, "") == others.size() - admitted);
     assertThatThrownBy(() -> CallResult.of(connection, put).answer())
@@ -179,23 +172,5 @@ final class CrowdTest {
     }
     Awaits.until("the other connections are closed", () -> listener.connections() == 1);
     assertThat(CallResult.of(connection, put).answer()).isInstanceOf(Response.Written.class);
-  }
-
-  private static byte[] put() {
-    ByteBuf out = Unpooled.buffer();
-    FrameWriter writer = new FrameWriter();
-    writer.begin(out, 2 * VALUE_BYTES, Frame.REQUEST, 0, 1);
-    RequestCodec.write(
-        writer,
-        RequestContext.until(TIMEOUT.toNanos()),
-        0,
-        0,
-        new Request.Put(
-            "default",
-            dev.quoin.kv.Bytes.utf8("k"),
-            UnsafeBytes.wrap(new byte[VALUE_BYTES]),
-            PutOptions.ALWAYS));
-    writer.end();
-    return ByteBufUtil.getBytes(out);
   }
 }

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -11,14 +12,11 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.Seeds;
-import io.netty.buffer.ByteBufUtil;
-import java.io.IOException;
-import java.io.InputStream;
+import dev.quoin.kv.transport.netty.codec.GoldenFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Malformed input must close only its own connection, and must leak no buffer. */
 final class FuzzTest {
-  private static final List<byte[]> FRAMES = goldenFrames();
+  private static final List<byte[]> FRAMES = GoldenFile.messages(".*");
 
   private final BufferLeaks leaks = new BufferLeaks();
   private final ClientTransport client = NettyTransport.client();
@@ -39,7 +37,7 @@ final class FuzzTest {
         ListenOptions.at(new Endpoint("127.0.0.1", 0))
             .maxFrameBytes(1 << 20)
             .timeouts(Duration.ofSeconds(2), Duration.ofSeconds(5));
-    listener = NettyTransport.server().listen(options, new MapNode());
+    listener = NettyTransport.server().listen(options, new StoreHandler());
     bystander = client.connect(listener.endpoint(), Duration.ofSeconds(10)).get();
   }
 
@@ -159,17 +157,5 @@ final class FuzzTest {
       peer.close();
     }
     assertHealthyAndNoLeaks();
-  }
-
-  private static List<byte[]> goldenFrames() {
-    try (InputStream in = FuzzTest.class.getResourceAsStream("codec/golden-v1.txt")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(line -> ByteBufUtil.decodeHexDump(line.substring(line.indexOf(' ') + 1)))
-          .toList();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
   }
 }

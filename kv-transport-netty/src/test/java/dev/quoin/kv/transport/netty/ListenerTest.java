@@ -10,8 +10,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
@@ -20,14 +20,8 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
-import dev.quoin.kv.transport.netty.codec.Frame;
-import dev.quoin.kv.transport.netty.codec.FrameWriter;
 import dev.quoin.kv.transport.netty.codec.Hello;
-import dev.quoin.kv.transport.netty.codec.RequestCodec;
 import dev.quoin.kv.transport.netty.codec.Welcome;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -80,7 +74,7 @@ final class ListenerTest {
 
   @Test
   void connectOverTheConnectionLimitFailsWithOverloaded() throws Exception {
-    Listener listener = listen(options().maxConnections(2), new MapNode());
+    Listener listener = listen(options().maxConnections(2), new StoreHandler());
     ClientTransport client = closing(NettyTransport.client());
     Connection first = connect(client, listener);
     connect(client, listener);
@@ -94,7 +88,7 @@ final class ListenerTest {
 
   @Test
   void clientWithAnotherClusterIdIsRejected() throws Exception {
-    Listener listener = listen(options().clusterId("ours"), new MapNode());
+    Listener listener = listen(options().clusterId("ours"), new StoreHandler());
     ClientTransport theirs =
         closing(NettyTransport.client(NettyOptions.builder().clusterId("theirs").build()));
     ClientTransport ours =
@@ -107,7 +101,7 @@ final class ListenerTest {
 
   @Test
   void handshakeRejectsUnsupportedProtocolVersions() throws Exception {
-    Listener listener = listen(options(), new MapNode());
+    Listener listener = listen(options(), new StoreHandler());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.hello(
         new Hello(
@@ -130,7 +124,8 @@ final class ListenerTest {
 
   @Test
   void incompleteHandshakeTimesOutWithAnError() throws Exception {
-    Listener listener = listen(options().timeouts(Duration.ofMillis(200), TIMEOUT), new MapNode());
+    Listener listener =
+        listen(options().timeouts(Duration.ofMillis(200), TIMEOUT), new StoreHandler());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send(new byte[] {(byte) 0xF5, 'Q', 'K', 'V', '\r', '\n', 0});
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
@@ -147,7 +142,7 @@ final class ListenerTest {
       })
   void unknownProtocolGetsAnErrorNamingTheExpectedProtocols(String input, String expected)
       throws Exception {
-    Listener listener = listen(options(), new MapNode());
+    Listener listener = listen(options(), new StoreHandler());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send((input + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
@@ -157,28 +152,20 @@ final class ListenerTest {
 
   @Test
   void tlsHandshakeOnAPlaintextPortGetsATlsAlert() throws Exception {
-    Listener listener = listen(options(), new MapNode());
+    Listener listener = listen(options(), new StoreHandler());
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01});
     assertThat(peer.readAll()).containsExactly(0x15, 3, 3, 0, 2, 2, 0x28);
   }
 
   private static byte[] gets(int count, Bytes key) {
-    ByteBuf out = Unpooled.buffer();
-    FrameWriter writer = new FrameWriter();
-    RequestContext context = RequestContext.until(TIMEOUT.toNanos());
-    for (int id = 1; id <= count; id++) {
-      writer.begin(out, 1 << 20, Frame.REQUEST, 0, id);
-      RequestCodec.write(
-          writer, context, 0, 0, new Request.Get("default", key, ReadOptions.DEFAULT));
-      writer.end();
-    }
-    return ByteBufUtil.getBytes(out);
+    return RawPeer.requestFrames(count, new Request.Get("default", key, ReadOptions.DEFAULT));
   }
 
   @Test
   void clientThatNeverReadsUsesBoundedMemoryAndIsDisconnected() throws Exception {
-    Listener listener = listen(options().timeouts(TIMEOUT, Duration.ofSeconds(1)), new MapNode());
+    Listener listener =
+        listen(options().timeouts(TIMEOUT, Duration.ofSeconds(1)), new StoreHandler());
     Connection bystander = connect(closing(NettyTransport.client()), listener);
     Bytes big = UnsafeBytes.wrap(new byte[1 << 20]);
     CallResult.of(bystander, new Request.Put("default", utf8("k"), big, PutOptions.ALWAYS))
@@ -198,7 +185,7 @@ final class ListenerTest {
 
   @Test
   void pendingResponsesAreSentBeforeAMalformedFrameClosesTheConnection() throws Exception {
-    Listener listener = listen(options(), new MapNode());
+    Listener listener = listen(options(), new StoreHandler());
     Connection writer = connect(closing(NettyTransport.client()), listener);
     Bytes value = UnsafeBytes.wrap(new byte[64 << 10]);
     CallResult.of(writer, new Request.Put("default", utf8("k"), value, PutOptions.ALWAYS)).answer();
@@ -212,7 +199,7 @@ final class ListenerTest {
   @Test
   void putGetAndDrainWorkWithNioInsteadOfEpoll() throws Exception {
     NettyOptions nio = NettyOptions.builder().epoll(false).threads(1).build();
-    Listener listener = closing(NettyTransport.server(nio).listen(options(), new MapNode()));
+    Listener listener = closing(NettyTransport.server(nio).listen(options(), new StoreHandler()));
     Connection connection = connect(closing(NettyTransport.client(nio)), listener);
     CallResult.of(connection, new Request.Put("default", utf8("k"), utf8("v"), PutOptions.ALWAYS))
         .answer();
@@ -229,7 +216,7 @@ final class ListenerTest {
     assertThatThrownBy(
             () ->
                 NettyTransport.server()
-                    .listen(ListenOptions.at(new Endpoint("192.0.2.1", 0)), new MapNode()))
+                    .listen(ListenOptions.at(new Endpoint("192.0.2.1", 0)), new StoreHandler()))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
   }

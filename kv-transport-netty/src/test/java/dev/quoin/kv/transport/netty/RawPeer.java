@@ -1,7 +1,12 @@
 package dev.quoin.kv.transport.netty;
 
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.netty.codec.Frame;
+import dev.quoin.kv.transport.netty.codec.FrameWriter;
 import dev.quoin.kv.transport.netty.codec.Hello;
+import dev.quoin.kv.transport.netty.codec.RequestCodec;
 import dev.quoin.kv.transport.netty.codec.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -30,6 +35,19 @@ final class RawPeer implements AutoCloseable {
     peer.hello(Hello.of(20 << 20, Hello.CLIENT, "", ""));
     peer.welcome();
     return peer;
+  }
+
+  /** Returns {@code count} frames of one request, with the IDs 1 to {@code count}. */
+  static byte[] requestFrames(int count, Request request) {
+    ByteBuf out = Unpooled.buffer();
+    FrameWriter writer = new FrameWriter();
+    RequestContext context = RequestContext.until(TIMEOUT_MILLIS * 1_000_000L);
+    for (int id = 1; id <= count; id++) {
+      writer.begin(out, Integer.MAX_VALUE, Frame.REQUEST, 0, id);
+      RequestCodec.write(writer, context, 0, 0, request);
+      writer.end();
+    }
+    return ByteBufUtil.getBytes(out);
   }
 
   void hello(Hello hello) throws IOException {

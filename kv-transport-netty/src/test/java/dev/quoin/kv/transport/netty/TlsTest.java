@@ -15,6 +15,7 @@ import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
 import dev.quoin.kv.netty.server.TlsHandlers;
 import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -96,7 +97,7 @@ final class TlsTest {
   }
 
   private Listener listen(ListenOptions options) {
-    Listener listener = NettyTransport.server().listen(options, new MapNode());
+    Listener listener = NettyTransport.server().listen(options, new StoreHandler());
     opened.push(listener);
     return listener;
   }
@@ -198,7 +199,11 @@ final class TlsTest {
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0)).tls(tls);
     ListenerContext service =
         new ListenerContext(
-            new MapNode(), options, Platform.system().clock(), "", MemoryBudget.of(0, 1 << 20));
+            new StoreHandler(),
+            options,
+            Platform.system().clock(),
+            "",
+            MemoryBudget.of(0, 1 << 20));
     Listener listener =
         new NettyServer(List.of(new WhoAmI())).listen(EventLoops.open("test", 1, true), service);
     opened.push(listener);
@@ -528,7 +533,7 @@ final class TlsTest {
 
   @Test
   void pendingReplyIsSentAfterTheClientsTlsCloseNotify() throws Exception {
-    MapNode node = new MapNode();
+    StoreHandler node = new StoreHandler();
     RequestHandler slow =
         (context, request, responder) ->
             CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)

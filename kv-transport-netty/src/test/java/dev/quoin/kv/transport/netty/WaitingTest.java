@@ -14,12 +14,6 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.internal.FakeClock;
-import dev.quoin.kv.transport.netty.codec.Frame;
-import dev.quoin.kv.transport.netty.codec.FrameWriter;
-import dev.quoin.kv.transport.netty.codec.RequestCodec;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -59,19 +53,7 @@ final class WaitingTest {
   }
 
   private static byte[] gets(int count) {
-    ByteBuf out = Unpooled.buffer();
-    FrameWriter writer = new FrameWriter();
-    for (int id = 1; id <= count; id++) {
-      writer.begin(out, Integer.MAX_VALUE, Frame.REQUEST, 0, id);
-      RequestCodec.write(
-          writer,
-          RequestContext.until(Long.MAX_VALUE),
-          0,
-          0,
-          new Request.Get("k", Bytes.utf8("a"), ReadOptions.DEFAULT));
-      writer.end();
-    }
-    return ByteBufUtil.getBytes(out);
+    return RawPeer.requestFrames(count, new Request.Get("k", Bytes.utf8("a"), ReadOptions.DEFAULT));
   }
 
   @Test

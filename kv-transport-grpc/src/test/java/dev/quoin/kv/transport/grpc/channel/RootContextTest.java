@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -16,8 +14,9 @@ import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import io.grpc.Context;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,25 +40,7 @@ final class RootContextTest {
   private final Context.CancellableContext callerContext = Context.current().withCancellation();
 
   private static CompletableFuture<Response> ping(Connection connection) {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
-    connection.call(
-        RequestContext.until(Platform.system().clock().nanos() + TIMEOUT.toNanos()),
-        new Request.Ping(),
-        new Answer(answer));
-    return answer;
-  }
-
-  private record Answer(CompletableFuture<Response> future)
-      implements dev.quoin.kv.spi.transport.AnswerListener {
-    @Override
-    public void answered(Response response, boolean last) {
-      future.complete(response);
-    }
-
-    @Override
-    public void failed(dev.quoin.kv.KvException failure) {
-      future.completeExceptionally(failure);
-    }
+    return Calls.start(connection, new Request.Ping());
   }
 
   @Test
@@ -154,7 +135,7 @@ final class RootContextTest {
   @Test
   void connectSucceedsOnAnInterruptedThreadAndKeepsTheInterruptFlag() throws Exception {
     Thread.currentThread().interrupt();
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ClientTransport client = GrpcTransport.client()) {
       CompletableFuture<Connection> connecting = client.connect(listener.endpoint(), TIMEOUT);
       assertThat(Thread.interrupted()).isTrue();

@@ -9,12 +9,10 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
@@ -27,7 +25,6 @@ import io.grpc.stub.ServerCalls;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -76,21 +73,9 @@ final class FirstReleaseTest {
   }
 
   private static KvException failure(Connection connection, Request request) throws Exception {
-    CompletableFuture<KvException> failed = new CompletableFuture<>();
-    connection.call(
-        RequestContext.until(System.nanoTime() + TimeUnit.SECONDS.toNanos(10)),
-        request,
-        new AnswerListener() {
-          @Override
-          public void answered(Response response, boolean last) {
-            failed.completeExceptionally(new AssertionError("answered: " + response));
-          }
-
-          @Override
-          public void failed(KvException why) {
-            failed.complete(why);
-          }
-        });
-    return failed.get(10, TimeUnit.SECONDS);
+    Throwable failure =
+        Calls.start(connection, request).handle((response, e) -> e).get(10, TimeUnit.SECONDS);
+    assertThat(failure).as("failure of %s", request).isInstanceOf(KvException.class);
+    return (KvException) failure;
   }
 }

@@ -14,7 +14,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import dev.quoin.kv.transport.grpc.v1.Context;
 import dev.quoin.kv.transport.grpc.v1.CountResponse;
 import dev.quoin.kv.transport.grpc.v1.DeleteRangeResponse;
@@ -49,7 +49,7 @@ final class UnsignedTest {
 
   @Test
   void scanWithMaximumUnsignedLimitsReturnsAllEntries() throws Exception {
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       for (int i = 0; i < 40; i++) {
         client.call(PutRequest.newBuilder().setKey(utf8("k" + i)).setValue(utf8("v")).build());
@@ -92,7 +92,7 @@ final class UnsignedTest {
 
   @Test
   void sessionSequenceAboveLongMaxValueIsRejected() throws Exception {
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =
           catchThrowableOfType(

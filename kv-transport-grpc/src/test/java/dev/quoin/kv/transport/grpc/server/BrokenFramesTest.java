@@ -8,7 +8,7 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -77,7 +77,7 @@ final class BrokenFramesTest {
             GrpcOptions.defaults(),
             // A new store per request, so that the frames that are valid writes do not grow the
             // heap.
-            (context, request, responder) -> new MemoryNode().handle(context, request, responder),
+            (context, request, responder) -> new StoreNode().handle(context, request, responder),
             budget);
   }
 

@@ -6,20 +6,17 @@ import com.google.protobuf.ByteString;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.v1.ManyRequest;
@@ -45,11 +42,10 @@ import org.junit.jupiter.api.Test;
 
 /** Malformed input may close its own connection, but must not affect the node or other clients. */
 final class FuzzTest {
-  private static final int ROUNDS = 300;
+  private static final int ROUNDS = Seeds.rounds(300);
   private static final ListenOptions ANY_PORT =
       ListenOptions.at(new Endpoint("127.0.0.1", 0))
           .timeouts(Duration.ofSeconds(5), Duration.ofSeconds(5));
-  private static final Clock CLOCK = Platform.system().clock();
 
   private final SplittableRandom random = new SplittableRandom(Seeds.next("grpc fuzz"));
   private Listener listener;
@@ -58,7 +54,7 @@ final class FuzzTest {
 
   @BeforeEach
   void open() throws Exception {
-    listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
     client = GrpcTransport.client();
     healthy = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get(30, TimeUnit.SECONDS);
     assertHealthyClientIsServed();
@@ -73,21 +69,8 @@ final class FuzzTest {
   }
 
   private void assertHealthyClientIsServed() throws Exception {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
-    healthy.call(
-        RequestContext.until(CLOCK.nanos() + Duration.ofSeconds(30).toNanos()),
-        new Request.Get("default", Bytes.utf8("k"), ReadOptions.DEFAULT),
-        new AnswerListener() {
-          @Override
-          public void answered(Response response, boolean last) {
-            answer.complete(response);
-          }
-
-          @Override
-          public void failed(dev.quoin.kv.KvException failure) {
-            answer.completeExceptionally(failure);
-          }
-        });
+    CompletableFuture<Response> answer =
+        Calls.start(healthy, new Request.Get("default", Bytes.utf8("k"), ReadOptions.DEFAULT));
     assertThat(answer.get(30, TimeUnit.SECONDS)).isEqualTo(Response.Found.NOTHING);
   }
 

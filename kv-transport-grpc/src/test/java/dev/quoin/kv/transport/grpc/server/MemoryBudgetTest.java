@@ -12,7 +12,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.v1.GetRequest;
@@ -50,7 +50,7 @@ final class MemoryBudgetTest {
       new GrpcListener(
           ANY_PORT,
           GrpcOptions.defaults().defaultTimeout(Duration.ofSeconds(1)),
-          new MemoryNode(),
+          new StoreNode(),
           budget);
 
   @AfterEach

@@ -20,7 +20,7 @@ import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.StoreNode;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.v1.WatchRequest;
 import dev.quoin.kv.transport.grpc.v1.WatchResponse;
@@ -109,7 +109,7 @@ final class WatchTest {
 
   @Test
   void watchWithAnInvalidTokenOrRangeIsRejected() throws Exception {
-    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       for (WatchRequest request :
           List.of(

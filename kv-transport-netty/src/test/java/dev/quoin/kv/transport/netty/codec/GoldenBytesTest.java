@@ -7,12 +7,7 @@ import dev.quoin.kv.KvException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -22,7 +17,7 @@ import org.junit.jupiter.api.TestFactory;
  * different builds are no longer compatible.
  */
 final class GoldenBytesTest {
-  private static final Map<String, String> GOLDEN = read();
+  private static final Map<String, String> GOLDEN = GoldenFile.hexByName();
 
   @TestFactory
   Iterable<DynamicTest> everyMessageEncodesToItsGoldenBytesAndDecodesBack() {
@@ -58,19 +53,5 @@ final class GoldenBytesTest {
   @Test
   void goldenFileListsExactlyTheSampleMessages() {
     assertThat(Samples.all().keySet()).containsExactlyElementsOf(GOLDEN.keySet());
-  }
-
-  private static Map<String, String> read() {
-    Map<String, String> golden = new LinkedHashMap<>();
-    try (InputStream in = GoldenBytesTest.class.getResourceAsStream("golden-v1.txt")) {
-      new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-          .map(line -> line.split(" ", 2))
-          .forEach(parts -> golden.put(parts[0], parts[1]));
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
-    return golden;
   }
 }

@@ -5,15 +5,11 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.netty.binary.NativeProtocol;
+import dev.quoin.kv.transport.netty.codec.GoldenFile;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import dev.quoin.kv.transport.netty.peer.PeerProtocols;
-import io.netty.buffer.ByteBufUtil;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A protocol and valid sample messages for the fuzzer. */
@@ -27,10 +23,7 @@ enum FuzzedProtocol {
 
     @Override
     List<byte[]> messages() {
-      return golden()
-          .filter(line -> line.matches("(request|context|cancel|credit|ping).*"))
-          .map(FuzzedProtocol::bytes)
-          .toList();
+      return GoldenFile.messages("(request|context|cancel|credit|ping).*");
     }
   },
 
@@ -43,10 +36,7 @@ enum FuzzedProtocol {
 
     @Override
     List<byte[]> messages() {
-      return golden()
-          .filter(line -> line.matches("(peer|ping).*"))
-          .map(FuzzedProtocol::bytes)
-          .toList();
+      return GoldenFile.messages("(peer|ping).*");
     }
   },
 
@@ -114,30 +104,10 @@ enum FuzzedProtocol {
 
   /** Returns the handshake, which is empty for the text protocols. */
   byte[] hello() {
-    return hello.isEmpty()
-        ? new byte[0]
-        : golden()
-            .filter(line -> line.startsWith(hello + " "))
-            .map(FuzzedProtocol::bytes)
-            .findFirst()
-            .orElseThrow();
+    return hello.isEmpty() ? new byte[0] : GoldenFile.messages(hello).get(0);
   }
 
   private static List<byte[]> ascii(String... messages) {
     return Stream.of(messages).map(m -> m.getBytes(StandardCharsets.ISO_8859_1)).toList();
-  }
-
-  private static byte[] bytes(String line) {
-    return ByteBufUtil.decodeHexDump(line.substring(line.indexOf(' ') + 1));
-  }
-
-  private static Stream<String> golden() {
-    try (InputStream in = NativeProtocol.class.getResourceAsStream("../codec/golden-v1.txt")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

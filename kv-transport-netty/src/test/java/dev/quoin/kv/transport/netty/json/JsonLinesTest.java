@@ -8,10 +8,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.netty.server.Match;
 import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.ManualExecutor;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the responses of the JSON lines protocol. */
 final class JsonLinesTest {
-  private final MemoryHandler node = new MemoryHandler();
+  private final StoreHandler node = new StoreHandler();
   private final JsonProtocol protocol = new JsonProtocol(TextConnection.REQUEST_TIMEOUT);
   private final EmbeddedClient client = new EmbeddedClient(protocol, node);
 
@@ -64,7 +64,8 @@ final class JsonLinesTest {
     assertThat(ask("{'Incr':{'key':'n'}}", "{'Incr':{'key':'n','by':-5}}", "{'Get':{'key':'n'}}"))
         .isEqualTo("{'Ok':1} {'Ok':-4} {'Ok':'-4'}");
     assertThat(ask("{'Append':{'key':'n','value':'x'}}", "{'Incr':{'key':'n'}}"))
-        .isEqualTo("{'Ok':3} {'Err':'CONDITION_FAILED: value: no number'}");
+        .isEqualTo(
+            "{'Ok':3} {'Err':'CONDITION_FAILED: key n: the value is not a 64-bit decimal integer'}");
     assertThat(ask("{'Expiry':{'key':'n'}}", "{'Expiry':{'key':'none'}}"))
         .isEqualTo("{'Ok':null} {'Err':'Key not found'}");
     assertThat(ask("{'Expire':{'key':'n','ttl':'2h'}}", "{'Expire':{'key':'none','ttl':5}}"))
@@ -246,7 +247,7 @@ final class JsonLinesTest {
   @Test
   void pipelinedRequestsAreAnsweredInOrder() {
     ManualExecutor executor = new ManualExecutor();
-    try (EmbeddedClient slow = new EmbeddedClient(protocol, new MemoryHandler(executor))) {
+    try (EmbeddedClient slow = new EmbeddedClient(protocol, new StoreHandler(executor))) {
       slow.send(
           """
           {"Set":{"key":"a","value":"1"}}

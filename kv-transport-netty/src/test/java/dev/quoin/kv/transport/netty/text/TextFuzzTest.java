@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
@@ -59,7 +62,7 @@ final class TextFuzzTest {
   private static void sendAndCheck(WireProtocol protocol, byte[] bytes, Random random) {
     ManualExecutor executor = new ManualExecutor();
     boolean synchronous = random.nextBoolean();
-    MemoryHandler node = synchronous ? new MemoryHandler() : new MemoryHandler(executor);
+    StoreHandler node = synchronous ? new StoreHandler() : new StoreHandler(executor);
     try (EmbeddedClient client = new EmbeddedClient(protocol, node, 1_000)) {
       for (int from = 0; from < bytes.length; ) {
         int to = Math.min(bytes.length, from + 1 + random.nextInt(random.nextBoolean() ? 3 : 300));
@@ -142,7 +145,7 @@ final class TextFuzzTest {
   }
 
   private static String answer(WireProtocol protocol, String stream, int cut) {
-    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
+    try (EmbeddedClient client = new EmbeddedClient(protocol, new StoreHandler())) {
       String received = client.ask(stream.substring(0, cut)) + client.ask(stream.substring(cut));
       // Connection IDs and cursors differ between runs.
       return received.replaceAll("\\$2\r\nid\r\n:\\d+", "id").replaceAll("\\d{10,}", "cursor");
@@ -151,7 +154,7 @@ final class TextFuzzTest {
 
   @Test
   void declaredBulkLengthIsNotAllocatedUpFront() {
-    try (EmbeddedClient client = new EmbeddedClient(RESP, new MemoryHandler())) {
+    try (EmbeddedClient client = new EmbeddedClient(RESP, new StoreHandler())) {
       client.send("*131072\r\n$20971400\r\nabc");
       assertThat(client.isOpen()).isTrue();
       assertThat(client.bufferBytes()).isLessThan(1_000);
@@ -165,7 +168,7 @@ final class TextFuzzTest {
         protocol == RESP
             ? "*3001\r\n$3\r\nDEL\r\n" + "$4\r\nabcd\r\n".repeat(3_000)
             : "{\"Get\":{\"key\":\"" + "a".repeat(30_000) + "\"}}\n";
-    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
+    try (EmbeddedClient client = new EmbeddedClient(protocol, new StoreHandler())) {
       for (int i = 0; i < input.length(); i++) {
         client.send(input.substring(i, i + 1));
       }

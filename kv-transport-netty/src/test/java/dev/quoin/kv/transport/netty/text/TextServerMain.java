@@ -6,6 +6,7 @@ import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -27,7 +28,7 @@ final class TextServerMain {
             : Runnable::run;
     ListenerContext service =
         new ListenerContext(
-            new MemoryHandler(executor),
+            new StoreHandler(executor),
             ListenOptions.at(new Endpoint("localhost", port)),
             Platform.system().clock(),
             "default",

@@ -8,6 +8,8 @@ import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -89,7 +91,7 @@ final class TextSocketsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void concurrentPipelinesAreAnsweredInOrderAndSeeTheirOwnWrites(boolean async) throws Exception {
-    listen(async ? new MemoryHandler(pool) : new MemoryHandler());
+    listen(async ? new StoreHandler(pool) : new StoreHandler());
     List<CompletableFuture<Void>> clients = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
       int number = i;
@@ -131,7 +133,7 @@ final class TextSocketsTest {
 
   @Test
   void socketHalfCloseCompletesAJsonRequestWithoutALineFeed() throws Exception {
-    listen(new MemoryHandler(pool));
+    listen(new StoreHandler(pool));
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}"));
       socket.shutdownOutput();
@@ -145,7 +147,7 @@ final class TextSocketsTest {
 
   @Test
   void protocolErrorReachesAClientThatKeepsSending() throws Exception {
-    listen(new MemoryHandler(pool));
+    listen(new StoreHandler(pool));
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("*1\r\n:1\r\n" + "x".repeat(200_000)));
       assertThat(readAll(socket)).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
@@ -154,7 +156,7 @@ final class TextSocketsTest {
 
   @Test
   void slowReaderGetsAllRepliesAndDoesNotBlockOtherClients() throws Exception {
-    listen(new MemoryHandler(pool));
+    listen(new StoreHandler(pool));
     try (Socket socket = connect();
         Socket other = connect()) {
       String value = "v".repeat(10_000);
@@ -185,7 +187,7 @@ final class TextSocketsTest {
 
   @Test
   void randomBytesCloseOnlyTheirOwnConnection() throws Exception {
-    listen(new MemoryHandler(pool));
+    listen(new StoreHandler(pool));
     Random random = new Random();
     try (Socket good = connect()) {
       for (int i = 0; i < 200; i++) {
@@ -210,7 +212,7 @@ final class TextSocketsTest {
   void drainWaitsForInFlightRequests() throws Exception {
     ManualExecutor executor = new ManualExecutor();
     CompletableFuture<Void> received = new CompletableFuture<>();
-    MemoryHandler node = new MemoryHandler(executor);
+    StoreHandler node = new StoreHandler(executor);
     listen(
         (context, request, responder) -> {
           node.handle(context, request, responder);

@@ -11,13 +11,13 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.ManualExecutor;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 final class RewriteTest {
   private static final String ADD_ONE = "INCRBYFLOAT n 1\r\n";
 
-  private final MemoryHandler node = new MemoryHandler();
+  private final StoreHandler node = new StoreHandler();
   private int conflicts;
 
   /** Returns a handler that overwrites the key with 10 after each of the first reads. */
@@ -48,14 +48,9 @@ final class RewriteTest {
     };
   }
 
-  private static EmbeddedClient with(RequestHandler handler) {
-    return new EmbeddedClient(
-        new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), handler);
-  }
-
   @Test
   void readModifyWriteRetriesAfterAConflict() {
-    try (EmbeddedClient client = with(interfering(3))) {
+    try (EmbeddedClient client = EmbeddedClient.resp(interfering(3))) {
       assertThat(client.ask(ADD_ONE + "GET n\r\n")).isEqualTo("$2\r\n11\r\n".repeat(2));
       conflicts = 2;
       assertThat(client.ask("SET n x GET\r\n")).isEqualTo("$2\r\n10\r\n");
@@ -106,7 +101,7 @@ final class RewriteTest {
   @Test
   void concurrentReadModifyWritesOfOneKeyShareOneWrite() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
+    StoreHandler slow = new StoreHandler(executor);
     List<EmbeddedClient> clients =
         sendFromSeparateClients(
             slow,
@@ -127,7 +122,7 @@ final class RewriteTest {
   @Test
   void queuedIncrementsAndAppendsOfOneKeyAreCombined() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
+    StoreHandler slow = new StoreHandler(executor);
     List<EmbeddedClient> clients =
         sendFromSeparateClients(
             slow, "INCR n", "INCR n", "INCRBY n 5", "INCR n", "APPEND m a", "APPEND m bc");
@@ -140,7 +135,7 @@ final class RewriteTest {
   @Test
   void overflowInCombinedIncrementsFailsOnlyTheOffendingCommand() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
+    StoreHandler slow = new StoreHandler(executor);
     String addMax = "INCRBY n 9223372036854775807";
     List<EmbeddedClient> clients =
         sendFromSeparateClients(slow, "INCR n", addMax, "INCR n", "DECR n", addMax);
@@ -153,7 +148,7 @@ final class RewriteTest {
   @Test
   void pipelinedReadModifyWritesAreCombinedAndKeepTheirOrder() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
+    StoreHandler slow = new StoreHandler(executor);
     String commands = ADD_ONE + "SET n 7 GET\r\nINCRBYFLOAT m 1\r\n" + ADD_ONE + "GET n\r\n";
     List<EmbeddedClient> clients = sendFromSeparateClients(slow, commands + "INCRBYFLOAT n 1");
     assertThat(replies(executor, clients))
@@ -169,7 +164,7 @@ final class RewriteTest {
     ManualExecutor executor = new ManualExecutor();
     List<EmbeddedClient> clients =
         sendFromSeparateClients(
-            new MemoryHandler(executor), "SET n 1 XX", "SET n 2 XX GET", "INCRBYFLOAT n 1");
+            new StoreHandler(executor), "SET n 1 XX", "SET n 2 XX GET", "INCRBYFLOAT n 1");
     assertThat(replies(executor, clients)).containsExactly("$-1\r\n", "$-1\r\n", bulk(1));
     clients.forEach(EmbeddedClient::close);
   }
@@ -177,7 +172,7 @@ final class RewriteTest {
   @Test
   void inDoubtCombinedWriteFailsEveryCommandAndIsNotRetried() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
+    StoreHandler slow = new StoreHandler(executor);
     RequestHandler losingResponses =
         (context, request, responder) -> {
           if (request.isWrite()) {
@@ -217,7 +212,7 @@ final class RewriteTest {
             node.handle(context, request, responder);
           }
         };
-    try (EmbeddedClient client = with(older)) {
+    try (EmbeddedClient client = EmbeddedClient.resp(older)) {
       assertThat(client.ask("INCR n\r\nINCRBY n 4\r\nAPPEND n 0\r\n" + ADD_ONE))
           .isEqualTo(":1\r\n:5\r\n:2\r\n$2\r\n51\r\n");
       assertThat(client.ask("COPY n m\r\nRENAME m o\r\nGET o\r\nEXPIRE o 5\r\n"))
@@ -227,7 +222,7 @@ final class RewriteTest {
 
   @Test
   void modifyingAValueKeepsItsTtlButGetsetClearsIt() {
-    try (EmbeddedClient client = with(interfering(0))) {
+    try (EmbeddedClient client = EmbeddedClient.resp(interfering(0))) {
       String changes =
           "INCRBYFLOAT n 1\r\nSETRANGE n 0 7\r\nSETBIT n 7 1\r\nAPPEND n 1\r\nINCR n\r\n";
       client.ask("SET n 1 EX 100\r\n" + changes);
@@ -242,7 +237,7 @@ final class RewriteTest {
     int each = 200;
     ExecutorService pool = Executors.newFixedThreadPool(4);
     WireProtocol shared = new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-    MemoryHandler handler = new MemoryHandler(pool);
+    StoreHandler handler = new StoreHandler(pool);
     Set<String> answers = ConcurrentHashMap.newKeySet();
     List<Thread> clients = new ArrayList<>();
     for (int i = 0; i < threads; i++) {

@@ -2,25 +2,30 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** INFO, DBSIZE and FLUSHDB on a database that is too large for one request. */
 final class KeyCountsTest {
-  private final MemoryHandler store = new MemoryHandler();
+  private final StoreHandler store = new StoreHandler();
   private final ManualScheduler scheduler = new ManualScheduler();
   private final FakeClock clock = new FakeClock();
   private int pages;
@@ -43,9 +48,22 @@ final class KeyCountsTest {
       responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no cluster"));
     } else if (failing || request instanceof Request.Count) {
       responder.fail(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "too slow"));
+    } else if (request instanceof Request.DeleteRange range) {
+      responder.answer(deleteFirstKey(range), true);
     } else {
       store.handle(context, request, responder);
     }
+  }
+
+  /** Deletes a range in steps, as a cluster does, but with only one key per step. */
+  private Response deleteFirstKey(Request.DeleteRange range) {
+    Request scan = new Request.Scan(range.keyspace(), Scan.range(range.range()).limit(2), 1);
+    List<Entry> found = ((Response.Page) store.execute(scan)).entries();
+    if (found.isEmpty()) {
+      return new Response.Removed(0, false);
+    }
+    store.execute(new Request.Delete(range.keyspace(), found.get(0).key(), DeleteOptions.ALWAYS));
+    return new Response.Removed(1, found.size() > 1);
   }
 
   @BeforeEach
@@ -95,7 +113,7 @@ final class KeyCountsTest {
     assertThat(info()).contains("db0:keys=2000,");
     assertThat(info()).contains("db0:keys=2001,");
 
-    client.ask("FLUSHDB\r\nSET a 1\r\n");
+    assertThat(client.ask("FLUSHDB\r\nSET a 1\r\n")).isEqualTo("+OK\r\n+OK\r\n");
     assertThat(info()).contains("db0:keys=1,");
   }
 

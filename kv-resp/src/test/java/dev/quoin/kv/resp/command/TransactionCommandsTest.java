@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.ManualExecutor;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ final class TransactionCommandsTest {
       "-EXECABORT Transaction discarded because of previous errors.|";
   private static final int MAX_LENGTH = 64 << 10;
 
-  private final MemoryHandler node = new MemoryHandler();
+  private final StoreHandler node = new StoreHandler();
   private final EmbeddedClient client = connect();
 
   private EmbeddedClient connect() {
@@ -131,7 +131,8 @@ final class TransactionCommandsTest {
     ask("SET text x|");
     assertThat(ask("MULTI|SET a 50|INCR text|EXEC|GET a|"))
         .isEqualTo(
-            "+OK|+QUEUED|+QUEUED|-EXECABORT Transaction discarded because of: ERR value: no number|"
+            "+OK|+QUEUED|+QUEUED|-EXECABORT Transaction discarded because of: ERR key text: the value"
+                + " is not a 64-bit decimal integer|"
                 + "$-1|");
     assertThat(ask("MULTI|SET fail:OVERLOADED 1|EXEC|"))
         .endsWith("-EXECABORT Transaction discarded because of: BUSY injected failure|");
@@ -184,10 +185,8 @@ final class TransactionCommandsTest {
   @Test
   void pipelinedWatchCompletesBeforeTheFollowingTransactionRuns() {
     ManualExecutor executor = new ManualExecutor();
-    MemoryHandler slow = new MemoryHandler(executor);
-    try (EmbeddedClient pipeline =
-        new EmbeddedClient(
-            new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), slow)) {
+    StoreHandler slow = new StoreHandler(executor);
+    try (EmbeddedClient pipeline = EmbeddedClient.resp(slow)) {
       pipeline.send("GET z\r\nWATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\nGET a\r\n");
       StringBuilder received = new StringBuilder();
       while (executor.queued() > 0) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.resp.command;
 
+import static dev.quoin.kv.resp.testing.EmbeddedClient.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -8,15 +9,12 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.ManualExecutor;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,11 +31,6 @@ final class SeveralKeysTest {
   private static final Bytes A = Bytes.utf8("a");
 
   private final ManualExecutor executor = new ManualExecutor();
-
-  private static EmbeddedClient with(RequestHandler handler) {
-    return new EmbeddedClient(
-        new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), handler);
-  }
 
   /** Runs at most {@code max} pending requests. */
   private void run(EmbeddedClient client, int max) {
@@ -65,7 +58,7 @@ final class SeveralKeysTest {
   void pipelinedCommandSeesAllEffectsOfAPrecedingMultiKeyCommand(
       String commands, String next, String replies) {
     for (int steps = 0; steps <= MAX_STEPS; steps++) {
-      try (EmbeddedClient client = with(new MemoryHandler(executor))) {
+      try (EmbeddedClient client = resp(new StoreHandler(executor))) {
         client.send("MSET a 1 c 3\r\n");
         run(client, 1);
         client.receive();
@@ -84,9 +77,9 @@ final class SeveralKeysTest {
 
   /** Returns a connection whose first expiry lookup is preceded by another client's request. */
   private static EmbeddedClient racingWith(Request other) {
-    MemoryHandler node = new MemoryHandler();
+    StoreHandler node = new StoreHandler();
     AtomicBoolean isDone = new AtomicBoolean();
-    return with(
+    return resp(
         (context, request, responder) -> {
           if (request instanceof Request.GetExpiry && !isDone.getAndSet(true)) {
             node.execute(other);
@@ -121,9 +114,9 @@ final class SeveralKeysTest {
   /** Clients automatically retry a command whose error says that it was not applied. */
   @Test
   void renameIsInDoubtWhenDeletingTheSourceFails() {
-    MemoryHandler node = new MemoryHandler();
+    StoreHandler node = new StoreHandler();
     try (EmbeddedClient client =
-        with(
+        resp(
             (context, request, responder) -> {
               if (request instanceof Request.Delete) {
                 responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
@@ -139,9 +132,9 @@ final class SeveralKeysTest {
 
   @Test
   void renameSucceedsWhenTheSourceIsConcurrentlyOverwrittenAndDeleted() {
-    MemoryHandler node = new MemoryHandler();
+    StoreHandler node = new StoreHandler();
     try (EmbeddedClient client =
-        with(
+        resp(
             (context, request, responder) -> {
               if (request instanceof Request.Delete) {
                 node.execute(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS));
@@ -170,11 +163,11 @@ final class SeveralKeysTest {
   @ParameterizedTest
   @CsvSource({"MSETNX x 1 y 2, x y, 0, 2", "RENAME a b, a b, 1, 1", "RENAMENX a b, a b, 1, 1"})
   void msetnxAndRenameAreAtomicForOtherClients(String command, String keys, int before, int after) {
-    MemoryHandler node = new MemoryHandler();
+    StoreHandler node = new StoreHandler();
     Set<String> seen = new TreeSet<>();
-    try (EmbeddedClient observer = with(node);
+    try (EmbeddedClient observer = resp(node);
         EmbeddedClient client =
-            with(
+            resp(
                 (context, request, responder) -> {
                   node.handle(context, request, responder);
                   seen.add(observer.ask("EXISTS " + keys + "\r\n").strip());
@@ -187,7 +180,7 @@ final class SeveralKeysTest {
 
   @Test
   void msetnxWithoutTransactionsRollsBackWhenAKeyExists() {
-    try (EmbeddedClient client = with(withoutTransactions(new MemoryHandler()))) {
+    try (EmbeddedClient client = resp(withoutTransactions(new StoreHandler()))) {
       assertThat(
               client.ask(
                   "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))

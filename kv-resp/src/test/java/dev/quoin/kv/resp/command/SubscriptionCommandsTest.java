@@ -7,9 +7,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,15 +52,15 @@ final class SubscriptionCommandsTest {
         .isEqualTo(
             array('*', "subscribe", "__keyspace@0__:a", ":1")
                 + array('*', "subscribe", "__keyevent@0__:del", ":2"));
-    node.change("default", "a", "1");
+    node.put("default", "a", "1");
     assertThat(receive()).isEqualTo(array('*', "message", "__keyspace@0__:a", "set"));
-    node.change("default", "a", null);
+    node.delete("default", "a");
     assertThat(receive())
         .isEqualTo(
             array('*', "message", "__keyspace@0__:a", "del")
                 + array('*', "message", "__keyevent@0__:del", "a"));
-    node.change("default", "b", "1");
-    node.change("db1", "a", "1");
+    node.put("default", "b", "1");
+    node.put("db1", "a", "1");
     assertThat(receive()).isEmpty();
   }
 
@@ -72,17 +72,19 @@ final class SubscriptionCommandsTest {
             array('*', "psubscribe", "__keyspace@users__:u?:", ":1")
                 + array('*', "psubscribe", "__key*__:*", ":2")
                 + array('*', "psubscribe", "__keyevent@0__:s*", ":3"));
-    node.change("users", "u1:", "1");
+    node.put("users", "u1:", "1");
     assertThat(receive())
         .isEqualTo(
             array('*', "pmessage", "__keyspace@users__:u?:", "__keyspace@users__:u1:", "set"));
-    node.change("db3", "x", null);
+    node.put("db3", "x", "1");
+    assertThat(receive()).contains("__keyspace@3__:x|$3|set|");
+    node.delete("db3", "x");
     assertThat(receive())
         .as("the selected keyspace, which was empty")
         .isEqualTo(
             array('*', "pmessage", "__key*__:*", "__keyspace@3__:x", "del")
                 + array('*', "pmessage", "__key*__:*", "__keyevent@3__:del", "x"));
-    node.change("default", "x", "1");
+    node.put("default", "x", "1");
     assertThat(receive())
         .isEqualTo(
             array('*', "pmessage", "__key*__:*", "__keyspace@0__:x", "set")
@@ -98,7 +100,7 @@ final class SubscriptionCommandsTest {
         .containsExactlyInAnyOrder(
             KeyRange.prefix(Bytes.utf8("user:")), KeyRange.single(Bytes.utf8("b")));
     ask("PUNSUBSCRIBE|UNSUBSCRIBE __keyspace@0__:user:1|");
-    node.change("default", "user:1", "1");
+    node.put("default", "user:1", "1");
     assertThat(receive()).isEmpty();
     assertThat(node.watches())
         .as("watches left after unsubscribing")
@@ -114,8 +116,8 @@ final class SubscriptionCommandsTest {
     }
     ask(command + "|");
     assertThat(node.watches()).hasSize(17);
-    node.change("default", "k299", "1");
-    node.change("default", "k100", "1");
+    node.put("default", "k299", "1");
+    node.put("default", "k100", "1");
     assertThat(receive())
         .isEqualTo(
             array('*', "message", "__keyspace@0__:k299", "set")
@@ -144,7 +146,7 @@ final class SubscriptionCommandsTest {
     ask("HELLO 3|");
     assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@0__:a|SET a 1|PING|"))
         .isEqualTo(array('>', "subscribe", "__keyspace@0__:a", ":1").repeat(2) + "+OK|+PONG|");
-    node.change("default", "a", "1");
+    node.notifyWatches();
     assertThat(ask("GET a|")).isEqualTo("$1|1|" + array('>', "message", "__keyspace@0__:a", "set"));
   }
 
@@ -153,7 +155,7 @@ final class SubscriptionCommandsTest {
     ask("HELLO 3 SETNAME me|SELECT 5|SET a 1|SUBSCRIBE __keyspace@5__:a|MULTI|");
     assertThat(ask("RESET|CLIENT GETNAME|GET a|EXEC|"))
         .isEqualTo("+RESET|$-1|$-1|-ERR EXEC without MULTI|");
-    node.change("db5", "a", "1");
+    node.put("db5", "a", "1");
     assertThat(receive()).isEmpty();
     assertThat(node.watches()).isEmpty();
   }
@@ -209,7 +211,7 @@ final class SubscriptionCommandsTest {
     node.forbidden.add("db1");
     assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@1__:a|"))
         .isEqualTo("-NOPERM access denied|");
-    node.change("default", "a", "1");
+    node.put("default", "a", "1");
     assertThat(receive()).as("a failed SUBSCRIBE subscribes to nothing").isEmpty();
     ask("SELECT 1|");
     assertThat(ask("PSUBSCRIBE __keyevent@*__:set|"))
@@ -224,10 +226,10 @@ final class SubscriptionCommandsTest {
   @Test
   void subscriberSkipsMissedChangesWhenTheHistoryIsTruncated() {
     ask("SUBSCRIBE __keyevent@0__:set|");
-    node.add("default", "missed", "1");
+    node.putSilently("default", "missed", "1");
     node.fail(ErrorCode.HISTORY_GONE);
     assertThat(receive()).isEmpty();
-    node.change("default", "a", "1");
+    node.put("default", "a", "1");
     assertThat(receive()).isEqualTo(array('*', "message", "__keyevent@0__:set", "a"));
   }
 

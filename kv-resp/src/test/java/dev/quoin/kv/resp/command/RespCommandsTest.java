@@ -2,11 +2,12 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks command replies byte for byte. */
 final class RespCommandsTest {
-  private final MemoryHandler node = new MemoryHandler();
+  private static final String INFO_QUOIN =
+      "# Quoin|engine:reference|durability:buffered|keyspaces:0|sessions:0||";
+
+  private final StoreHandler node = new StoreHandler();
   private final RespProtocol protocol =
       new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
   private final EmbeddedClient client = new EmbeddedClient(protocol, node);
@@ -92,13 +96,15 @@ final class RespCommandsTest {
 
   @Test
   void mgetAndExistsSplitReadsThatExceedTheResponseLimit() {
-    String value = "v".repeat(100_000);
+    // 26 of these values exceed the store's limit for one response.
+    String value = "v".repeat((int) KeyspaceReader.MAX_RESPONSE_BYTES / 25);
     String keys = "a b c d e f g h i j k l m n o p q r s t u v w x y z";
     for (String key : keys.split(" ", -1)) {
       ask("SET " + key + " " + value);
     }
     assertThat(ask("EXISTS 0 " + keys)).isEqualTo(":26|");
-    assertThat(ask("MGET 0 " + keys)).isEqualTo("*27|$-1|" + ("$100000|" + value + "|").repeat(26));
+    assertThat(ask("MGET 0 " + keys))
+        .isEqualTo("*27|$-1|" + ("$" + value.length() + "|" + value + "|").repeat(26));
   }
 
   @Test
@@ -168,7 +174,7 @@ final class RespCommandsTest {
     assertThat(ask("HELLO")).isEqualTo("*14|" + facts.formatted(2));
     assertThat(ask("HELLO 3 SETNAME me", "GET x", "CLIENT GETNAME", "CONFIG GET save"))
         .isEqualTo("%7|" + facts.formatted(3) + "_|$2|me|%1|$4|save|$0||");
-    assertThat(ask("INFO quoin")).isEqualTo("=28|txt:# Quoin|engine:memory||");
+    assertThat(ask("INFO quoin")).isEqualTo("=77|txt:" + INFO_QUOIN);
     assertThat(ask("HELLO 2", "GET x")).isEqualTo("*14|" + facts.formatted(2) + "$-1|");
     assertThat(ask("HELLO 4", "HELLO x", "HELLO 3 AUTH a b", "HELLO 3 FOO", "HELLO 3 SETNAME"))
         .isEqualTo(
@@ -182,7 +188,7 @@ final class RespCommandsTest {
 
   @Test
   void authAcceptsAnyPasswordForTheDefaultUserWhenNoneIsConfigured() {
-    assertThat(ask("AUTH default x", "AUTH x", "AUTH somebody x", "AUTH default x y", "AUTH"))
+    assertThat(ask("AUTH default x", "AUTH x", "AUTH alice x", "AUTH default x y", "AUTH"))
         .isEqualTo(
             "+OK|-ERR AUTH <password> called without any password configured for the default user."
                 + " Are you sure your configuration is correct?|"
@@ -224,7 +230,7 @@ final class RespCommandsTest {
 
   @Test
   void infoConfigAndCommandDescribeTheServer() {
-    assertThat(ask("INFO quoin")).isEqualTo("$24|# Quoin|engine:memory||");
+    assertThat(ask("INFO quoin")).isEqualTo("$73|" + INFO_QUOIN);
     assertThat(ask("CONFIG GET save appendonly", "CONFIG GET a*", "CONFIG GET x", "CONFIG SET a b"))
         .isEqualTo(
             "*4|$10|appendonly|$2|no|$4|save|$0||*2|$10|appendonly|$2|no|*0|"

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ScanCommandTest {
-  private final MemoryHandler node = new MemoryHandler();
+  private final StoreHandler node = new StoreHandler();
   private final RespProtocol protocol =
       new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
   private final EmbeddedClient client = new EmbeddedClient(protocol, node);

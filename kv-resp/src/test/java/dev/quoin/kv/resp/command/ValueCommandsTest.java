@@ -2,11 +2,8 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +17,7 @@ final class ValueCommandsTest {
   private static final String TOO_LONG =
       "-ERR string exceeds maximum allowed size (proto-max-bulk-len)|";
 
-  private final EmbeddedClient client =
-      new EmbeddedClient(
-          new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), new MemoryHandler());
+  private final EmbeddedClient client = EmbeddedClient.resp(new StoreHandler());
 
   @AfterEach
   void close() {

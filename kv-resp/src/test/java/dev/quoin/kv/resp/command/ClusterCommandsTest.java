@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ClusterCommandsTest {
   private static final String NO_CLUSTER = "-ERR This instance has cluster support disabled|";
 
-  private final MemoryHandler store = new MemoryHandler();
+  private final StoreHandler store = new StoreHandler();
 
   /** Returns a map of three nodes with one shard per given leader. */
   private static ShardMap map(@Nullable String... leaders) {
@@ -61,9 +58,7 @@ final class ClusterCommandsTest {
             responder.answer(new Response.Mapped(map), true);
           }
         };
-    try (EmbeddedClient client =
-        new EmbeddedClient(
-            new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node)) {
+    try (EmbeddedClient client = EmbeddedClient.resp(node)) {
       return client.ask(String.join("\r\n", commands) + "\r\n").replace("\r\n", "|");
     }
   }
@@ -148,8 +143,9 @@ final class ClusterCommandsTest {
   void infoCommandReturnsOnlyTheRequestedSections() {
     assertThat(ask(map("n1"), "SET a 1", "SELECT 3", "MSET b 1 c 2", "SELECT users", "SET d 1"))
         .isEqualTo("+OK|".repeat(5));
+    // Databases are listed by keyspace name, and db0 is the keyspace "default".
     assertThat(ask(map("n1"), "INFO keyspace"))
-        .endsWith("|# Keyspace|db0:keys=1,expires=0,avg_ttl=0|db3:keys=2,expires=0,avg_ttl=0||");
+        .endsWith("|# Keyspace|db3:keys=2,expires=0,avg_ttl=0|db0:keys=1,expires=0,avg_ttl=0||");
     assertThat(ask(map("n1"), "INFO server cluster"))
         .contains("# Server|redis_version:7.")
         .contains("|# Cluster|cluster_enabled:1|")

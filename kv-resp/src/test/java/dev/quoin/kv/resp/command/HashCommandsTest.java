@@ -2,11 +2,8 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,9 +16,7 @@ final class HashCommandsTest {
   private static final String WRONG_TYPE =
       "-WRONGTYPE Operation against a key holding the wrong kind of value|";
 
-  private final EmbeddedClient client =
-      new EmbeddedClient(
-          new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), new MemoryHandler());
+  private final EmbeddedClient client = EmbeddedClient.resp(new StoreHandler());
 
   @BeforeEach
   void fill() {

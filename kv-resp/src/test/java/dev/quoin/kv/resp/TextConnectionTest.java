@@ -1,9 +1,12 @@
-package dev.quoin.kv.transport.netty.text;
+package dev.quoin.kv.resp;
 
+import static dev.quoin.kv.resp.testing.EmbeddedClient.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.ManualExecutor;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -19,15 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the ordering, back-pressure and shutdown of a {@link TextConnection}, using RESP. */
 final class TextConnectionTest {
   private final ManualExecutor executor = new ManualExecutor();
-  private final MemoryHandler node = new MemoryHandler(executor);
-
-  private static RespProtocol resp() {
-    return new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-  }
-
-  private static EmbeddedClient with(RequestHandler handler) {
-    return new EmbeddedClient(resp(), handler);
-  }
+  private final StoreHandler node = new StoreHandler(executor);
 
   private void finish(EmbeddedClient client) {
     while (executor.queued() > 0) {
@@ -38,7 +33,7 @@ final class TextConnectionTest {
 
   @Test
   void repliesToCommandsOfOneReadAreWrittenAsOneBuffer() {
-    try (EmbeddedClient client = with(new MemoryHandler())) {
+    try (EmbeddedClient client = resp(new StoreHandler())) {
       client.send("SET a 1\r\nGET a\r\nPING\r\n");
       assertThat(client.channel().outboundMessages()).hasSize(1);
       assertThat(client.receive()).isEqualTo("+OK\r\n$1\r\n1\r\n+PONG\r\n");
@@ -47,7 +42,7 @@ final class TextConnectionTest {
 
   @Test
   void nextCommandIsNotDispatchedWhileAResponseIsPending() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       client.send("SET a 1\r\nGET a\r\nPING\r\n");
       assertThat(executor.queued()).isEqualTo(1);
       assertThat(client.receive()).isEmpty();
@@ -60,7 +55,7 @@ final class TextConnectionTest {
 
   @Test
   void commandsOnDistinctKeysAreBatchedOnceTheHandlerRespondsAsynchronously() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       client.send("GET a\r\nSET b 2\r\nGET c\r\nGET a\r\nDEL b\r\nPING\r\n");
       finish(client);
       assertThat(client.receive()).isEqualTo("$-1\r\n+OK\r\n$-1\r\n$-1\r\n:1\r\n+PONG\r\n");
@@ -74,9 +69,9 @@ final class TextConnectionTest {
   @Test
   void writesAreBatchedEvenWhenTheHandlerRespondsSynchronously() {
     List<Request> handled = new ArrayList<>();
-    MemoryHandler memory = new MemoryHandler();
+    StoreHandler memory = new StoreHandler();
     try (EmbeddedClient client =
-        with(
+        resp(
             (context, request, responder) -> {
               handled.add(request);
               memory.handle(context, request, responder);
@@ -91,7 +86,7 @@ final class TextConnectionTest {
 
   @Test
   void pipelinedIncrementsAndOtherCommandsReplyInOrder() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       client.send("GET x\r\nINCR n\r\nSET b 2\r\nINCR n\r\nGET b\r\n");
       finish(client);
       assertThat(client.receive()).isEqualTo("$-1\r\n:1\r\n+OK\r\n:2\r\n$1\r\n2\r\n");
@@ -100,7 +95,7 @@ final class TextConnectionTest {
 
   @Test
   void failureOfOneBatchedCommandDoesNotFailTheOthers() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       client.send("GET x\r\nGET fail:OVERLOADED\r\nSET b 2\r\nGET fail:NO_SPACE\r\n");
       finish(client);
       assertThat(client.receive())
@@ -111,7 +106,7 @@ final class TextConnectionTest {
   @Test
   void duplicateResponsesToACompletedRequestAreIgnored() {
     List<Responder> responders = new ArrayList<>();
-    try (EmbeddedClient client = with((c, request, responder) -> responders.add(responder))) {
+    try (EmbeddedClient client = resp((c, request, responder) -> responders.add(responder))) {
       client.send("GET a\r\nGET b\r\n");
       answer(responders.get(0));
       answer(responders.get(0));
@@ -130,7 +125,7 @@ final class TextConnectionTest {
   @Test
   void responseToAClosedConnectionIsDropped() {
     List<Responder> responders = new ArrayList<>();
-    try (EmbeddedClient client = with((c, request, responder) -> responders.add(responder))) {
+    try (EmbeddedClient client = resp((c, request, responder) -> responders.add(responder))) {
       client.send("GET a\r\n");
       assertThat(responders.get(0).isCancelled()).isFalse();
       client.channel().close();
@@ -145,7 +140,7 @@ final class TextConnectionTest {
 
   @Test
   void handlerExceptionBecomesAnInternalErrorReply() {
-    try (EmbeddedClient client = with(new MemoryHandler())) {
+    try (EmbeddedClient client = resp(new StoreHandler())) {
       assertThat(client.ask("GET throw:\r\nPING\r\n"))
           .startsWith("-ERR internal error in the node: java.lang.IllegalStateException")
           .endsWith("injected bug\r\n+PONG\r\n");
@@ -155,7 +150,7 @@ final class TextConnectionTest {
 
   @Test
   void halfCloseSendsPendingRepliesAndThenCloses() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       client.send("GET a\r\nGET b\r\nGET c").halfClose();
       assertThat(client.isOpen()).isTrue();
       finish(client);
@@ -167,13 +162,13 @@ final class TextConnectionTest {
   @Test
   void noCommandIsDispatchedWhileTheChannelIsUnwritable() {
     int[] handled = new int[1];
-    MemoryHandler inner = new MemoryHandler();
+    StoreHandler inner = new StoreHandler();
     RequestHandler counting =
         (RequestContext context, Request request, Responder responder) -> {
           handled[0]++;
           inner.handle(context, request, responder);
         };
-    try (EmbeddedClient client = with(counting)) {
+    try (EmbeddedClient client = resp(counting)) {
       client.ask("SET a " + "x".repeat(10_000) + "\r\n");
       client.channel().unsafe().outboundBuffer().setUserDefinedWritability(1, false);
       handled[0] = 0;
@@ -187,7 +182,7 @@ final class TextConnectionTest {
 
   @Test
   void bufferedCommandsAreAllAnsweredWithOneRequestInFlight() {
-    try (EmbeddedClient client = with(node)) {
+    try (EmbeddedClient client = resp(node)) {
       for (int i = 0; i < 100; i++) {
         client.send("SET a 1\r\nGET a\r\nGET b\r\n");
         assertThat(client.inFlight()).isEqualTo(1);
@@ -200,7 +195,7 @@ final class TextConnectionTest {
 
   @Test
   void pipelinedCommandsAreNotShedAndEachGetsItsOwnTimeout() {
-    MemoryHandler store = new MemoryHandler();
+    StoreHandler store = new StoreHandler();
     Clock clock = Platform.system().clock();
     List<Boolean> sheddable = new ArrayList<>();
     List<Long> deadlines = new ArrayList<>();
@@ -219,7 +214,7 @@ final class TextConnectionTest {
       assertThat(deadlines).hasSize(2).doesNotHaveDuplicates();
     }
     try (EmbeddedClient client =
-        with(
+        resp(
             (context, request, responder) -> {
               sheddable.add(responder.isSheddable());
               store.handle(context, request, responder);

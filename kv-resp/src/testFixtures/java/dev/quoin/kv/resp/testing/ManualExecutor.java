@@ -1,4 +1,4 @@
-package dev.quoin.kv.transport.netty.text;
+package dev.quoin.kv.resp.testing;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

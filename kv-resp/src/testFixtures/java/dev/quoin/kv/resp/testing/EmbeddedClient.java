@@ -1,4 +1,4 @@
-package dev.quoin.kv.transport.netty.text;
+package dev.quoin.kv.resp.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,8 @@ import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ListenerContext;
 import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -54,6 +56,12 @@ public final class EmbeddedClient implements AutoCloseable {
                 ctx.close();
               }
             });
+  }
+
+  /** Opens a RESP connection with the default settings. */
+  public static EmbeddedClient resp(RequestHandler handler) {
+    return new EmbeddedClient(
+        new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), handler);
   }
 
   public EmbeddedChannel channel() {

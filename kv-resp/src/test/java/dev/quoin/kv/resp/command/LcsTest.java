@@ -2,11 +2,8 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.netty.text.TextConnection;
-import dev.quoin.kv.resp.RespProtocol;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.text.EmbeddedClient;
-import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import dev.quoin.kv.resp.testing.EmbeddedClient;
+import dev.quoin.kv.resp.testing.StoreHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,8 +25,8 @@ final class LcsTest {
         "LCS a b MINMATCHLEN; -ERR syntax error|",
       })
   void lcsReturnsTheLongestCommonSubsequenceAsInRedis(String command, String reply) {
-    RespProtocol protocol = new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
-    try (EmbeddedClient client = new EmbeddedClient(protocol, new MemoryHandler())) {
+
+    try (EmbeddedClient client = EmbeddedClient.resp(new StoreHandler())) {
       client.ask("MSET a ohmytext b mynewtext\r\n");
       assertThat(client.ask(command + "\r\n").replace("\r\n", "|")).isEqualTo(reply);
     }
