@@ -21,7 +21,7 @@ class BytesTest {
   }
 
   @Test
-  void copiesAreIndependentOfTheirSource() {
+  void copiedBytesAreIndependentOfTheirSource() {
     byte[] source = {1, 2, 3, 4};
     Bytes whole = Bytes.copyOf(source);
     Bytes part = Bytes.copyOf(source, 1, 2);
@@ -37,7 +37,7 @@ class BytesTest {
   }
 
   @Test
-  void halfACharacterIsRefusedAndNotReplaced() {
+  void utf8RejectsUnpairedSurrogates() {
     assertThat(utf8("a? \ud83d\udc4d").length()).isEqualTo(7);
     for (String cut : new String[] {"a\ud83d", "a\udc4d", "a\udc4d\ud83d?"}) {
       assertThatThrownBy(() -> utf8(cut))
@@ -47,7 +47,7 @@ class BytesTest {
   }
 
   @Test
-  void whatIsEmptyIsTheSameObject() {
+  void emptyBytesAreAlwaysTheSharedInstance() {
     assertThat(Bytes.copyOf(new byte[0])).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.copyOf(new byte[3], 2, 0)).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.copyOf(ByteBuffer.allocate(0))).isSameAs(Bytes.EMPTY);
@@ -59,7 +59,7 @@ class BytesTest {
   }
 
   @Test
-  void slicesAreViewsThatBehaveAsCopiesDo() {
+  void sliceSharesTheArrayAndBehavesLikeACopy() {
     Bytes whole = utf8("--hello--");
     Bytes slice = whole.slice(2, 7);
     assertThat(UnsafeBytes.array(slice)).isSameAs(UnsafeBytes.array(whole));
@@ -81,7 +81,7 @@ class BytesTest {
   }
 
   @Test
-  void whatLiesOutsideIsRefused() {
+  void outOfBoundsIndexesAndSlicesThrow() {
     Bytes slice = utf8("--hello--").slice(2, 7);
     assertThatThrownBy(() -> slice.byteAt(5)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> slice.byteAt(-1)).isInstanceOf(IndexOutOfBoundsException.class);
@@ -96,7 +96,7 @@ class BytesTest {
   }
 
   @Test
-  void buffersAreReadOnlyViews() {
+  void asByteBufferReturnsAReadOnlyView() {
     ByteBuffer view = utf8("--hello--").slice(2, 7).asByteBuffer();
     assertThat(view.remaining()).isEqualTo(5);
     assertThat(view.get(0)).isEqualTo((byte) 'h');
@@ -104,7 +104,7 @@ class BytesTest {
   }
 
   @Test
-  void orderIsThatOfUnsignedBytes() {
+  void compareToUsesUnsignedLexicographicOrder() {
     SplittableRandom random = new SplittableRandom(7);
     for (int i = 0; i < 20_000; i++) {
       byte[] a = new byte[random.nextInt(5)];
@@ -136,13 +136,13 @@ class BytesTest {
   }
 
   @Test
-  void equalsOnlyOtherBytes() {
+  void equalsIsFalseForOtherContentOtherTypesAndNull() {
     assertThat(utf8("a").equals(utf8("b"))).isFalse();
     assertThat(utf8("a")).isNotEqualTo("a").isNotEqualTo(null);
   }
 
   @Test
-  void whatFollowsAPrefix() {
+  void afterPrefixReturnsTheExclusiveUpperBoundOfAPrefix() {
     assertThat(utf8("ab").afterPrefix()).isEqualTo(utf8("ac"));
     assertThat(of(1, 0xFF, 0xFF).afterPrefix()).isEqualTo(of(2));
     assertThat(of(0x7F).afterPrefix()).isEqualTo(of(0x80));
@@ -152,7 +152,7 @@ class BytesTest {
   }
 
   @Test
-  void isShownForPeople() {
+  void toStringEscapesUnprintableBytesAndTruncatesLongValues() {
     assertThat(of('a', ' ', '~', 0, 0x7F, 0xFF, '\\')).hasToString("a ~\\x00\\x7f\\xff\\x5c");
     assertThat(utf8("x".repeat(64))).hasToString("x".repeat(64));
     assertThat(utf8("x".repeat(65))).hasToString("x".repeat(64) + "… (65 bytes)");
@@ -161,7 +161,7 @@ class BytesTest {
   }
 
   @Test
-  void theUnsafeDoorCopiesNothingItNeedNot() {
+  void unsafeBytesCopiesTheArrayOnlyForPartialViews() {
     byte[] array = {1, 2, 3};
     Bytes whole = UnsafeBytes.wrap(array);
     Bytes part = UnsafeBytes.wrap(array, 1, 2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class CodecTest {
   @Test
-  void textsAreTakenOnlyIfTheyComeBackAsTheSameBytes() {
+  void utf8CodecRoundTripsTextAndRejectsInvalidBytes() {
     for (String text : List.of("", "a", "é€😀", "\uFFFD")) {
       assertThat(Codec.utf8().decode(Codec.utf8().encode(text))).isEqualTo(text);
     }
@@ -20,18 +20,18 @@ class CodecTest {
   }
 
   @Test
-  void numbersAreTextThatPeopleRead() {
+  void int64CodecAcceptsOnlyCanonicalDecimalText() {
     assertThat(Codec.int64().encode(Long.MIN_VALUE)).isEqualTo(utf8("-9223372036854775808"));
     assertThat(Codec.int64().decode(utf8("-7"))).isEqualTo(-7);
-    for (String none : List.of("", "+7", "07", " 7", "-0", "٧", "9223372036854775808", "7.0")) {
-      assertThatThrownBy(() -> Codec.int64().decode(utf8(none)))
-          .as(none)
+    for (String invalid : List.of("", "+7", "07", " 7", "-0", "٧", "9223372036854775808", "7.0")) {
+      assertThatThrownBy(() -> Codec.int64().decode(utf8(invalid)))
+          .as(invalid)
           .isInstanceOf(NumberFormatException.class);
     }
   }
 
   @Test
-  void orderedNumbersAreInTheOrderOfNumbers() {
+  void orderedInt64EncodingSortsInNumericOrder() {
     Codec<Long> codec = Codec.orderedInt64();
     List<Long> numbers = List.of(Long.MIN_VALUE, -256L, -1L, 0L, 9L, 10L, 256L, Long.MAX_VALUE);
     List<Bytes> keys = numbers.stream().map(codec::encode).toList();
@@ -41,7 +41,7 @@ class CodecTest {
   }
 
   @Test
-  void anotherTypeGoesByWayOfOneThatIsThere() {
+  void mappedCodecConvertsThroughAnExistingCodec() {
     Codec<UUID> codec = Codec.utf8().map(UUID::fromString, UUID::toString);
     UUID id = new UUID(1, 2);
     assertThat(codec.encode(id)).isEqualTo(utf8("00000000-0000-0001-0000-000000000002"));

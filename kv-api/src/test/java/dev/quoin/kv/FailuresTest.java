@@ -7,9 +7,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FailuresTest {
-  /** Numbers travel over the wire: this table may grow and must not change. */
+  /** The numbers are part of the protocol: add to this table, but never change it. */
   @Test
-  void numbersOfErrorCodesAreForEver() {
+  void errorCodeNumbersNeverChange() {
     Map<String, Integer> pinned = new LinkedHashMap<>();
     pinned.put("INVALID_ARGUMENT", 1);
     pinned.put("TOO_LARGE", 2);
@@ -42,7 +42,7 @@ class FailuresTest {
   }
 
   @Test
-  void onlyWhatPassesByItselfIsRetryable() {
+  void onlyTransientErrorCodesAreRetryable() {
     for (ErrorCode code : ErrorCode.values()) {
       boolean expected =
           switch (code) {
@@ -54,7 +54,7 @@ class FailuresTest {
   }
 
   @Test
-  void aFailureSaysWhyAndWhatMayHaveHappened() {
+  void kvExceptionExposesCodeOutcomeCauseAndRetryability() {
     Exception cause = new IllegalStateException("why");
     KvException plain = KvException.notApplied(ErrorCode.OVERLOADED, "m");
     assertThat(plain).hasMessage("m").hasNoCause();
@@ -64,10 +64,10 @@ class FailuresTest {
     assertThat(KvException.notApplied(ErrorCode.CLOSED, "m", cause))
         .hasCause(cause)
         .matches(e -> !e.isRetryable());
-    KvException doubt = KvException.inDoubt(ErrorCode.OVERLOADED, "m", cause);
-    assertThat(doubt.outcome()).isEqualTo(Outcome.IN_DOUBT);
-    assertThat(doubt.isRetryable()).as("not safe").isFalse();
-    assertThat(doubt).hasCause(cause);
+    KvException inDoubt = KvException.inDoubt(ErrorCode.OVERLOADED, "m", cause);
+    assertThat(inDoubt.outcome()).isEqualTo(Outcome.IN_DOUBT);
+    assertThat(inDoubt.isRetryable()).as("retryable although in doubt").isFalse();
+    assertThat(inDoubt).hasCause(cause);
     assertThat(new KvException(ErrorCode.INTERNAL, Outcome.PARTIAL, "m").outcome())
         .isEqualTo(Outcome.PARTIAL);
   }

@@ -13,32 +13,32 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The short forms of the verbs, and the walk over pages. */
+/** Tests the default methods of the keyspace interfaces, and {@link ScanIterator}. */
 class KeyspaceDefaultsTest {
   private static final Bytes A = utf8("a");
 
   private final List<String> calls = new ArrayList<>();
 
-  /** A face whose short forms run as they are written and whose other calls are noted down. */
-  private <T> T noting(Class<T> face) {
+  /** Returns a proxy that runs default methods and records all other calls. */
+  private <T> T recording(Class<T> type) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           if (method.isDefault()) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
           }
           calls.add(method.getName() + Arrays.toString(arguments));
-          Class<?> answer = method.getReturnType();
-          if (answer == boolean.class) {
+          Class<?> returnType = method.getReturnType();
+          if (returnType == boolean.class) {
             return false;
           }
-          return answer == Optional.class ? Optional.empty() : null;
+          return returnType == Optional.class ? Optional.empty() : null;
         };
-    return face.cast(Proxy.newProxyInstance(face.getClassLoader(), new Class<?>[] {face}, handler));
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
-  void shortFormsAreTheLongOnesWithDefaults() {
-    Keyspace keyspace = noting(Keyspace.class);
+  void overloadsWithoutOptionsPassTheDefaultOptions() {
+    Keyspace keyspace = recording(Keyspace.class);
     assertThat(keyspace.get(A)).isEmpty();
     keyspace.getAll(List.of(A));
     keyspace.put(A, A);
@@ -51,7 +51,7 @@ class KeyspaceDefaultsTest {
             "delete[a, DeleteOptions[always]]");
     assertThat(calls).isEqualTo(expected);
     calls.clear();
-    AsyncKeyspace async = noting(AsyncKeyspace.class);
+    AsyncKeyspace async = recording(AsyncKeyspace.class);
     assertThat(async.get(A)).isNull();
     assertThat(async.getAll(List.of(A))).isNull();
     assertThat(async.put(A, A)).isNull();
@@ -60,12 +60,12 @@ class KeyspaceDefaultsTest {
   }
 
   @Test
-  void anIteratorWalksThroughAllPagesAndEmptyOnesToo() {
+  void scanIteratorFetchesPagesLazilyAndSkipsEmptyOnes() {
     Entry one = new Entry(A, A, new Version(1, 0));
     Entry two = new Entry(utf8("b"), A, new Version(2, 0));
     Scan second = Scan.prefix(utf8("2"));
     Scan third = Scan.prefix(utf8("3"));
-    List<Scan> asked = new ArrayList<>();
+    List<Scan> requested = new ArrayList<>();
     Keyspace keyspace =
         (Keyspace)
             Proxy.newProxyInstance(
@@ -73,7 +73,7 @@ class KeyspaceDefaultsTest {
                 new Class<?>[] {Keyspace.class},
                 (proxy, method, arguments) -> {
                   Scan scan = (Scan) arguments[0];
-                  asked.add(scan);
+                  requested.add(scan);
                   return scan == second
                       ? new Page(List.of(), third)
                       : scan == third
@@ -81,12 +81,12 @@ class KeyspaceDefaultsTest {
                           : new Page(List.of(one), second);
                 });
     ScanIterator iterator = new ScanIterator(keyspace, Scan.all());
-    assertThat(asked).isEmpty();
+    assertThat(requested).isEmpty();
     assertThat(iterator.next()).isEqualTo(one);
-    assertThat(asked).hasSize(1);
+    assertThat(requested).hasSize(1);
     assertThat(iterator.hasNext()).isTrue();
     assertThat(iterator.hasNext()).isTrue();
-    assertThat(asked).containsExactly(Scan.all(), second, third);
+    assertThat(requested).containsExactly(Scan.all(), second, third);
     assertThat(iterator.next()).isEqualTo(two);
     assertThat(iterator.hasNext()).isFalse();
     assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The small immutable values of the API. */
+/** Tests the immutable value types of the API. */
 class ValuesTest {
   private static final Bytes A = utf8("a");
   private static final Bytes B = utf8("b");
   private static final Bytes C = utf8("c");
 
   @Test
-  void ranges() {
+  void keyRangeIncludesItsStartAndExcludesItsEnd() {
     assertThat(KeyRange.all().contains(A)).isTrue();
     assertThat(KeyRange.all()).isEqualTo(new KeyRange(null, null));
     KeyRange middle = KeyRange.of(A, C);
@@ -35,7 +35,7 @@ class ValuesTest {
   }
 
   @Test
-  void emptyRanges() {
+  void keyRangeIsEmptyUnlessItsStartPrecedesItsEnd() {
     assertThat(KeyRange.all().isEmpty()).isFalse();
     assertThat(KeyRange.atLeast(A).isEmpty()).isFalse();
     assertThat(KeyRange.lessThan(A).isEmpty()).isFalse();
@@ -46,7 +46,7 @@ class ValuesTest {
   }
 
   @Test
-  void scansAreBuiltStepByStep() {
+  void scanHasDefaultsAndValidatesEachOption() {
     Scan all = Scan.all();
     assertThat(all.range()).isEqualTo(KeyRange.all());
     assertThat(all.isReverse()).isFalse();
@@ -71,7 +71,7 @@ class ValuesTest {
   }
 
   @Test
-  void aScanGoesOnAfterItsPage() {
+  void scanContinuationNarrowsTheRangeAndReducesTheLimit() {
     Scan scan = Scan.range(KeyRange.of(A, C)).limit(5).pageBytes(7).keysOnly();
     Scan rest = scan.after(A, 2);
     assertThat(rest).isNotNull();
@@ -85,7 +85,7 @@ class ValuesTest {
   }
 
   @Test
-  void pagesAndBatchesKeepWhatTheyWereGiven() {
+  void pageAndBatchCopyTheirInput() {
     List<Entry> entries = new ArrayList<>(List.of(new Entry(A, B, new Version(1, 2))));
     Page page = new Page(entries, null);
     entries.clear();
@@ -113,7 +113,7 @@ class ValuesTest {
   }
 
   @Test
-  void options() {
+  void putDeleteAndReadOptionsHaveValueSemanticsAndRejectNull() {
     Version version = new Version(1, 2);
     assertThat(PutOptions.ALWAYS.expectedVersion()).isNull();
     assertThat(PutOptions.ALWAYS.mustBeAbsent()).isFalse();

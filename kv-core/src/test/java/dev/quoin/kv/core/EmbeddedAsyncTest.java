@@ -66,7 +66,7 @@ class EmbeddedAsyncTest {
   }
 
   private static ErrorCode codeOf(CompletableFuture<?> future) {
-    Throwable failure = future.handle((answer, thrown) -> thrown).join();
+    Throwable failure = future.handle((result, thrown) -> thrown).join();
     assertThat(failure).isInstanceOf(KvException.class);
     return ((KvException) failure).code();
   }
@@ -101,7 +101,7 @@ class EmbeddedAsyncTest {
   }
 
   @Test
-  void timeRunsWhileACallWaitsAndCancelledCallsDoNotBegin() {
+  void queuedAsyncCallsCanTimeOutBeCancelledOrOverflowTheQueue() {
     FakeClock clock = new FakeClock();
     ManualScheduler scheduler = new ManualScheduler();
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
@@ -110,7 +110,7 @@ class EmbeddedAsyncTest {
       AsyncKeyspace async = kv.keyspace("k").async();
       CompletableFuture<Version> late =
           async.withTimeout(Duration.ofMillis(5)).put(utf8("late"), utf8("1"));
-      CompletableFuture<Version> intime = async.put(utf8("in time"), utf8("1"));
+      CompletableFuture<Version> timely = async.put(utf8("in time"), utf8("1"));
       CompletableFuture<Version> cancelled = async.put(utf8("cancelled"), utf8("1"));
       assertThat(cancelled.cancel(false)).isTrue();
       List<CompletableFuture<Version>> more = new ArrayList<>();
@@ -122,7 +122,7 @@ class EmbeddedAsyncTest {
       assertThat(scheduler.tasks).as("no more workers than allowed").hasSize(2);
       scheduler.runAll();
       assertThat(codeOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-      assertThat(intime.join()).isNotNull();
+      assertThat(timely.join()).isNotNull();
       assertThat(more).allMatch(future -> future.join() != null);
       assertThat(kv.keyspace("k").scan(Scan.all()).entries())
           .extracting(Entry::key)
@@ -134,14 +134,14 @@ class EmbeddedAsyncTest {
   }
 
   @Test
-  void manyCallsAreRunByFewThreads() {
+  void asyncCallsNeverExceedTheConfiguredParallelism() {
     AtomicInteger running = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
+    AtomicInteger maxRunning = new AtomicInteger();
     EngineDecorator engine =
         new EngineDecorator(Stores.engine(directory.resolve("e"))) {
           @Override
           public @Nullable Bytes get(Table table, Bytes key) {
-            most.accumulateAndGet(running.incrementAndGet(), Math::max);
+            maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
             try {
               return super.get(table, key);
             } finally {
@@ -158,41 +158,40 @@ class EmbeddedAsyncTest {
         futures.add(keyspace.async().get(utf8("a")));
       }
       assertThat(futures).allMatch(future -> future.join().isPresent());
-      assertThat(most.get()).isBetween(1, 4);
+      assertThat(maxRunning.get()).isBetween(1, 4);
     }
   }
 
-  /** Every verb of Keyspace has its twin in AsyncKeyspace, and there is no other. */
   @Test
-  void bothFacesHaveTheSameVerbs() {
+  void keyspaceAndAsyncKeyspaceDeclareTheSameOperations() {
     Set<String> blocking = new TreeSet<>();
     for (Method method : Keyspace.class.getMethods()) {
-      // A watch hands changes to subscribers itself.
+      // A watch is already asynchronous: it delivers changes to subscribers.
       if (!Set.of("async", "watch").contains(method.getName())) {
-        String answer = method.getGenericReturnType().getTypeName();
+        String returnType = method.getGenericReturnType().getTypeName();
         blocking.add(
             signature(
                 method,
-                answer
+                returnType
                     .replace("kv.Keyspace", "kv.AsyncKeyspace")
                     .replace("kv.TypedKeyspace", "kv.AsyncTypedKeyspace")));
       }
     }
     Set<String> async = new TreeSet<>();
     for (Method method : AsyncKeyspace.class.getMethods()) {
-      String answer = method.getGenericReturnType().getTypeName();
+      String returnType = method.getGenericReturnType().getTypeName();
       String future = CompletableFuture.class.getName() + "<";
-      if (answer.startsWith(future)) {
-        answer = answer.substring(future.length(), answer.length() - 1);
+      if (returnType.startsWith(future)) {
+        returnType = returnType.substring(future.length(), returnType.length() - 1);
       }
-      async.add(signature(method, answer));
+      async.add(signature(method, returnType));
     }
     assertThat(async).isEqualTo(blocking).hasSizeGreaterThan(15);
   }
 
-  private static String signature(Method method, String answer) {
+  private static String signature(Method method, String returnType) {
     String unboxed =
-        answer.replace("java.lang.Long", "long").replace("java.lang.Boolean", "boolean");
+        returnType.replace("java.lang.Long", "long").replace("java.lang.Boolean", "boolean");
     return method.getName()
         + Arrays.toString(method.getGenericParameterTypes())
         + " "

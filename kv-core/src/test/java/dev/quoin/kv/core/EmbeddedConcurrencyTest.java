@@ -42,16 +42,16 @@ class EmbeddedConcurrencyTest {
     threads.shutdownNow();
   }
 
-  private <T> List<T> together(Callable<T> task) throws Exception {
+  private <T> List<T> runConcurrently(Callable<T> task) throws Exception {
     List<Future<T>> futures = new ArrayList<>();
     for (int i = 0; i < THREADS; i++) {
       futures.add(threads.submit(task));
     }
-    List<T> answers = new ArrayList<>();
+    List<T> results = new ArrayList<>();
     for (Future<T> future : futures) {
-      answers.add(future.get());
+      results.add(future.get());
     }
-    return answers;
+    return results;
   }
 
   private static long number(Entry entry) {
@@ -59,19 +59,19 @@ class EmbeddedConcurrencyTest {
   }
 
   @Test
-  void noIncrementByCompareAndSetIsLostBesidePlainPutsAndBatches() throws Exception {
+  void compareAndSetLosesNoIncrementAmidConcurrentPutsAndBatches() throws Exception {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace keyspace = kv.keyspace("k");
       Bytes counter = utf8("counter");
       keyspace.put(counter, utf8("0"));
-      together(
+      runConcurrently(
           () -> {
             int done = 0;
             while (done < 200) {
               Entry now = keyspace.get(counter).orElseThrow();
               Bytes next = utf8(Long.toString(number(now) + 1));
               done += keyspace.compareAndSet(counter, now.version(), next).isPresent() ? 1 : 0;
-              // Others of the same keyspace, one by one and in batches with crossing locks.
+              // Contend for other key locks too, with single puts and overlapping batches.
               keyspace.put(utf8("x" + done), next);
               keyspace.batch(
                   Batch.builder().put(utf8("x" + done), next).put(utf8("y" + done), next).build());
@@ -83,34 +83,35 @@ class EmbeddedConcurrencyTest {
   }
 
   @Test
-  void putIfAbsentHasOneWinner() throws Exception {
+  void concurrentPutIfAbsentHasExactlyOneWinner() throws Exception {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace keyspace = kv.keyspace("k");
       for (int round = 0; round < 100; round++) {
         Bytes key = utf8("k" + round);
-        List<Boolean> won = together(() -> keyspace.putIfAbsent(key, utf8("mine")).isPresent());
+        List<Boolean> won =
+            runConcurrently(() -> keyspace.putIfAbsent(key, utf8("mine")).isPresent());
         assertThat(won.stream().filter(b -> b)).hasSize(1);
       }
     }
   }
 
   @Test
-  void aKeyspaceIsMadeOnceByMany() throws Exception {
+  void concurrentFirstWritesCreateTheKeyspaceOnce() throws Exception {
     StorageEngine engine = Stores.engine(directory.resolve("e"));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       AtomicInteger number = new AtomicInteger();
-      together(() -> kv.keyspace("new").put(utf8("" + number.incrementAndGet()), utf8("1")));
+      runConcurrently(() -> kv.keyspace("new").put(utf8("" + number.incrementAndGet()), utf8("1")));
       assertThat(kv.keyspace("new").count(KeyRange.all())).isEqualTo(THREADS);
       assertThat(engine.tableNames()).containsExactly("d1", "meta");
     }
   }
 
   @Test
-  void versionsOfAKeyGrowAsItIsSeen() throws Exception {
+  void readsNeverSeeAKeysVersionDecreaseDuringConcurrentPuts() throws Exception {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(utf8("a"), utf8("0"));
-      together(
+      runConcurrently(
           () -> {
             Version seen = new Version(0, 0);
             for (int i = 0; i < 2000; i++) {
@@ -126,21 +127,21 @@ class EmbeddedConcurrencyTest {
     }
   }
 
-  /** An engine in which writes of {@code d1} wait until they are let go. */
-  private static final class Stalling extends EngineDecorator {
+  /** An engine that blocks writes to the table {@code d1} until the test releases them. */
+  private static final class BlockingEngine extends EngineDecorator {
     final CountDownLatch reached = new CountDownLatch(1);
-    final CountDownLatch go = new CountDownLatch(1);
+    final CountDownLatch release = new CountDownLatch(1);
 
-    Stalling(StorageEngine inner) {
+    BlockingEngine(StorageEngine inner) {
       super(inner);
     }
 
     @Override
-    protected void before(@Nullable Table table) {
+    protected void beforeWrite(@Nullable Table table) {
       if (table != null && table.name().equals("d1")) {
         reached.countDown();
         try {
-          go.await();
+          release.await();
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }
@@ -153,21 +154,21 @@ class EmbeddedConcurrencyTest {
   }
 
   @Test
-  void waitingForAKeyEndsAtTheDeadlineOrByAnInterrupt() throws Exception {
-    Stalling engine = new Stalling(Stores.engine(directory.resolve("e")));
+  void writeWaitingForAKeyLockFailsOnTimeoutOrInterrupt() throws Exception {
+    BlockingEngine engine = new BlockingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
       Future<Version> first = threads.submit(() -> keyspace.put(utf8("a"), utf8("1")));
       engine.reached.await();
-      Keyspace hurried = keyspace.withTimeout(Duration.ofMillis(20));
-      assertThatThrownBy(() -> hurried.put(utf8("a"), utf8("2")))
+      Keyspace shortTimeout = keyspace.withTimeout(Duration.ofMillis(20));
+      assertThatThrownBy(() -> shortTimeout.put(utf8("a"), utf8("2")))
           .extracting(EmbeddedConcurrencyTest::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-      assertThatThrownBy(() -> hurried.deleteRange(KeyRange.all()))
+      assertThatThrownBy(() -> shortTimeout.deleteRange(KeyRange.all()))
           .extracting(EmbeddedConcurrencyTest::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThatThrownBy(
-              () -> hurried.batch(Batch.builder().delete(utf8("a")).delete(utf8("b")).build()))
+              () -> shortTimeout.batch(Batch.builder().delete(utf8("a")).delete(utf8("b")).build()))
           .extracting(EmbeddedConcurrencyTest::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       Thread.currentThread().interrupt();
@@ -175,10 +176,10 @@ class EmbeddedConcurrencyTest {
           .extracting(EmbeddedConcurrencyTest::codeOf)
           .isEqualTo(ErrorCode.CANCELLED);
       assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
-      engine.go.countDown();
+      engine.release.countDown();
       assertThat(first.get()).isNotNull();
-      // Whoever gave up left no lock behind.
-      assertThat(hurried.withTimeout(Duration.ofSeconds(10)).deleteRange(KeyRange.all()))
+      // The failed calls left no lock behind.
+      assertThat(shortTimeout.withTimeout(Duration.ofSeconds(10)).deleteRange(KeyRange.all()))
           .isEqualTo(1);
       Thread.currentThread().interrupt();
       keyspace.put(utf8("a"), utf8("an interrupted thread writes"));
@@ -187,7 +188,7 @@ class EmbeddedConcurrencyTest {
   }
 
   @Test
-  void closingUnderLoadRefusesAndBreaksNothing() throws Exception {
+  void closeUnderLoadRejectsWritesAndKeepsAcknowledgedOnes() throws Exception {
     EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")));
     Keyspace keyspace = kv.keyspace("k");
     CountDownLatch writing = new CountDownLatch(THREADS * 100);
@@ -221,10 +222,14 @@ class EmbeddedConcurrencyTest {
         throw new AssertionError(e);
       }
     }
-    try (EmbeddedKv again = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
+    try (EmbeddedKv reopened = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       for (int i = 0; i < THREADS; i++) {
         long found =
-            again.keyspace("k").get(utf8("k" + i)).map(EmbeddedConcurrencyTest::number).orElse(0L);
+            reopened
+                .keyspace("k")
+                .get(utf8("k" + i))
+                .map(EmbeddedConcurrencyTest::number)
+                .orElse(0L);
         assertThat(found).isEqualTo((long) acknowledged.get(i));
       }
     }

@@ -31,17 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddedFailureTest {
   @TempDir Path directory;
 
-  /** An engine whose writes fail, in doubt, where the test says so: by table name, or "batch". */
-  private static final class Failing extends EngineDecorator {
-    Predicate<String> when = name -> false;
+  /** An engine whose writes fail with IN_DOUBT for a chosen table name, or for "batch". */
+  private static final class FailingEngine extends EngineDecorator {
+    Predicate<String> failsFor = name -> false;
 
-    Failing(StorageEngine inner) {
+    FailingEngine(StorageEngine inner) {
       super(inner);
     }
 
     @Override
-    protected void before(@Nullable Table table) {
-      if (when.test(table == null ? "batch" : table.name())) {
+    protected void beforeWrite(@Nullable Table table) {
+      if (failsFor.test(table == null ? "batch" : table.name())) {
         throw new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "no more disk");
       }
     }
@@ -49,10 +49,10 @@ class EmbeddedFailureTest {
     @Override
     public @Nullable Bytes get(Table table, Bytes key) {
       if (key.equals(utf8("damaged"))) {
-        throw KvException.notApplied(ErrorCode.DAMAGED, "the engine noticed");
+        throw KvException.notApplied(ErrorCode.DAMAGED, "bad checksum");
       }
       if (key.equals(utf8("unreadable"))) {
-        throw KvException.notApplied(ErrorCode.IO_ERROR, "the device noticed");
+        throw KvException.notApplied(ErrorCode.IO_ERROR, "read error");
       }
       return super.get(table, key);
     }
@@ -65,29 +65,29 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void aWriteThatFailsIsInDoubtOnlyIfItWasItself() {
-    Failing engine = new Failing(Stores.engine(directory.resolve("e")));
+  void failedDataWriteIsInDoubtButFailedMetadataWriteIsNotApplied() {
+    FailingEngine engine = new FailingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
-      engine.when = "batch"::equals;
-      KvException making = failure(() -> keyspace.put(utf8("a"), utf8("1")));
-      assertThat(making).hasMessage("cannot create keyspace k: no more disk");
-      assertThat(making.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      engine.when = "meta"::equals;
-      KvException reserving = failure(() -> keyspace.put(utf8("a"), utf8("1")));
-      assertThat(reserving).hasMessageContaining("cannot reserve revisions");
-      assertThat(reserving.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      assertThat(reserving.code()).isEqualTo(ErrorCode.IO_ERROR);
-      engine.when = "d1"::equals;
+      engine.failsFor = "batch"::equals;
+      KvException creation = failure(() -> keyspace.put(utf8("a"), utf8("1")));
+      assertThat(creation).hasMessage("cannot create keyspace k: no more disk");
+      assertThat(creation.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+      engine.failsFor = "meta"::equals;
+      KvException reservation = failure(() -> keyspace.put(utf8("a"), utf8("1")));
+      assertThat(reservation).hasMessageContaining("cannot reserve revisions");
+      assertThat(reservation.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+      assertThat(reservation.code()).isEqualTo(ErrorCode.IO_ERROR);
+      engine.failsFor = "d1"::equals;
       assertThat(failure(() -> keyspace.put(utf8("a"), utf8("1"))).outcome())
-          .as("reserving goes first")
+          .as("the data write, after revisions were reserved")
           .isEqualTo(Outcome.IN_DOUBT);
-      engine.when = name -> false;
+      engine.failsFor = name -> false;
       keyspace.put(utf8("a"), utf8("1"));
-      engine.when = "batch"::equals;
+      engine.failsFor = "batch"::equals;
       Batch batch = Batch.builder().put(utf8("a"), utf8("2")).build();
       assertThat(failure(() -> keyspace.batch(batch)).outcome()).isEqualTo(Outcome.IN_DOUBT);
-      engine.when = name -> false;
+      engine.failsFor = name -> false;
       assertThat(keyspace.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("1"));
       keyspace.batch(batch);
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
@@ -95,8 +95,9 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void whatTheEngineCannotReadCanBeRemovedIfItIsDamage() {
-    try (EmbeddedKv kv = EmbeddedKv.open(new Failing(Stores.engine(directory.resolve("e"))))) {
+  void deleteRemovesADamagedEntryButFailsOnAnIoError() {
+    try (EmbeddedKv kv =
+        EmbeddedKv.open(new FailingEngine(Stores.engine(directory.resolve("e"))))) {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(utf8("damaged"), utf8("1"));
       keyspace.put(utf8("unreadable"), utf8("1"));
@@ -109,19 +110,19 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void aRemovalThatFailsOnItsWayIsPartial() {
-    Failing engine = new Failing(Stores.engine(directory.resolve("e")));
+  void deleteRangeReportsPartialWhenALaterStepFails() {
+    FailingEngine engine = new FailingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
       fill(keyspace, KeyspaceWrites.REMOVED_PER_STEP + 10);
       int[] batches = new int[1];
-      engine.when = name -> name.equals("batch") && ++batches[0] == 2;
+      engine.failsFor = name -> name.equals("batch") && ++batches[0] == 2;
       KvException failed = failure(() -> keyspace.deleteRange(KeyRange.all()));
       assertThat(failed.outcome()).isEqualTo(Outcome.PARTIAL);
       assertThat(failed).hasMessageContaining("failed after deleting 4096 entries: no more disk");
       assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(10);
       fill(keyspace, 1);
-      engine.when = "batch"::equals;
+      engine.failsFor = "batch"::equals;
       assertThat(failure(() -> keyspace.deleteRange(KeyRange.all())).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
     }
@@ -136,7 +137,7 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void longCallsEndAtTheirDeadline() {
+  void multiKeyOperationsFailWhenTheirDeadlinePasses() {
     FakeClock clock = new FakeClock();
     EmbeddedOptions options =
         EmbeddedOptions.defaults().platform(Platform.system().withClock(clock));
@@ -170,9 +171,9 @@ class EmbeddedFailureTest {
     }
   }
 
-  /** The engine is left as a crash leaves it: nobody closes the store that used it. */
+  /** Simulates each crash by abandoning the store without closing it. */
   @Test
-  void noCrashLetsARevisionBeGivenTwice() {
+  void revisionsAreNeverReusedAfterACrash() {
     StorageEngine engine = Stores.engine(directory.resolve("e"));
     try (engine) {
       Version last = new Version(0, 0);
@@ -189,7 +190,7 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void aCeilingIsDurableBeforeItIsUsed() {
+  void revisionsAreReservedInTheEngineBeforeTheyAreIssued() {
     StorageEngine engine = Stores.engine(directory.resolve("e"));
     try (engine) {
       FakeClock clock = new FakeClock();
@@ -213,7 +214,7 @@ class EmbeddedFailureTest {
           new RevisionSource(
               engine, engine.table(MetaRecord.TABLE), Platform.system().withClock(clock));
       assertThat(next.next()).isGreaterThan(2 * RevisionSource.RESERVED);
-      assertThat(next.timestamp()).as("time does not go back").isGreaterThanOrEqualTo(time);
+      assertThat(next.timestamp()).as("timestamp after a restart").isGreaterThanOrEqualTo(time);
     }
   }
 }

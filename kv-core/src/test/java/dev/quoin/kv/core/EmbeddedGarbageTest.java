@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the layer above the engine allocates, on an engine that allocates nothing. */
+/** Measures the allocation of the embedded store, on an engine that allocates nothing. */
 class EmbeddedGarbageTest {
   @TempDir Path directory;
 
   @Test
-  void aPutAndAGetMakeLittleGarbage() {
+  void putAndGetEachAllocateAtMost160Bytes() {
     Bytes[] stored = new Bytes[1];
     EngineDecorator engine =
         new EngineDecorator(Stores.engine(directory.resolve("e"))) {
@@ -40,14 +40,14 @@ class EmbeddedGarbageTest {
       Keyspace keyspace = kv.keyspace("k");
       Bytes key = Bytes.utf8("0123456789abcdef");
       Bytes value = Bytes.copyOf(new byte[1024]);
-      long put = perCall(() -> keyspace.put(key, value));
-      long get = perCall(() -> keyspace.get(key));
+      long put = allocatedBytesPerCall(() -> keyspace.put(key, value));
+      long get = allocatedBytesPerCall(() -> keyspace.get(key));
       assertThat(put).as("bytes per put").isLessThanOrEqualTo(160);
       assertThat(get).as("bytes per get").isLessThanOrEqualTo(160);
     }
   }
 
-  private static long perCall(Runnable call) {
+  private static long allocatedBytesPerCall(Runnable call) {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     int calls = 50_000;
     for (int i = 0; i < calls; i++) {

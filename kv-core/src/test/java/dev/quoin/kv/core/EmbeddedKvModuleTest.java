@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddedKvModuleTest {
   @TempDir Path directory;
 
-  private final class Engine extends AbstractModule {
+  private final class EngineModule extends AbstractModule {
     @Override
     protected void configure() {
       bind(StorageEngine.class).toProvider(() -> Stores.engine(directory.resolve("e")));
@@ -26,10 +26,10 @@ class EmbeddedKvModuleTest {
   }
 
   @Test
-  void oneStoreIsOpenedWhenItIsAskedForAndClosedWithItsEngine() {
+  void guiceModuleOpensOneStoreLazilyAndCloseReleasesItsEngine() {
     for (int round = 0; round < 2; round++) {
       Injector injector =
-          Guice.createInjector(Stage.PRODUCTION, new Engine(), new EmbeddedKvModule());
+          Guice.createInjector(Stage.PRODUCTION, new EngineModule(), new EmbeddedKvModule());
       assertThat(Files.exists(directory.resolve("e"))).isEqualTo(round > 0);
       try (Kv kv = injector.getInstance(Kv.class)) {
         assertThat(injector.getInstance(EmbeddedKv.class)).isSameAs(kv);
@@ -40,10 +40,11 @@ class EmbeddedKvModuleTest {
   }
 
   @Test
-  void optionsAreThoseOfTheModule() {
+  void guiceModulePassesItsOptionsToTheStore() {
     EmbeddedOptions options = EmbeddedOptions.defaults().timeout(Duration.ofSeconds(3));
     try (Kv kv =
-        Guice.createInjector(new Engine(), new EmbeddedKvModule(options)).getInstance(Kv.class)) {
+        Guice.createInjector(new EngineModule(), new EmbeddedKvModule(options))
+            .getInstance(Kv.class)) {
       assertThat(kv.keyspace("users").timeout()).isEqualTo(Duration.ofSeconds(3));
     }
   }

@@ -8,7 +8,7 @@ import dev.quoin.kv.tck.api.KvTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same tests as for a client; on reopening every entry's checksum is verified too. */
+/** Runs the API conformance kit, and verifies every entry's checksum before each reopen. */
 class EmbeddedKvTckTest extends KvTck {
   @TempDir Path directory;
 

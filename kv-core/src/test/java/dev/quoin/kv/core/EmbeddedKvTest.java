@@ -86,7 +86,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void keyspacesAreMadeByTheFirstWriteAndFoundAgain() {
+  void keyspacesAreCreatedByTheFirstWriteAndSurviveReopening() {
     assertThat(kv.keyspaces()).isEmpty();
     Keyspace other = kv.keyspace("other");
     assertThat(other.get(utf8("a"))).isEmpty();
@@ -193,7 +193,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void limitsAreToldAndNothingIsWritten() {
+  void oversizedKeysAndValuesAreRejectedBeforeTheKeyspaceExists() {
     Bytes longKey = Bytes.copyOf(new byte[481]);
     Bytes longValue = Bytes.copyOf(new byte[(1 << 20) + 1]);
     Bytes a = utf8("a");
@@ -220,7 +220,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void limitsAreRecordedWithTheKeyspace() {
+  void keyspaceKeepsTheValueLimitFromItsCreation() {
     users.put(utf8("a"), utf8("1"));
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
@@ -306,7 +306,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void leavesTheEngineOpenWhenAskedTo() {
+  void closeLeavesTheEngineOpenWithKeepEngineOpen() {
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
     EmbeddedKv kept = EmbeddedKv.open(again, EmbeddedOptions.defaults().keepEngineOpen());
@@ -318,7 +318,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void aStoreThatCannotBeOpenedClosesItsEngine() {
+  void failedOpenClosesTheEngine() {
     engine.put(engine.table("meta"), utf8("layout"), utf8("not a record"), Durability.BUFFERED);
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
@@ -339,7 +339,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void optionsRefuseNonsense() {
+  void embeddedOptionsRejectOutOfRangeValues() {
     EmbeddedOptions options = EmbeddedOptions.defaults();
     assertThatThrownBy(() -> options.timeout(Duration.ZERO)).hasMessageContaining("timeout: PT0S");
     assertThatThrownBy(() -> options.valueLimitBytes(0)).hasMessageContaining("valueLimitBytes: 0");

@@ -11,10 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/**
- * What a cluster promises is true of an embedded store as well, so that an application may move
- * from one to the other.
- */
+/** Checks that an embedded store gives a cluster's guarantees, so that applications can switch. */
 class EmbeddedReplicationTest extends ReplicationTck {
   @Override
   protected ReplicatedStore open(Path directory) {
@@ -22,7 +19,7 @@ class EmbeddedReplicationTest extends ReplicationTck {
     return new OneNode(EmbeddedKv.open(Stores.engine(directory.resolve("e")), options));
   }
 
-  /** A store without nodes, to which nothing can be done. */
+  /** A single-process store, which supports no fault injection. */
   private record OneNode(EmbeddedKv kv) implements ReplicatedStore {
     @Override
     public Set<Fault> faults() {
@@ -34,7 +31,7 @@ class EmbeddedReplicationTest extends ReplicationTck {
       return List.of("embedded");
     }
 
-    /** The store itself, which closing a client leaves open. */
+    /** Returns a view of the store whose {@code close} leaves the store open. */
     @Override
     public Kv client() {
       return new Kv() {
@@ -58,38 +55,38 @@ class EmbeddedReplicationTest extends ReplicationTck {
       return client();
     }
 
-    private static KvException refused() {
+    private static KvException unsupported() {
       return KvException.notApplied(ErrorCode.UNSUPPORTED, "an embedded store is one process");
     }
 
     @Override
     public void kill(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override
     public void restart(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override
     public void cut(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override
     public void heal(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override
     public void pause(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override
     public void resume(String node) {
-      throw refused();
+      throw unsupported();
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A keyspace with a route of its own refuses embedded what it would refuse in a cluster. */
+/** An embedded keyspace with a route rule rejects the same batches as a cluster does. */
 class EmbeddedRouteTest {
   private static final Bytes A1 = utf8("{a}1");
   private static final Bytes A2 = utf8("{a}2");
@@ -32,7 +32,7 @@ class EmbeddedRouteTest {
     return Batch.builder().put(first, utf8("v")).delete(second).put(second, utf8("w")).build();
   }
 
-  private static void refuses(Keyspace keyspace) {
+  private static void assertRejectsCrossRouteBatch(Keyspace keyspace) {
     long before = keyspace.count(KeyRange.all());
     KvException failure =
         catchThrowableOfType(KvException.class, () -> keyspace.batch(batch(A1, B1)));
@@ -46,7 +46,7 @@ class EmbeddedRouteTest {
   }
 
   @Test
-  void aKeyspaceKeepsTheRouteWithWhichItWasMade() {
+  void keyspaceKeepsTheRouteRuleFromItsCreation() {
     try (EmbeddedKv kv = open(EmbeddedOptions.defaults())) {
       kv.keyspace("users").batch(batch(A1, B1));
     }
@@ -54,13 +54,13 @@ class EmbeddedRouteTest {
       kv.keyspace("users").batch(batch(A2, B1));
       Keyspace carts = kv.keyspace("carts");
       carts.batch(batch(A1, A2));
-      refuses(carts);
+      assertRejectsCrossRouteBatch(carts);
     }
     try (EmbeddedKv kv = open(EmbeddedOptions.defaults())) {
       kv.keyspace("users").batch(batch(A2, B1));
       Keyspace carts = kv.keyspace("carts");
       carts.batch(batch(A2, A1));
-      refuses(carts);
+      assertRejectsCrossRouteBatch(carts);
       assertThat(carts.count(KeyRange.all())).isEqualTo(2);
     }
   }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What functions read and write as one, while others do the same. */
 class EmbeddedTransactionsTest {
   private static final int ACCOUNTS = 10;
 
@@ -74,7 +73,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void moneyIsNeitherMadeNorLost() throws Exception {
+  void concurrentTransfersPreserveTheTotalBalance() throws Exception {
     Keyspace accounts = kv.keyspace("a");
     for (int i = 0; i < ACCOUNTS; i++) {
       accounts.put(account(i), utf8("100"));
@@ -183,7 +182,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void whatWasReadAndChangedRunsAgain() {
+  void transactionRetriesWhenAKeyAppearsInAScannedRange() {
     AtomicInteger runs = new AtomicInteger();
     Keyspace keyspace = kv.keyspace("a");
     long seen =
@@ -201,7 +200,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void anExceptionEndsItAndWritesNothing() {
+  void transactionThatThrowsWritesNothing() {
     assertThatThrownBy(
             () ->
                 kv.transact(
@@ -214,17 +213,17 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void whoeverIsAlwaysTooLateIsToldTheKey() {
-    EmbeddedKv hasty =
+  void transactionThatKeepsConflictingFailsAndNamesTheKey() {
+    EmbeddedKv store =
         EmbeddedKv.open(
-            Stores.engine(directory.resolve("hasty")),
+            Stores.engine(directory.resolve("short-timeout")),
             EmbeddedOptions.defaults().timeout(Duration.ofMillis(50)));
     assertThatThrownBy(
             () ->
-                hasty.transact(
+                store.transact(
                     tx -> {
                       tx.get("a", utf8("hot"));
-                      hasty.keyspace("a").put(utf8("hot"), utf8("other"));
+                      store.keyspace("a").put(utf8("hot"), utf8("other"));
                       tx.put("a", utf8("x"), utf8("1"));
                       return null;
                     }))
@@ -234,11 +233,11 @@ class EmbeddedTransactionsTest {
               assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT);
               assertThat(e.getMessage()).contains("keyspace a, key hot");
             });
-    hasty.close();
+    store.close();
   }
 
   @Test
-  void aRequestComparesAndActs() {
+  void transactionRequestRunsTheBranchThatItsConditionsSelect() {
     Version first = kv.keyspace("a").put(utf8("x"), utf8("1"));
     TransactionRequest request =
         TransactionRequest.builder()
@@ -260,7 +259,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void aStepThatCannotBeDoneUndoesTheOthers() {
+  void failedIncrementAbortsTheWholeTransaction() {
     kv.keyspace("a").put(utf8("word"), utf8("no number"));
     assertThatThrownBy(
             () ->
@@ -275,7 +274,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void severalKeysAreReadAtOnceWithWhatWasWritten() {
+  void transactionalGetAllSeesOwnWritesAndDetectsConflicts() {
     Keyspace keyspace = kv.keyspace("a");
     keyspace.put(utf8("k"), utf8("1"));
     keyspace.put(utf8("sum"), utf8("2"));
@@ -301,7 +300,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void whatDoesNotFitIntoOnePageIsReadInSeveral() {
+  void transactionalScanMergesOwnWritesAcrossPages() {
     Bytes large = Bytes.copyOf(new byte[1 << 20]);
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
@@ -334,11 +333,11 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void aSumThatCannotBeIsToldWhenItIsRead() {
+  void readAfterAnInvalidIncrementFailsTheTransaction() {
     kv.keyspace("a").put(utf8("word"), utf8("no number"));
-    kv.keyspace("a").put(utf8("most"), utf8(Long.toString(Long.MAX_VALUE)));
+    kv.keyspace("a").put(utf8("max"), utf8(Long.toString(Long.MAX_VALUE)));
     Map<String, ErrorCode> codes =
-        Map.of("word", ErrorCode.CONDITION_FAILED, "most", ErrorCode.TOO_LARGE);
+        Map.of("word", ErrorCode.CONDITION_FAILED, "max", ErrorCode.TOO_LARGE);
     codes.forEach(
         (key, code) ->
             assertThatThrownBy(
@@ -353,7 +352,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void whatHasEndedIsNotUsedAnyMore() {
+  void transactionRejectsCallsAfterItHasEnded() {
     Transaction ended = kv.transact(tx -> tx);
     assertThatThrownBy(() -> ended.get("a", utf8("k")))
         .isInstanceOf(IllegalStateException.class)
@@ -361,7 +360,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void whatIsNoNumberForTheStoreIsNoneInATransaction() {
+  void transactionalIncrementRejectsANumberWithLeadingZeros() {
     kv.keyspace("a").put(utf8("padded"), utf8("007"));
     kv.transact(
         tx -> {

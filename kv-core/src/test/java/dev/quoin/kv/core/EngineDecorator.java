@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that a test changes in one place. {@link #before} runs before every write. */
+/** A forwarding engine for tests to override. {@link #beforeWrite} runs before every write. */
 public class EngineDecorator implements StorageEngine {
   protected final StorageEngine inner;
 
@@ -24,7 +24,7 @@ public class EngineDecorator implements StorageEngine {
   }
 
   /** Called with the table of a single write, or with null for a batch. */
-  protected void before(@Nullable Table table) {}
+  protected void beforeWrite(@Nullable Table table) {}
 
   @Override
   public String name() {
@@ -58,19 +58,19 @@ public class EngineDecorator implements StorageEngine {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    before(null);
+    beforeWrite(null);
     inner.write(batch, durability);
   }
 
   @Override
   public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-    before(table);
+    beforeWrite(table);
     inner.put(table, key, head, body, durability);
   }
 
   @Override
   public void delete(Table table, Bytes key, Durability durability) {
-    before(table);
+    beforeWrite(table);
     inner.delete(table, key, durability);
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The space of expired entries of an embedded store. */
+/** Tests how an embedded store reclaims expired entries and stale expiry index records. */
 class ExpiriesTest {
   private static final Bytes VALUE = utf8("x");
   private static final PutOptions HOUR = PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1));
@@ -54,7 +54,7 @@ class ExpiriesTest {
     engine.close();
   }
 
-  private int stored(int keyspace) {
+  private int recordCount(int keyspace) {
     int count = 0;
     try (Cursor cursor = engine.scan(engine.table(StoreLayout.table(keyspace)), ScanRange.all())) {
       while (cursor.next()) {
@@ -65,7 +65,7 @@ class ExpiriesTest {
   }
 
   @Test
-  void itComesBackSoonAfterTheyHaveExpired() {
+  void expiredEntriesAreDeletedFromTheEngineWithinSeconds() {
     Keyspace users = kv.keyspace("users");
     PutOptions minute = PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(1));
     for (int i = 0; i < 3_000; i++) {
@@ -76,17 +76,17 @@ class ExpiriesTest {
     users.put(utf8("prolonged"), utf8("x"), minute);
     users.expire(utf8("prolonged"), Expiry.after(Duration.ofMinutes(10)));
     time.advance(Duration.ofSeconds(59));
-    assertThat(stored(1)).isEqualTo(3_003);
+    assertThat(recordCount(1)).isEqualTo(3_003);
     time.advance(Duration.ofSeconds(5));
-    assertThat(stored(1)).isEqualTo(2);
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isOne();
+    assertThat(recordCount(1)).isEqualTo(2);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isOne();
     time.advance(Duration.ofMinutes(11));
-    assertThat(stored(1)).isOne();
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isZero();
+    assertThat(recordCount(1)).isOne();
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isZero();
   }
 
   @Test
-  void itComesBackAfterTheStoreWasOpenedAgainAndItsKeyspaceDropped() {
+  void expirySweepResumesAfterReopeningAndCleansUpDroppedKeyspaces() {
     PutOptions second = PutOptions.ALWAYS.expiresAfter(Duration.ofSeconds(1));
     kv.keyspace("one").put(utf8("a"), utf8("x"), second);
     kv.keyspace("two").put(utf8("a"), utf8("x"), second);
@@ -96,22 +96,22 @@ class ExpiriesTest {
     kv = open();
     assertThat(kv.keyspace("one").get(utf8("a"))).isEmpty();
     time.advance(Duration.ofSeconds(3));
-    assertThat(stored(1)).isZero();
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isZero();
+    assertThat(recordCount(1)).isZero();
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isZero();
   }
 
   @Test
-  void anEntryThatIsProlongedAgainAndAgainLeavesFewRecords() {
+  void repeatedlyExtendedExpiryLeavesFewIndexRecords() {
     Keyspace sessions = kv.keyspace("sessions");
     for (int i = 0; i < 10_000; i++) {
       sessions.put(utf8("s"), utf8("x"), PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(30)));
       time.advance(Duration.ofMillis(100));
     }
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(70);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isLessThan(70);
   }
 
   @Test
-  void recordsDoNotOutliveTheirEntries() {
+  void expiryIndexDropsRecordsOfDeletedAndOverwrittenEntries() {
     Keyspace users = kv.keyspace("users");
     for (String key : List.of("deleted", "range", "plain", "longer", "shorter", "appended")) {
       users.put(utf8(key), VALUE, HOUR);
@@ -121,7 +121,7 @@ class ExpiriesTest {
     users.put(otherLongKey, VALUE, HOUR);
     kv.keyspace("dropped").put(utf8("a"), VALUE, HOUR);
     time.advance(Duration.ofMinutes(40));
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(9);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isEqualTo(9);
 
     users.delete(utf8("deleted"));
     users.delete(otherLongKey);
@@ -132,15 +132,15 @@ class ExpiriesTest {
     users.append(utf8("appended"), VALUE);
     kv.dropKeyspace("dropped");
     time.advance(Duration.ofSeconds(2));
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(4);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isEqualTo(4);
 
     time.advance(Duration.ofMinutes(65));
-    assertThat(stored(1)).as("the remaining records removed their entries").isOne();
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isZero();
+    assertThat(recordCount(1)).as("the remaining records removed their entries").isOne();
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isZero();
   }
 
   @Test
-  void leasesKeepRecordsOnlyForWhatTheyOwn() {
+  void expiryIndexDropsRecordsOfClosedLeasesAndDeletedLeasedKeys() {
     try (Lease lease = kv.lease(Duration.ofHours(1))) {
       lease.put("users", LONG_KEY, VALUE);
       for (int i = 0; i < 200; i++) {
@@ -151,14 +151,14 @@ class ExpiriesTest {
         }
       }
       time.advance(Duration.ofSeconds(3));
-      assertThat(stored(ExpiryIndex.KEYSPACE))
-          .as("the lease, its end, its member and the last fencing token")
+      assertThat(recordCount(ExpiryIndex.KEYSPACE))
+          .as("the lease, its expiry, its entry and the last fencing token")
           .isEqualTo(4);
     }
   }
 
   @Test
-  void writersBoundTheIndexWhenTheBackgroundNeverRuns() {
+  void writersBoundTheExpiryIndexWhenNoBackgroundSweepRuns() {
     Keyspace users = kv.keyspace("users");
     PutOptions past = PutOptions.ALWAYS.expiresAt(Instant.ofEpochSecond(1));
     for (int i = 0; i < 100_000; i++) {
@@ -166,23 +166,23 @@ class ExpiriesTest {
       users.delete(utf8("deleted" + i));
       users.put(utf8("expired" + i), VALUE, past);
     }
-    assertThat(stored(1)).isLessThan(5_000);
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(30_000);
+    assertThat(recordCount(1)).isLessThan(5_000);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isLessThan(30_000);
   }
 
   @Test
-  void theSearchForStaleRecordsOvertakesALongQueue() {
+  void expiryIndexStaysBoundedUnderALongFifoQueueWorkload() {
     Keyspace jobs = kv.keyspace("jobs");
     int live = 60_000;
     for (int i = 1_000_000; i < 1_000_000 + 6 * live; i++) {
       jobs.put(utf8("job" + i), VALUE, HOUR);
       jobs.delete(utf8("job" + (i - live)));
     }
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isLessThan(3 * live);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isLessThan(3 * live);
   }
 
   @Test
-  void aReopenedStoreRemovesStaleRecordsBehindLiveOnes() {
+  void reopenedStoreRemovesStaleExpiryRecordsBehindLiveOnes() {
     Keyspace users = kv.keyspace("users");
     for (int i = 0; i < 10_000; i++) {
       users.put(utf8("live" + i), VALUE, HOUR);
@@ -190,17 +190,15 @@ class ExpiriesTest {
     }
     users.deleteRange(KeyRange.prefix(utf8("stale")));
     kv.close();
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(20_000);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isEqualTo(20_000);
     kv = open();
     time.advance(Duration.ofSeconds(3));
-    assertThat(stored(ExpiryIndex.KEYSPACE)).isEqualTo(10_000);
+    assertThat(recordCount(ExpiryIndex.KEYSPACE)).isEqualTo(10_000);
   }
 
-  /**
-   * They would show entries that have expired, and the format of this record is what they check.
-   */
+  /** Earlier releases would return expired entries; the new format makes them reject the store. */
   @Test
-  void earlierBuildsRefuseAStoreInWhichEntriesExpire() {
+  void firstExpiringEntryRaisesTheLayoutFormatVersion() {
     assertThat(formatOfLayout()).isEqualTo(1);
     kv.keyspace("users").put(utf8("stays"), utf8("x"));
     assertThat(formatOfLayout()).isEqualTo(1);

@@ -1,6 +1,8 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -31,29 +33,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * While the disk is full nothing can be written, and everything else works: for clients with a
- * session too, whose removals would leave a record.
+ * A full disk rejects puts, but reads and deletes work, even deletes that need a session record.
  */
 class FullDiskTest {
   @TempDir Path directory;
 
-  /** An engine that has no room for values and tables while it is full, and always removes. */
-  private static final class Small extends EngineDecorator {
+  /** An engine that rejects new values and tables while it is full, but accepts deletes. */
+  private static final class FullDiskEngine extends EngineDecorator {
     boolean full;
 
-    /** Whether the next batch is written, but not synced for want of room. */
+    /** Whether the next batch is written but then fails to sync for lack of space. */
     boolean failsAfterWriting;
 
-    /** How many batches were written. */
-    int written;
+    int batchesWritten;
 
     final Set<String> reserved = new HashSet<>();
 
-    Small(StorageEngine inner) {
+    FullDiskEngine(StorageEngine inner) {
       super(inner);
     }
 
-    private void refuseIfFull() {
+    private void rejectIfFull() {
       if (full) {
         throw KvException.notApplied(ErrorCode.NO_SPACE, "no room");
       }
@@ -62,20 +62,20 @@ class FullDiskTest {
     @Override
     public Table table(String name) {
       if (!tableNames().contains(name)) {
-        refuseIfFull();
+        rejectIfFull();
       }
       return super.table(name);
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-      refuseIfFull();
+      rejectIfFull();
       super.put(table, key, head, body, durability);
     }
 
     @Override
     public WriteBatch newBatch() {
-      return new Counting(super.newBatch(), reserved);
+      return new TrackingBatch(super.newBatch(), reserved);
     }
 
     /** Leaves out the session table, to cover engines without a reserve for it. */
@@ -88,12 +88,12 @@ class FullDiskTest {
 
     @Override
     public void write(WriteBatch batch, Durability durability) {
-      Counting counting = (Counting) batch;
-      if (counting.hasPuts) {
-        refuseIfFull();
+      TrackingBatch tracking = (TrackingBatch) batch;
+      if (tracking.needsSpace) {
+        rejectIfFull();
       }
-      super.write(counting.inner, durability);
-      written++;
+      super.write(tracking.inner, durability);
+      batchesWritten++;
       if (failsAfterWriting) {
         failsAfterWriting = false;
         throw new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "no room to sync");
@@ -101,20 +101,20 @@ class FullDiskTest {
     }
   }
 
-  /** A batch that knows whether it needs room. */
-  private static final class Counting implements WriteBatch {
+  /** A batch that records whether it needs free space. */
+  private static final class TrackingBatch implements WriteBatch {
     final WriteBatch inner;
     final Set<String> reserved;
-    boolean hasPuts;
+    boolean needsSpace;
 
-    Counting(WriteBatch inner, Set<String> reserved) {
+    TrackingBatch(WriteBatch inner, Set<String> reserved) {
       this.reserved = reserved;
       this.inner = inner;
     }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body) {
-      hasPuts |= !reserved.contains(table.name());
+      needsSpace |= !reserved.contains(table.name());
       inner.put(table, key, head, body);
     }
 
@@ -135,7 +135,7 @@ class FullDiskTest {
 
     @Override
     public void clear() {
-      hasPuts = false;
+      needsSpace = false;
       inner.clear();
     }
 
@@ -145,14 +145,14 @@ class FullDiskTest {
     }
   }
 
-  private Small engine() {
-    return new Small(Stores.engine(directory));
+  private FullDiskEngine engine() {
+    return new FullDiskEngine(Stores.engine(directory));
   }
 
   @Test
-  void leasesAreRenewedAndReleasedAndEntriesExpire() {
+  void leaseRenewalLockReleaseAndExpiryWorkOnAFullDisk() {
     VirtualTime time = new VirtualTime(1);
-    Small engine = engine();
+    FullDiskEngine engine = engine();
     try (EmbeddedKv kv =
         EmbeddedKv.open(engine, EmbeddedOptions.defaults().platform(time.platform()))) {
       kv.keyspace("k")
@@ -177,88 +177,88 @@ class FullDiskTest {
   }
 
   @Test
-  void clientsRemoveAndReadAndAreAnsweredAgain() {
-    Small engine = engine();
-    try (Service served = new Service(engine)) {
+  void sessionDeletesSucceedAndAreDeduplicatedOnAFullDisk() {
+    FullDiskEngine engine = engine();
+    try (ServedStore store = new ServedStore(engine)) {
       for (String key : new String[] {"a", "b", "c", "d", "e"}) {
-        served.plainly(Service.put(key, "1"));
+        store.execute(put(key, "1"));
       }
       engine.full = true;
-      served.openSession();
-      assertNoRoom(served, 1, Service.put("f", "1"));
-      assertThat(served.once(1, 0, Service.delete("a"))).isEqualTo(new Response.Counted(1));
-      assertThat(served.once(1, 0, Service.delete("a"))).isEqualTo(new Response.Counted(1));
-      assertThat(served.once(2, 0, Service.delete("a"))).isEqualTo(new Response.Counted(0));
+      store.openSession();
+      assertNoSpace(store, 1, put("f", "1"));
+      assertThat(store.executeInSession(1, 0, delete("a"))).isEqualTo(new Response.Counted(1));
+      assertThat(store.executeInSession(1, 0, delete("a"))).isEqualTo(new Response.Counted(1));
+      assertThat(store.executeInSession(2, 0, delete("a"))).isEqualTo(new Response.Counted(0));
       Request batch = new Request.Batch("k", Batch.builder().delete(utf8("b")).build());
-      assertThat(served.once(3, 0, batch)).isInstanceOf(Response.Written.class);
+      assertThat(store.executeInSession(3, 0, batch)).isInstanceOf(Response.Written.class);
       Request range = new Request.DeleteRange("k", KeyRange.of(utf8("c"), utf8("e")));
-      assertThat(served.once(4, 0, range)).isEqualTo(new Response.Removed(2, false));
-      assertThat(served.once(4, 0, range)).isEqualTo(new Response.Removed(2, false));
-      assertThat(served.value("e")).isEqualTo("1");
+      assertThat(store.executeInSession(4, 0, range)).isEqualTo(new Response.Removed(2, false));
+      assertThat(store.executeInSession(4, 0, range)).isEqualTo(new Response.Removed(2, false));
+      assertThat(store.value("e")).isEqualTo("1");
 
       engine.full = false;
-      assertThat(served.once(5, 0, Service.put("f", "1"))).isInstanceOf(Response.Written.class);
-      served.plainly(Service.put("a", "another's"));
+      assertThat(store.executeInSession(5, 0, put("f", "1"))).isInstanceOf(Response.Written.class);
+      store.execute(put("a", "another's"));
     }
-    try (Service served = new Service(engine())) {
-      assertThat(served.once(1, 0, Service.delete("a")))
-          .as("its record was written once there was room")
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(store.executeInSession(1, 0, delete("a")))
+          .as("the session record was written once space was free")
           .isEqualTo(new Response.Counted(1));
-      assertThat(served.value("a")).isEqualTo("another's");
+      assertThat(store.value("a")).isEqualTo("another's");
     }
   }
 
-  /** The entries are gone by then: looking again would find nothing to remove. */
+  /** The entries are already deleted, so evaluating the request again would count none. */
   @Test
-  void aRemovalThatWasWrittenBeforeTheDiskWasFullIsDoneAgainAndKeepsItsResult() {
-    Small engine = engine();
-    try (Service served = new Service(engine, Durability.SYNC)) {
+  void deleteWhoseSyncHitsAFullDiskIsRewrittenAndKeepsItsResult() {
+    FullDiskEngine engine = engine();
+    try (ServedStore store = new ServedStore(engine, Durability.SYNC)) {
       for (String key : new String[] {"a", "b", "c", "d"}) {
-        served.plainly(Service.put(key, "1"));
+        store.execute(put(key, "1"));
       }
-      served.openSession();
+      store.openSession();
       Request batch = new Request.Batch("k", Batch.builder().delete(utf8("b")).build());
       Request range = new Request.DeleteRange("k", KeyRange.of(utf8("c"), utf8("e")));
-      assertThat(afterAFailedSync(engine, served, 1, Service.delete("a")))
+      assertThat(afterAFailedSync(engine, store, 1, delete("a")))
           .isEqualTo(new Response.Counted(1));
-      assertThat(afterAFailedSync(engine, served, 2, batch)).isInstanceOf(Response.Written.class);
-      assertThat(afterAFailedSync(engine, served, 3, range))
+      assertThat(afterAFailedSync(engine, store, 2, batch)).isInstanceOf(Response.Written.class);
+      assertThat(afterAFailedSync(engine, store, 3, range))
           .isEqualTo(new Response.Removed(2, false));
-      assertThat(served.once(3, 0, range)).isEqualTo(new Response.Removed(2, false));
+      assertThat(store.executeInSession(3, 0, range)).isEqualTo(new Response.Removed(2, false));
     }
   }
 
   private static Response afterAFailedSync(
-      Small engine, Service served, long sequence, Request request) {
-    int before = engine.written;
+      FullDiskEngine engine, ServedStore store, long sequence, Request request) {
+    int before = engine.batchesWritten;
     engine.failsAfterWriting = true;
-    Response response = served.once(sequence, 0, request);
-    assertThat(engine.written).as("written again, and synced").isEqualTo(before + 2);
+    Response response = store.executeInSession(sequence, 0, request);
+    assertThat(engine.batchesWritten).as("written again, and synced").isEqualTo(before + 2);
     return response;
   }
 
-  private static void assertNoRoom(Service served, long sequence, Request request) {
-    KvException refused =
-        catchThrowableOfType(KvException.class, () -> served.once(sequence, 0, request));
-    assertThat(refused.code()).isEqualTo(ErrorCode.NO_SPACE);
-    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+  private static void assertNoSpace(ServedStore store, long sequence, Request request) {
+    KvException rejected =
+        catchThrowableOfType(KvException.class, () -> store.executeInSession(sequence, 0, request));
+    assertThat(rejected.code()).isEqualTo(ErrorCode.NO_SPACE);
+    assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }
 
-  /** It was filled without a network, so that there never was a session. */
+  /** The store was filled through the embedded API, so it has no session table yet. */
   @Test
-  void aStoreIsServedOnAFullDisk() {
+  void serviceStartsOnAFullDiskAndServesReadsAndDeletes() {
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
       kv.keyspace("k").put(utf8("a"), utf8("1"));
     }
-    Small engine = engine();
+    FullDiskEngine engine = engine();
     engine.full = true;
-    try (Service served = new Service(engine)) {
-      served.openSession();
-      assertThat(served.value("a")).isEqualTo("1");
-      assertNoRoom(served, 1, Service.put("b", "1"));
-      assertThat(served.once(1, 0, Service.delete("a"))).isEqualTo(new Response.Counted(1));
+    try (ServedStore store = new ServedStore(engine)) {
+      store.openSession();
+      assertThat(store.value("a")).isEqualTo("1");
+      assertNoSpace(store, 1, put("b", "1"));
+      assertThat(store.executeInSession(1, 0, delete("a"))).isEqualTo(new Response.Counted(1));
       engine.full = false;
-      assertThat(served.once(2, 0, Service.put("b", "1"))).isInstanceOf(Response.Written.class);
+      assertThat(store.executeInSession(2, 0, put("b", "1"))).isInstanceOf(Response.Written.class);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -132,7 +133,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void aWatchSeesAFailedWriteThatWasAppliedOrElseFails() {
+  void watchDeliversAFailedButAppliedWriteOrEndsWithHistoryGone() {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
       failToWrite();
       assertThat(watch.next(Duration.ZERO).orElseThrow().value()).contains(utf8("1"));
@@ -177,7 +178,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void theSweepResumes() {
+  void expirySweepResumesAfterOutOfMemoryErrors() {
     failingSubmissions.set(2);
     keyspace.put(KEY, utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(10)));
     failingReads.set(2);
@@ -223,18 +224,18 @@ class HostErrorsTest {
   }
 
   @Test
-  void aSessionExpiresAfterErrorsInItsSyncAndItsRemoval() {
+  void sessionStillExpiresAfterErrorsInItsSyncAndItsRemoval() {
     SessionOptions options = SessionOptions.defaults();
     try (StoreService service = StoreService.open(kv, options, SessionListener.NONE)) {
       RequestContext context =
-          RequestContext.until(time.nanos() + 1_000_000_000L).withSession(Service.SESSION, 1, 0);
-      service.execute(context, new Request.OpenSession(Service.SESSION));
-      Request many = new Request.Many(List.of(Service.put("a", "1"), Service.put("b", "1")));
+          RequestContext.until(time.nanos() + 1_000_000_000L)
+              .withSession(ServedStore.SESSION, 1, 0);
+      service.execute(context, new Request.OpenSession(ServedStore.SESSION));
+      Request many = new Request.Many(List.of(put("a", "1"), put("b", "1")));
       failingSyncs.set(1);
       assertThatThrownBy(() -> service.execute(context, many)).isInstanceOf(OutOfMemoryError.class);
       KvException retry =
-          catchThrowableOfType(
-              KvException.class, () -> service.execute(context, Service.put("a", "1")));
+          catchThrowableOfType(KvException.class, () -> service.execute(context, put("a", "1")));
       assertThat(retry.code()).isEqualTo(ErrorCode.INTERNAL);
       assertThat(retry.outcome()).isEqualTo(Outcome.IN_DOUBT);
 

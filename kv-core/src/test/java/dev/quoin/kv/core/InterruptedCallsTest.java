@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every call of an interrupted thread ends, and tells why if it did nothing. */
+/** Every call on an interrupted thread either succeeds or fails with CANCELLED. */
 @Tag("second-jdk")
 class InterruptedCallsTest {
   private static final int THREADS = 16;
@@ -31,14 +31,14 @@ class InterruptedCallsTest {
   @TempDir Path directory;
 
   @Test
-  void onPlatformThreads() throws Exception {
-    assertAllEnd(task -> new Thread(task).start());
+  void writesOnInterruptedPlatformThreadsSucceedOrAreCancelled() throws Exception {
+    assertAllCallsReturn(task -> new Thread(task).start());
   }
 
   @Test
-  void onVirtualThreads() throws Exception {
+  void writesOnInterruptedVirtualThreadsSucceedOrAreCancelled() throws Exception {
     assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
-    assertAllEnd(InterruptedCallsTest::startVirtual);
+    assertAllCallsReturn(InterruptedCallsTest::startVirtual);
   }
 
   private static void startVirtual(Runnable task) {
@@ -49,18 +49,19 @@ class InterruptedCallsTest {
     }
   }
 
-  private void assertAllEnd(Executor threads) throws Exception {
+  private void assertAllCallsReturn(Executor threads) throws Exception {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
     try (Kv kv = EmbeddedKv.open(Stores.engine(directory))) {
       Keyspace keyspace = kv.keyspace("k").withTimeout(Duration.ofSeconds(20));
-      List<CompletableFuture<Void>> ends = new ArrayList<>();
+      List<CompletableFuture<Void>> writers = new ArrayList<>();
       for (int thread = 0; thread < THREADS; thread++) {
-        ends.add(CompletableFuture.runAsync(() -> writeInterrupted(keyspace, failures), threads));
+        writers.add(
+            CompletableFuture.runAsync(() -> writeInterrupted(keyspace, failures), threads));
       }
-      for (CompletableFuture<Void> end : ends) {
-        end.get(20, TimeUnit.SECONDS);
+      for (CompletableFuture<Void> writer : writers) {
+        writer.get(20, TimeUnit.SECONDS);
       }
-      keyspace.put(utf8("a"), utf8("by whom nobody interrupted"));
+      keyspace.put(utf8("a"), utf8("not interrupted"));
     }
     assertThat(failures)
         .allSatisfy(
@@ -89,9 +90,8 @@ class InterruptedCallsTest {
     }
   }
 
-  /** The next call on that thread belongs to somebody else. */
   @Test
-  void anInterruptWithinAContinuationIsNotForOthers() {
+  void interruptInOneAsyncCallbackDoesNotLeakIntoTheNext() {
     EmbeddedOptions options = EmbeddedOptions.defaults().async(1, 100);
     try (Kv kv = EmbeddedKv.open(Stores.engine(directory), options)) {
       Keyspace keyspace = kv.keyspace("k");

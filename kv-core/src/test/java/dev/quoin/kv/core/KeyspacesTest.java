@@ -1,11 +1,13 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -19,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keyspaces are made on purpose or by a write, and end with all they hold. */
+/** Tests creating and dropping keyspaces. */
 class KeyspacesTest {
   @TempDir Path directory;
 
@@ -27,93 +29,93 @@ class KeyspacesTest {
     return Stores.engine(directory);
   }
 
-  private static KvException refusal(Service served, Request request) {
-    KvException refused = catchThrowableOfType(KvException.class, () -> served.plainly(request));
-    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    return refused;
+  private static KvException rejection(ServedStore store, Request request) {
+    KvException rejected = catchThrowableOfType(KvException.class, () -> store.execute(request));
+    assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    return rejected;
   }
 
   @Test
-  void aDroppedKeyspaceLeavesNothingAndItsNameIsFree() {
+  void dropKeyspaceDeletesItsTableAndFreesItsName() {
     StorageEngine engine = engine();
-    try (Service served = new Service(engine)) {
-      Keyspace held = served.kv.keyspace("k");
-      held.put(utf8("a"), utf8("1"));
-      served.plainly(Service.put("b", "2"));
+    try (ServedStore store = new ServedStore(engine)) {
+      Keyspace handle = store.kv.keyspace("k");
+      handle.put(utf8("a"), utf8("1"));
+      store.execute(put("b", "2"));
       assertThat(engine.tableNames()).contains("d1");
-      assertThat(served.plainly(new Request.DropKeyspace("k"))).isEqualTo(Response.Done.INSTANCE);
+      assertThat(store.execute(new Request.DropKeyspace("k"))).isEqualTo(Response.Done.INSTANCE);
       assertThat(engine.tableNames()).doesNotContain("d1");
-      assertThat(served.kv.keyspaces()).isEmpty();
-      assertThat(held.get(utf8("a"))).as("of whoever had it").isEmpty();
-      assertThat(refusal(served, new Request.DropKeyspace("k")).code())
+      assertThat(store.kv.keyspaces()).isEmpty();
+      assertThat(handle.get(utf8("a"))).as("through an existing handle").isEmpty();
+      assertThat(rejection(store, new Request.DropKeyspace("k")).code())
           .isEqualTo(ErrorCode.NOT_FOUND);
-      held.put(utf8("c"), utf8("3"));
-      served.plainly(Service.put("d", "4"));
-      assertThat(served.value("c")).isEqualTo("3");
-      assertThat(held.count(dev.quoin.kv.KeyRange.all())).isEqualTo(2);
+      handle.put(utf8("c"), utf8("3"));
+      store.execute(put("d", "4"));
+      assertThat(store.value("c")).isEqualTo("3");
+      assertThat(handle.count(KeyRange.all())).isEqualTo(2);
     }
-    try (Service served = new Service(engine())) {
-      assertThat(served.value("a")).isEqualTo("-");
-      assertThat(served.value("d")).isEqualTo("4");
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(store.value("a")).isEqualTo("-");
+      assertThat(store.value("d")).isEqualTo("4");
     }
   }
 
   @Test
-  void whatACrashLeftOfADroppedKeyspaceGoesWhenTheStoreIsOpened() {
+  void openDeletesTheTableLeftByAnInterruptedKeyspaceDrop() {
     StorageEngine engine =
         new EngineDecorator(engine()) {
           @Override
           public void dropTable(Table table) {
-            throw KvException.notApplied(ErrorCode.IO_ERROR, "the end");
+            throw KvException.notApplied(ErrorCode.IO_ERROR, "injected");
           }
         };
-    try (Service served = new Service(engine)) {
-      served.plainly(Service.put("a", "1"));
-      KvException half =
+    try (ServedStore store = new ServedStore(engine)) {
+      store.execute(put("a", "1"));
+      KvException failure =
           catchThrowableOfType(
-              KvException.class, () -> served.plainly(new Request.DropKeyspace("k")));
-      assertThat(half.outcome()).isEqualTo(Outcome.PARTIAL);
+              KvException.class, () -> store.execute(new Request.DropKeyspace("k")));
+      assertThat(failure.outcome()).isEqualTo(Outcome.PARTIAL);
     }
     StorageEngine again = engine();
-    try (Service served = new Service(again)) {
-      assertThat(served.kv.keyspaces()).isEmpty();
+    try (ServedStore store = new ServedStore(again)) {
+      assertThat(store.kv.keyspaces()).isEmpty();
       assertThat(again.tableNames()).doesNotContain("d1");
     }
   }
 
   @Test
-  void oneThatIsMadeOnPurposeHasItsOwnRoute() {
+  void explicitlyCreatedKeyspaceKeepsItsRouteRule() {
     Request batch =
         new Request.Batch(
             "k", Batch.builder().put(utf8("a"), utf8("1")).put(utf8("b"), utf8("1")).build());
-    try (Service served = new Service(engine())) {
-      served.plainly(new Request.CreateKeyspace("k", "", RouteRule.whole()));
-      assertThat(refusal(served, batch).code()).isEqualTo(ErrorCode.CROSS_SHARD);
-      assertThat(refusal(served, new Request.CreateKeyspace("k", "", RouteRule.tag())).code())
+    try (ServedStore store = new ServedStore(engine())) {
+      store.execute(new Request.CreateKeyspace("k", "", RouteRule.whole()));
+      assertThat(rejection(store, batch).code()).isEqualTo(ErrorCode.CROSS_SHARD);
+      assertThat(rejection(store, new Request.CreateKeyspace("k", "", RouteRule.tag())).code())
           .isEqualTo(ErrorCode.CONDITION_FAILED);
-      assertThat(refusal(served, new Request.CreateKeyspace("l", "p", RouteRule.tag())).code())
+      assertThat(rejection(store, new Request.CreateKeyspace("l", "p", RouteRule.tag())).code())
           .isEqualTo(ErrorCode.NOT_FOUND);
     }
-    try (Service served = new Service(engine())) {
-      assertThat(refusal(served, batch).code()).isEqualTo(ErrorCode.CROSS_SHARD);
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(rejection(store, batch).code()).isEqualTo(ErrorCode.CROSS_SHARD);
     }
   }
 
   @Test
-  void thereAreOnlySoManyAndTheOthersGoOn() {
-    try (Service served = new Service(engine())) {
-      served.service.limitKeyspaces(2);
-      served.plainly(Service.put("a", "1"));
-      served.plainly(new Request.CreateKeyspace("second", "", RouteRule.single()));
-      KvException refused =
+  void keyspaceLimitRejectsNewKeyspacesButNotWritesToExistingOnes() {
+    try (ServedStore store = new ServedStore(engine())) {
+      store.service.limitKeyspaces(2);
+      store.execute(put("a", "1"));
+      store.execute(new Request.CreateKeyspace("second", "", RouteRule.single()));
+      KvException rejected =
           catchThrowableOfType(
-              KvException.class, () -> served.kv.keyspace("third").put(utf8("a"), utf8("1")));
-      assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
-      assertThat(refused).hasMessageContaining("third").hasMessageContaining("2");
-      served.plainly(Service.put("a", "2"));
-      served.plainly(new Request.DropKeyspace("second"));
-      served.kv.keyspace("third").put(utf8("a"), utf8("1"));
-      assertThat(served.plainly(new Request.ListKeyspaces()))
+              KvException.class, () -> store.kv.keyspace("third").put(utf8("a"), utf8("1")));
+      assertThat(rejected.code()).isEqualTo(ErrorCode.TOO_LARGE);
+      assertThat(rejected).hasMessageContaining("third").hasMessageContaining("2");
+      store.execute(put("a", "2"));
+      store.execute(new Request.DropKeyspace("second"));
+      store.kv.keyspace("third").put(utf8("a"), utf8("1"));
+      assertThat(store.execute(new Request.ListKeyspaces()))
           .isEqualTo(new Response.Names(List.of("k", "third")));
     }
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -17,77 +18,77 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One client that opens sessions without end leaves room for the others. */
+/** A client that opens unlimited sessions must not evict those of other clients. */
 class ManySessionsTest {
   private static final int LIMIT = 64;
 
   @TempDir Path directory;
 
-  private Service serve(StorageEngine engine) {
+  private ServedStore serve(StorageEngine engine) {
     SessionOptions options = SessionOptions.defaults().limit(LIMIT);
-    return new Service(engine, Platform.system(), options, SessionListener.NONE);
+    return new ServedStore(engine, Platform.system(), options, SessionListener.NONE);
   }
 
-  private static void open(Service served, long session, String client) {
-    served.service.openSession(new Request.OpenSession(session), client);
+  private static void open(ServedStore store, long session, String client) {
+    store.service.openSession(new Request.OpenSession(session), client);
   }
 
-  private static Response put(Service served, long session) {
-    return served.service.execute(
-        served.context().withSession(session, 1, 0), Service.putIfAbsent("k" + session, "1"));
+  private static Response put(ServedStore store, long session) {
+    return store.service.execute(
+        store.context().withSession(session, 1, 0), putIfAbsent("k" + session, "1"));
   }
 
   @Test
-  void theSessionsOfWhoeverHasMostEndFirst() {
-    try (Service served = serve(Stores.engine(directory))) {
-      open(served, 1, "modest");
+  void sessionLimitEvictsFromTheClientWithTheMostSessions() {
+    try (ServedStore store = serve(Stores.engine(directory))) {
+      open(store, 1, "modest");
       for (long session = 1000; session < 1000 + 10 * LIMIT; session++) {
-        open(served, session, "greedy");
-        assertThat(served.service.sessions()).isLessThanOrEqualTo(LIMIT);
+        open(store, session, "greedy");
+        assertThat(store.service.sessions()).isLessThanOrEqualTo(LIMIT);
       }
-      open(served, 2, "newcomer");
-      assertThat(put(served, 1)).as("of the oldest session").isInstanceOf(Response.Written.class);
-      assertThat(put(served, 2)).isInstanceOf(Response.Written.class);
-      KvException ended = catchThrowableOfType(KvException.class, () -> put(served, 1000));
-      assertThat(ended.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
+      open(store, 2, "newcomer");
+      assertThat(put(store, 1)).as("the oldest session").isInstanceOf(Response.Written.class);
+      assertThat(put(store, 2)).isInstanceOf(Response.Written.class);
+      KvException evicted = catchThrowableOfType(KvException.class, () -> put(store, 1000));
+      assertThat(evicted.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
     }
-    try (Service served = serve(Stores.engine(directory))) {
-      assertThat(served.service.sessions()).as("after a restart").isLessThanOrEqualTo(LIMIT);
-      open(served, 3, "newcomer");
-      assertThat(put(served, 3)).isInstanceOf(Response.Written.class);
+    try (ServedStore store = serve(Stores.engine(directory))) {
+      assertThat(store.service.sessions()).as("after a restart").isLessThanOrEqualTo(LIMIT);
+      open(store, 3, "newcomer");
+      assertThat(put(store, 3)).isInstanceOf(Response.Written.class);
     }
   }
 
-  /** What would become of a write under way is not to be forgotten. */
+  /** Evicting the session would lose the result that a retry of the write needs. */
   @Test
-  void aSessionThatWritesDoesNotEnd() throws Exception {
+  void sessionWithAWriteInFlightIsNotEvicted() throws Exception {
     CountDownLatch writing = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     StorageEngine engine =
         new EngineDecorator(Stores.engine(directory)) {
           @Override
           public void write(WriteBatch batch, dev.quoin.kv.spi.storage.Durability durability) {
             if (Thread.currentThread().getName().equals("slow")) {
               writing.countDown();
-              awaitQuietly(goOn);
+              awaitQuietly(release);
             }
             super.write(batch, durability);
           }
         };
-    try (Service served = serve(engine)) {
-      served.plainly(Service.put("keyspace", "made"));
-      open(served, 1, "one");
-      Response[] answer = new Response[1];
-      Thread slow = new Thread(() -> answer[0] = put(served, 1), "slow");
+    try (ServedStore store = serve(engine)) {
+      store.execute(ServedStore.put("keyspace", "made"));
+      open(store, 1, "one");
+      Response[] response = new Response[1];
+      Thread slow = new Thread(() -> response[0] = put(store, 1), "slow");
       slow.start();
       writing.await();
       for (long session = 2; session < 3 * LIMIT; session++) {
-        open(served, session, "one");
+        open(store, session, "one");
       }
-      goOn.countDown();
+      release.countDown();
       slow.join();
-      assertThat(answer[0]).isInstanceOf(Response.Written.class);
-      assertThat(put(served, 1)).as("the same write again").isEqualTo(answer[0]);
+      assertThat(response[0]).isInstanceOf(Response.Written.class);
+      assertThat(put(store, 1)).as("a retry").isEqualTo(response[0]);
     }
   }
 

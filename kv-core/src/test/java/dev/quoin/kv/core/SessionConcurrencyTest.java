@@ -1,5 +1,7 @@
 package dev.quoin.kv.core;
 
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Attempts of one write, and writes of one session, at the same time. */
+/** Tests concurrent retries of one write, and concurrent writes of one session. */
 class SessionConcurrencyTest {
   private static final int WINDOW = 1024;
 
@@ -38,13 +40,13 @@ class SessionConcurrencyTest {
     threads.shutdownNow();
   }
 
-  /** An engine that holds batches up when it is told to. */
-  private static final class Slow extends EngineDecorator {
+  /** An engine that blocks batch writes on request. */
+  private static final class BlockingEngine extends EngineDecorator {
     final AtomicInteger batches = new AtomicInteger();
     volatile CountDownLatch gate = new CountDownLatch(0);
     volatile CountDownLatch arrived = new CountDownLatch(0);
 
-    Slow(StorageEngine inner) {
+    BlockingEngine(StorageEngine inner) {
       super(inner);
     }
 
@@ -54,7 +56,7 @@ class SessionConcurrencyTest {
       arrived.countDown();
       try {
         if (!gate.await(20, TimeUnit.SECONDS)) {
-          throw new AssertionError("held up for too long");
+          throw new AssertionError("blocked for too long");
         }
       } catch (InterruptedException e) {
         throw new AssertionError("interrupted", e);
@@ -63,35 +65,35 @@ class SessionConcurrencyTest {
     }
   }
 
-  private Slow engine() {
-    return new Slow(Stores.engine(directory.resolve("e")));
+  private BlockingEngine engine() {
+    return new BlockingEngine(Stores.engine(directory.resolve("e")));
   }
 
-  private static void holdUp(Slow engine) {
+  private static void blockWrites(BlockingEngine engine) {
     engine.arrived = new CountDownLatch(1);
     engine.gate = new CountDownLatch(1);
   }
 
   @Test
-  void asLongAsTheFirstAttemptIsUnderWayOthersWaitForItsAnswer() throws Exception {
-    Slow engine = engine();
-    try (Service served = new Service(engine)) {
-      served.openSession();
-      served.plainly(Service.put("x", "1"));
-      holdUp(engine);
+  void retriesWaitForTheResultOfTheAttemptInFlight() throws Exception {
+    BlockingEngine engine = engine();
+    try (ServedStore store = new ServedStore(engine)) {
+      store.openSession();
+      store.execute(put("x", "1"));
+      blockWrites(engine);
       int before = engine.batches.get();
       List<Future<Response>> attempts = new ArrayList<>();
-      attempts.add(threads.submit(() -> served.once(1, 0, Service.putIfAbsent("a", "1"))));
+      attempts.add(threads.submit(() -> store.executeInSession(1, 0, putIfAbsent("a", "1"))));
       assertThat(engine.arrived.await(20, TimeUnit.SECONDS)).isTrue();
       for (int i = 0; i < 4; i++) {
-        attempts.add(threads.submit(() -> served.once(1, 0, Service.putIfAbsent("a", "1"))));
+        attempts.add(threads.submit(() -> store.executeInSession(1, 0, putIfAbsent("a", "1"))));
       }
-      RequestContext impatient =
-          RequestContext.until(System.nanoTime() + 1_000_000).withSession(Service.SESSION, 1, 0);
+      RequestContext shortDeadline =
+          RequestContext.until(System.nanoTime() + 1_000_000)
+              .withSession(ServedStore.SESSION, 1, 0);
       KvException late =
           catchThrowableOfType(
-              KvException.class,
-              () -> served.service.execute(impatient, Service.putIfAbsent("a", "1")));
+              KvException.class, () -> store.service.execute(shortDeadline, putIfAbsent("a", "1")));
       assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(late.outcome()).isEqualTo(Outcome.IN_DOUBT);
       assertThat(attempts).noneMatch(Future::isDone);
@@ -106,66 +108,68 @@ class SessionConcurrencyTest {
   }
 
   @Test
-  void aWriteUnderWayKeepsItsPlaceAlsoWhenItsClientGaveItUp() throws Exception {
-    Slow engine = engine();
+  void abandonedWriteKeepsItsSessionWindowSlotWhileInFlight() throws Exception {
+    BlockingEngine engine = engine();
     Response later;
-    try (Service served = new Service(engine)) {
-      served.openSession();
-      served.plainly(Service.put("x", "1"));
-      holdUp(engine);
-      Future<Response> first = threads.submit(() -> served.once(1, 0, Service.put("a", "1")));
+    try (ServedStore store = new ServedStore(engine)) {
+      store.openSession();
+      store.execute(put("x", "1"));
+      blockWrites(engine);
+      Future<Response> first = threads.submit(() -> store.executeInSession(1, 0, put("a", "1")));
       assertThat(engine.arrived.await(20, TimeUnit.SECONDS)).isTrue();
       KvException full =
           catchThrowableOfType(
               KvException.class,
-              () -> served.once(WINDOW + 1, WINDOW, Service.putIfAbsent("b", "1")));
+              () -> store.executeInSession(WINDOW + 1, WINDOW, putIfAbsent("b", "1")));
       assertThat(full.code()).isEqualTo(ErrorCode.OVERLOADED);
       engine.gate.countDown();
       first.get();
-      later = served.once(WINDOW + 1, WINDOW, Service.putIfAbsent("b", "1"));
+      later = store.executeInSession(WINDOW + 1, WINDOW, putIfAbsent("b", "1"));
       assertThat(later).isInstanceOf(Response.Written.class);
     }
-    try (Service served = new Service(engine())) {
-      assertThat(served.once(WINDOW + 1, WINDOW, Service.putIfAbsent("b", "1"))).isEqualTo(later);
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(store.executeInSession(WINDOW + 1, WINDOW, putIfAbsent("b", "1")))
+          .isEqualTo(later);
     }
   }
 
   @Test
-  void manyWritersOfOneSessionEachHappenOnce() throws Exception {
+  void concurrentDuplicatesOfASessionWriteAreAppliedOnce() throws Exception {
     int writes = 1000;
-    try (Service served = new Service(engine())) {
-      served.openSession();
+    try (ServedStore store = new ServedStore(engine())) {
+      store.openSession();
       List<Future<List<Response>>> writers = new ArrayList<>();
       for (int writer = 0; writer < 4; writer++) {
         writers.add(
             threads.submit(
                 () -> {
-                  List<Response> answers = new ArrayList<>();
+                  List<Response> responses = new ArrayList<>();
                   for (int i = 1; i <= writes; i++) {
-                    answers.add(served.once(i, 0, Service.putIfAbsent("k" + i, "1")));
+                    responses.add(store.executeInSession(i, 0, putIfAbsent("k" + i, "1")));
                   }
-                  return answers;
+                  return responses;
                 }));
       }
-      List<Response> answers = writers.get(0).get();
-      assertThat(answers).hasSize(writes).allMatch(Response.Written.class::isInstance);
+      List<Response> responses = writers.get(0).get();
+      assertThat(responses).hasSize(writes).allMatch(Response.Written.class::isInstance);
       for (Future<List<Response>> writer : writers) {
-        assertThat(writer.get()).isEqualTo(answers);
+        assertThat(writer.get()).isEqualTo(responses);
       }
     }
   }
 
   @Test
-  void aSessionIsRegisteredOnceByMany() throws Exception {
-    try (Service served = new Service(engine())) {
-      List<Future<Response>> answers = new ArrayList<>();
+  void concurrentOpensOfOneSessionRegisterItOnce() throws Exception {
+    try (ServedStore store = new ServedStore(engine())) {
+      List<Future<Response>> responses = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
-        answers.add(threads.submit(() -> served.plainly(new Request.OpenSession(Service.SESSION))));
+        responses.add(
+            threads.submit(() -> store.execute(new Request.OpenSession(ServedStore.SESSION))));
       }
-      for (Future<Response> answer : answers) {
-        assertThat(answer.get()).isEqualTo(Response.Done.INSTANCE);
+      for (Future<Response> response : responses) {
+        assertThat(response.get()).isEqualTo(Response.Done.INSTANCE);
       }
-      assertThat(served.service.sessions()).isEqualTo(1);
+      assertThat(store.service.sessions()).isEqualTo(1);
     }
   }
 }

@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
@@ -29,12 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A client that retries what was not answered, while the node dies at every moment there is. The
- * writes are such that the answers tell if one was carried out twice, or not at all.
+ * Crashes the node at every file operation while a client retries its unanswered writes. The
+ * responses reveal any write that was applied twice or not at all.
  */
 class SessionCrashTest {
-  /** How a node dies. */
-  enum Death {
+  enum Crash {
     KILL(Durability.BUFFERED) {
       @Override
       CrashableFiles after(CrashableFiles files, long seed) {
@@ -50,7 +52,7 @@ class SessionCrashTest {
 
     final Durability durability;
 
-    Death(Durability durability) {
+    Crash(Durability durability) {
       this.durability = durability;
     }
 
@@ -60,27 +62,28 @@ class SessionCrashTest {
   private static final Path DIRECTORY = Path.of("/store");
 
   /**
-   * What a client does.
+   * A client's workload and its expected outcome.
    *
-   * @param writes one after the other
-   * @param answers without the versions, which a restart changes
-   * @param contents what is there at the end
+   * @param writes the requests, sent in order
+   * @param responses the expected responses without the versions, which a restart changes
+   * @param contents the expected final contents
    */
-  private record Story(List<Request> writes, List<String> answers, Map<String, String> contents) {}
+  private record Scenario(
+      List<Request> writes, List<String> responses, Map<String, String> contents) {}
 
-  private static final Story ONE_BY_ONE =
-      new Story(
+  private static final Scenario SINGLE_WRITES =
+      new Scenario(
           List.of(
-              Service.putIfAbsent("a", "1"),
-              Service.put("b", "2"),
-              Service.delete("a"),
-              Service.putIfAbsent("a", "3"),
+              putIfAbsent("a", "1"),
+              put("b", "2"),
+              delete("a"),
+              putIfAbsent("a", "3"),
               new Request.Batch(
                   "k", Batch.builder().put(utf8("c"), utf8("4")).put(utf8("d"), utf8("5")).build()),
-              Service.putIfAbsent("c", "6"),
+              putIfAbsent("c", "6"),
               new Request.DeleteRange("k", KeyRange.of(utf8("b"), utf8("d"))),
-              Service.delete("nothing"),
-              Service.delete("a")),
+              delete("nothing"),
+              delete("a")),
           List.of(
               "Written",
               "Written",
@@ -93,31 +96,25 @@ class SessionCrashTest {
               "Counted[count=1]"),
           Map.of("d", "5"));
 
-  private static final Story TOGETHER =
-      new Story(
+  private static final Scenario MULTI_WRITES =
+      new Scenario(
           List.of(
-              new Request.Many(
-                  List.of(
-                      Service.putIfAbsent("a", "1"), Service.put("b", "2"), Service.delete("x"))),
-              new Request.Many(
-                  List.of(
-                      Service.delete("a"),
-                      Service.putIfAbsent("b", "9"),
-                      Service.putIfAbsent("c", "3"))),
-              Service.delete("b")),
+              new Request.Many(List.of(putIfAbsent("a", "1"), put("b", "2"), delete("x"))),
+              new Request.Many(List.of(delete("a"), putIfAbsent("b", "9"), putIfAbsent("c", "3"))),
+              delete("b")),
           List.of(
               "Written, Written, Counted[count=0]",
               "Counted[count=1], ConditionFailed, Written",
               "Counted[count=1]"),
           Map.of("c", "3"));
 
-  private static String form(Response response) {
+  private static String withoutVersions(Response response) {
     if (response instanceof Response.Failed failed) {
       throw failed.toException();
     }
     if (response instanceof Response.Many many) {
       return many.responses().stream()
-          .map(SessionCrashTest::form)
+          .map(SessionCrashTest::withoutVersions)
           .collect(Collectors.joining(", "));
     }
     return response instanceof Response.Written || response instanceof Response.ConditionFailed
@@ -129,29 +126,29 @@ class SessionCrashTest {
     return write instanceof Request.Many many ? many.requests().size() : 1;
   }
 
-  /** A client that keeps what it was answered over the deaths of its node. */
+  /** A client that keeps its responses across crashes of the node. */
   private static final class Client {
-    final Story story;
-    final List<String> answers = new ArrayList<>();
+    final Scenario scenario;
+    final List<String> responses = new ArrayList<>();
     boolean registered;
 
-    Client(Story story) {
-      this.story = story;
+    Client(Scenario scenario) {
+      this.scenario = scenario;
     }
 
-    void goOn(StoreService service) {
+    void resume(StoreService service) {
       RequestContext plain =
           RequestContext.until(System.nanoTime() + Duration.ofMinutes(1).toNanos());
       if (!registered) {
         service.execute(plain, new Request.OpenSession(7));
         registered = true;
       }
-      while (answers.size() < story.writes().size()) {
-        int next = answers.size();
+      while (responses.size() < scenario.writes().size()) {
+        int next = responses.size();
         long done =
-            story.writes().stream().limit(next).mapToLong(SessionCrashTest::sequences).sum();
+            scenario.writes().stream().limit(next).mapToLong(SessionCrashTest::sequences).sum();
         RequestContext context = plain.withSession(7, done + 1, done);
-        answers.add(form(service.execute(context, story.writes().get(next))));
+        responses.add(withoutVersions(service.execute(context, scenario.writes().get(next))));
       }
     }
   }
@@ -164,9 +161,9 @@ class SessionCrashTest {
             EmbeddedOptions.defaults().platform(platform).durability(durability))) {
       try (StoreService service =
           StoreService.open(kv, SessionOptions.defaults(), SessionListener.NONE)) {
-        client.goOn(service);
+        client.resume(service);
       }
-      assertThat(contents(kv)).isEqualTo(client.story.contents());
+      assertThat(contents(kv)).isEqualTo(client.scenario.contents());
     }
   }
 
@@ -182,47 +179,47 @@ class SessionCrashTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereverTheNodeDiesEveryWriteHappensOnce(Death death) {
-    dieEverywhere(death, ONE_BY_ONE);
+  void retriedWritesApplyExactlyOnceAtEveryCrashPoint(Crash crash) {
+    crashAtEveryOperation(crash, SINGLE_WRITES);
   }
 
   @ParameterizedTest
   @EnumSource
-  void whereverTheNodeDiesEveryWriteOfARequestOfSeveralHappensOnce(Death death) {
-    dieEverywhere(death, TOGETHER);
+  void retriedMultiWriteRequestsApplyExactlyOnceAtEveryCrashPoint(Crash crash) {
+    crashAtEveryOperation(crash, MULTI_WRITES);
   }
 
-  private static void dieEverywhere(Death death, Story story) {
-    CrashableFiles whole = new CrashableFiles();
-    Client undisturbed = new Client(story);
-    run(whole, death.durability, undisturbed);
-    assertThat(undisturbed.answers).isEqualTo(story.answers());
-    long moments = whole.operations();
-    assertThat(moments).isGreaterThan(20);
-    for (long moment = 1; moment <= moments; moment++) {
+  private static void crashAtEveryOperation(Crash crash, Scenario scenario) {
+    CrashableFiles intact = new CrashableFiles();
+    Client baseline = new Client(scenario);
+    run(intact, crash.durability, baseline);
+    assertThat(baseline.responses).isEqualTo(scenario.responses());
+    long operations = intact.operations();
+    assertThat(operations).isGreaterThan(20);
+    for (long operation = 1; operation <= operations; operation++) {
       for (long seed = 0; seed < 4; seed++) {
-        dieAt(death, story, moment, seed);
+        crashAt(crash, scenario, operation, seed);
       }
     }
   }
 
-  private static void dieAt(Death death, Story story, long moment, long seed) {
+  private static void crashAt(Crash crash, Scenario scenario, long operation, long seed) {
     CrashableFiles files = new CrashableFiles();
-    files.losePowerAt(moment);
-    Client client = new Client(story);
+    files.losePowerAt(operation);
+    Client client = new Client(scenario);
     try {
-      run(files, death.durability, client);
+      run(files, crash.durability, client);
     } catch (KvException e) {
-      assertThat(files.isLost()).as("nothing fails but by death: %s", e).isTrue();
+      assertThat(files.isLost()).as("only the crash may cause a failure: %s", e).isTrue();
     }
-    int answered = client.answers.size();
+    int answered = client.responses.size();
     try {
-      run(death.after(files, seed), death.durability, client);
-      assertThat(client.answers).isEqualTo(story.answers());
+      run(crash.after(files, seed), crash.durability, client);
+      assertThat(client.responses).isEqualTo(scenario.responses());
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          "%s at operation %d with seed %d, after %d answers"
-              .formatted(death, moment, seed, answered),
+          "%s at operation %d with seed %d, after %d responses"
+              .formatted(crash, operation, seed, answered),
           e);
     }
   }

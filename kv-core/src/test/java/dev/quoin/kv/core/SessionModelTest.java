@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,22 +34,21 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sessions that write, retry, acknowledge, and are interrupted by restarts and kills, against a
- * sorted map and the list of all answers. Repeat with {@code -Dquoin.tck.seed=…}.
+ * Compares sessions that write, retry and acknowledge across restarts and kills with a model: a
+ * sorted map and the list of all responses.
  */
 class SessionModelTest {
   private static final int STEPS = 1500;
   private static final int WINDOW = 1024;
 
-  /** What one client knows. */
   private static final class Client {
     final long session;
     final List<Request> requests = new ArrayList<>();
-    final List<Response> answers = new ArrayList<>();
+    final List<Response> responses = new ArrayList<>();
     int acknowledged;
 
-    /** What the node was told of that. */
-    int told;
+    /** The last acknowledgement that was sent to the node. */
+    int sentAcknowledgement;
 
     Client(long session) {
       this.session = session;
@@ -61,7 +63,7 @@ class SessionModelTest {
   private StoreService service;
 
   @Test
-  void everyAttemptGetsTheAnswerOfTheFirst() {
+  void randomRetriesAcrossRestartsReturnTheOriginalResponse() {
     for (int round = 0; round < 4; round++) {
       long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
       System.out.println("[sessions] repeat with -Dquoin.tck.seed=" + seed);
@@ -115,7 +117,7 @@ class SessionModelTest {
         }
       }
       case 3 -> {
-        // Not always: the window shall fill up and wrap now and then.
+        // Acknowledge rarely, so that the window sometimes fills up and wraps.
         if (random.nextInt(20) == 0) {
           client.acknowledged = Math.max(client.acknowledged, random.nextInt(known + 1));
         }
@@ -143,13 +145,13 @@ class SessionModelTest {
   private void retry(Client client, int index) {
     RequestContext context = plain().withSession(client.session, index + 1, 0);
     Request request = client.requests.get(index);
-    if (index < client.told) {
+    if (index < client.sentAcknowledgement) {
       assertThatThrownBy(() -> service.execute(context, request))
           .satisfies(e -> assertThat(((KvException) e).outcome()).isEqualTo(Outcome.IN_DOUBT));
     } else {
       assertThat(service.execute(context, request))
           .as("write %d of session %d", index + 1, client.session)
-          .isEqualTo(client.answers.get(index));
+          .isEqualTo(client.responses.get(index));
     }
   }
 
@@ -160,11 +162,11 @@ class SessionModelTest {
     }
     Request request = request();
     RequestContext context = plain().withSession(client.session, done + 1, client.acknowledged);
-    Response answer = service.execute(context, request);
-    expect(request, answer);
+    Response response = service.execute(context, request);
+    expect(request, response);
     client.requests.add(request);
-    client.answers.add(answer);
-    client.told = client.acknowledged;
+    client.responses.add(response);
+    client.sentAcknowledgement = client.acknowledged;
   }
 
   private Bytes key() {
@@ -174,32 +176,32 @@ class SessionModelTest {
   private Request request() {
     Bytes key = key();
     return switch (random.nextInt(8)) {
-      case 0, 1 -> Service.putIfAbsent(key.toUtf8(), "v");
-      case 2, 3 -> Service.delete(key.toUtf8());
+      case 0, 1 -> putIfAbsent(key.toUtf8(), "v");
+      case 2, 3 -> delete(key.toUtf8());
       case 4 ->
           new Request.Batch(
               "k", Batch.builder().put(key, utf8("b")).delete(key()).put(key(), utf8("c")).build());
       case 5 -> new Request.DeleteRange("k", KeyRange.of(key, key()));
-      default -> Service.put(key.toUtf8(), "v" + random.nextInt(100));
+      default -> put(key.toUtf8(), "v" + random.nextInt(100));
     };
   }
 
-  /** Checks the answer to a first attempt, and does the same to the model. */
-  private void expect(Request request, Response answer) {
+  /** Checks the response to a first attempt, and applies the request to the model. */
+  private void expect(Request request, Response response) {
     if (request instanceof Request.Put put) {
-      Version there = model.get(put.key());
-      if (put.options().mustBeAbsent() && there != null) {
-        assertThat(answer).isEqualTo(new Response.ConditionFailed(there));
+      Version current = model.get(put.key());
+      if (put.options().mustBeAbsent() && current != null) {
+        assertThat(response).isEqualTo(new Response.ConditionFailed(current));
       } else {
-        model.put(put.key(), ((Response.Written) answer).version());
+        model.put(put.key(), ((Response.Written) response).version());
       }
     } else if (request instanceof Request.Delete delete) {
-      assertThat(answer)
+      assertThat(response)
           .isEqualTo(new Response.Counted(model.remove(delete.key()) == null ? 0 : 1));
     } else if (request instanceof Request.Batch batch) {
       for (Batch.Write write : batch.batch().writes()) {
         if (write instanceof Batch.Put) {
-          model.put(write.key(), ((Response.Written) answer).version());
+          model.put(write.key(), ((Response.Written) response).version());
         } else {
           model.remove(write.key());
         }
@@ -207,7 +209,7 @@ class SessionModelTest {
     } else if (request instanceof Request.DeleteRange range) {
       int before = model.size();
       model.keySet().removeIf(range.range()::contains);
-      assertThat(answer).isEqualTo(new Response.Removed(before - model.size(), false));
+      assertThat(response).isEqualTo(new Response.Removed(before - model.size(), false));
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A write of a session happens once. */
+/** Tests the deduplication of retried writes by session and sequence number. */
 class SessionTest {
   private static final int WINDOW = 1024;
 
@@ -44,121 +47,122 @@ class SessionTest {
     return failure;
   }
 
-  /** One of each kind of write, whose second execution would be seen in its answer. */
-  private static List<Request> kinds() {
+  /** One write of each kind, chosen so that a second execution would change the response. */
+  private static List<Request> writeOfEachKind() {
     return List.of(
-        Service.putIfAbsent("a", "1"),
-        Service.put("b", "2"),
-        Service.delete("a"),
+        putIfAbsent("a", "1"),
+        put("b", "2"),
+        delete("a"),
         new Request.Batch("k", Batch.builder().put(utf8("c"), utf8("3")).build()),
-        Service.putIfAbsent("b", "4"),
+        putIfAbsent("b", "4"),
         new Request.DeleteRange("k", KeyRange.all()),
-        Service.delete("b"));
+        delete("b"));
   }
 
   @Test
-  void everyKindOfWriteIsAnsweredAgainAndNotCarriedOutAgainAlsoAfterARestart() {
+  void retryOfEveryWriteKindReturnsTheFirstResponseEvenAfterRestart() {
     List<Response> first = new ArrayList<>();
-    try (Service served = new Service(engine())) {
-      served.openSession();
-      for (Request request : kinds()) {
-        first.add(served.once(first.size() + 1, 0, request));
+    try (ServedStore store = new ServedStore(engine())) {
+      store.openSession();
+      for (Request request : writeOfEachKind()) {
+        first.add(store.executeInSession(first.size() + 1, 0, request));
       }
       assertThat(first.get(5)).isEqualTo(new Response.Removed(2, false));
-      assertAnsweredAlike(served, first);
-      served.plainly(Service.put("b", "mine"));
-      assertAnsweredAlike(served, first);
-      assertThat(served.value("b")).isEqualTo("mine");
+      assertRetriesReturn(store, first);
+      store.execute(put("b", "mine"));
+      assertRetriesReturn(store, first);
+      assertThat(store.value("b")).isEqualTo("mine");
     }
-    try (Service served = new Service(engine())) {
-      assertAnsweredAlike(served, first);
-      assertThat(served.value("b")).isEqualTo("mine");
-      assertThat(served.service.sessions()).isEqualTo(1);
+    try (ServedStore store = new ServedStore(engine())) {
+      assertRetriesReturn(store, first);
+      assertThat(store.value("b")).isEqualTo("mine");
+      assertThat(store.service.sessions()).isEqualTo(1);
     }
   }
 
-  private static void assertAnsweredAlike(Service served, List<Response> first) {
+  private static void assertRetriesReturn(ServedStore store, List<Response> first) {
     for (int i = first.size() - 1; i >= 0; i--) {
-      assertThat(served.once(i + 1, 0, kinds().get(i))).isEqualTo(first.get(i));
+      assertThat(store.executeInSession(i + 1, 0, writeOfEachKind().get(i)))
+          .isEqualTo(first.get(i));
     }
   }
 
   @Test
-  void whatWasAcknowledgedIsInDoubtAndNeverCarriedOut() {
-    try (Service served = new Service(engine())) {
-      served.openSession();
-      served.once(1, 0, Service.put("a", "1"));
-      served.once(3, 2, Service.put("a", "3"));
-      assertInDoubt(served, 1, ErrorCode.INVALID_ARGUMENT);
-      assertInDoubt(served, 2, ErrorCode.INVALID_ARGUMENT);
-      assertThat(served.value("a")).isEqualTo("3");
+  void retryOfAnAcknowledgedWriteFailsInDoubtAndIsNotExecuted() {
+    try (ServedStore store = new ServedStore(engine())) {
+      store.openSession();
+      store.executeInSession(1, 0, put("a", "1"));
+      store.executeInSession(3, 2, put("a", "3"));
+      assertInDoubt(store, 1, ErrorCode.INVALID_ARGUMENT);
+      assertInDoubt(store, 2, ErrorCode.INVALID_ARGUMENT);
+      assertThat(store.value("a")).isEqualTo("3");
     }
-    try (Service served = new Service(engine())) {
-      assertInDoubt(served, 1, ErrorCode.INVALID_ARGUMENT);
-      assertInDoubt(served, 2, ErrorCode.INVALID_ARGUMENT);
-      assertThat(served.value("a")).isEqualTo("3");
+    try (ServedStore store = new ServedStore(engine())) {
+      assertInDoubt(store, 1, ErrorCode.INVALID_ARGUMENT);
+      assertInDoubt(store, 2, ErrorCode.INVALID_ARGUMENT);
+      assertThat(store.value("a")).isEqualTo("3");
     }
   }
 
-  private static void assertInDoubt(Service served, long sequence, ErrorCode code) {
-    KvException failed = failure(() -> served.once(sequence, 0, Service.put("a", "again")));
+  private static void assertInDoubt(ServedStore store, long sequence, ErrorCode code) {
+    KvException failed = failure(() -> store.executeInSession(sequence, 0, put("a", "again")));
     assertThat(failed.code()).isEqualTo(code);
     assertThat(failed.outcome()).isEqualTo(Outcome.IN_DOUBT);
   }
 
   @Test
-  void aSessionThatIsNotKnownIsInDoubt() {
-    try (Service served = new Service(engine())) {
-      assertInDoubt(served, 1, ErrorCode.SESSION_EXPIRED);
-      assertThat(served.value("a")).isEqualTo("-");
+  void writeInAnUnknownSessionFailsInDoubtAndIsNotExecuted() {
+    try (ServedStore store = new ServedStore(engine())) {
+      assertInDoubt(store, 1, ErrorCode.SESSION_EXPIRED);
+      assertThat(store.value("a")).isEqualTo("-");
     }
   }
 
   @Test
-  void numbersThatMakeNoSenseAreRefused() {
-    try (Service served = new Service(engine())) {
-      served.openSession();
+  void invalidSessionIdsAndSequenceNumbersAreRejected() {
+    try (ServedStore store = new ServedStore(engine())) {
+      store.openSession();
       for (long[] numbers : new long[][] {{0, 0}, {-1, -2}, {1, 1}, {1, -1}, {5, 7}}) {
         KvException failed =
-            failure(() -> served.once(numbers[0], numbers[1], Service.put("a", "1")));
+            failure(() -> store.executeInSession(numbers[0], numbers[1], put("a", "1")));
         assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       }
-      KvException failed = failure(() -> served.plainly(new Request.OpenSession(0)));
+      KvException failed = failure(() -> store.execute(new Request.OpenSession(0)));
       assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     }
   }
 
   @Test
-  void aFullWindowTurnsAwayUntilThereIsAnAcknowledgement() {
-    try (Service served = new Service(engine())) {
-      served.openSession();
+  void fullSessionWindowRejectsWritesUntilOneIsAcknowledged() {
+    try (ServedStore store = new ServedStore(engine())) {
+      store.openSession();
       for (long sequence = 1; sequence <= WINDOW; sequence++) {
-        served.once(sequence, 0, Service.put("a" + sequence, "1"));
+        store.executeInSession(sequence, 0, put("a" + sequence, "1"));
       }
-      KvException full = failure(() -> served.once(WINDOW + 1, 0, Service.put("b", "1")));
+      KvException full = failure(() -> store.executeInSession(WINDOW + 1, 0, put("b", "1")));
       assertThat(full.code()).isEqualTo(ErrorCode.OVERLOADED);
       assertThat(full.isRetryable()).isTrue();
-      assertThat(served.value("b")).isEqualTo("-");
-      served.once(WINDOW + 1, 1, Service.put("b", "1"));
-      assertThat(served.value("b")).isEqualTo("1");
+      assertThat(store.value("b")).isEqualTo("-");
+      store.executeInSession(WINDOW + 1, 1, put("b", "1"));
+      assertThat(store.value("b")).isEqualTo("1");
     }
-    try (Service served = new Service(engine())) {
-      assertThat(served.once(WINDOW + 1, 1, Service.delete("b")))
-          .as("its record took the place of the first")
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(store.executeInSession(WINDOW + 1, 1, delete("b")))
+          .as("its record replaced the first one")
           .isInstanceOf(Response.Written.class);
-      assertInDoubt(served, 1, ErrorCode.INVALID_ARGUMENT);
-      assertThat(served.once(2, 1, Service.delete("a2"))).isInstanceOf(Response.Written.class);
+      assertInDoubt(store, 1, ErrorCode.INVALID_ARGUMENT);
+      assertThat(store.executeInSession(2, 1, delete("a2"))).isInstanceOf(Response.Written.class);
     }
   }
 
   @Test
-  void recordsAreOverwrittenAndDoNotGrow() {
+  void sessionRecordsAreBoundedByTheWindowSize() {
     StorageEngine engine = engine();
-    try (Service served = new Service(engine)) {
-      served.openSession();
+    try (ServedStore store = new ServedStore(engine)) {
+      store.openSession();
       for (long sequence = 1; sequence <= 3 * WINDOW; sequence++) {
-        served.once(sequence, sequence - 1, Service.put("a", "" + sequence));
+        store.executeInSession(sequence, sequence - 1, put("a", "" + sequence));
       }
       int records = 0;
       try (var cursor = engine.scan(engine.table("session"), ScanRange.all())) {
@@ -171,7 +175,7 @@ class SessionTest {
   }
 
   @Test
-  void idleSessionsEndAndOthersDoNot() {
+  void idleSessionsExpireAndActiveOnesDoNot() {
     FakeClock clock = new FakeClock();
     ManualScheduler scheduler = new ManualScheduler();
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
@@ -185,32 +189,32 @@ class SessionTest {
         };
     SessionOptions options = SessionOptions.defaults().idle(Duration.ofMinutes(10));
     StorageEngine engine = engine();
-    try (Service served = new Service(engine, platform, options, listener)) {
-      served.openSession();
-      served.once(1, 0, Service.put("a", "1"));
-      served.plainly(new Request.OpenSession(99));
+    try (ServedStore store = new ServedStore(engine, platform, options, listener)) {
+      store.openSession();
+      store.executeInSession(1, 0, put("a", "1"));
+      store.execute(new Request.OpenSession(99));
       pass(clock, Duration.ofMinutes(6));
       scheduler.runAll();
       assertThat(expired).isEmpty();
-      served.once(2, 1, Service.put("a", "2"));
+      store.executeInSession(2, 1, put("a", "2"));
       pass(clock, Duration.ofMinutes(6));
       scheduler.runAll();
       assertThat(expired).containsExactly(99L);
     }
-    assertThat(scheduler.size()).as("nothing is left behind").isZero();
-    try (Service served = new Service(engine(), platform, options, listener)) {
-      assertThat(served.service.sessions()).isEqualTo(1);
+    assertThat(scheduler.size()).as("tasks still scheduled after close").isZero();
+    try (ServedStore store = new ServedStore(engine(), platform, options, listener)) {
+      assertThat(store.service.sessions()).isEqualTo(1);
       pass(clock, Duration.ofMinutes(5));
       scheduler.runAll();
       assertThat(expired).as("the time before the restart counts").hasSize(2);
-      assertInDoubt(served, 2, ErrorCode.SESSION_EXPIRED);
-      served.openSession();
-      assertThat(served.once(2, 0, Service.putIfAbsent("fresh", "1")))
+      assertInDoubt(store, 2, ErrorCode.SESSION_EXPIRED);
+      store.openSession();
+      assertThat(store.executeInSession(2, 0, putIfAbsent("fresh", "1")))
           .as("nothing of the old session is left")
           .isInstanceOf(Response.Written.class);
     }
-    try (Service served = new Service(engine(), platform, options, listener)) {
-      assertThat(served.service.sessions()).isEqualTo(1);
+    try (ServedStore store = new ServedStore(engine(), platform, options, listener)) {
+      assertThat(store.service.sessions()).isEqualTo(1);
     }
   }
 
@@ -219,18 +223,18 @@ class SessionTest {
     clock.millis.addAndGet(time.toMillis());
   }
 
-  /** An engine whose batches fail as the test says. */
-  private static final class Failing extends EngineDecorator {
-    @Nullable KvException next;
-    boolean after;
+  /** An engine whose next batch or session write fails, before or after it is applied. */
+  private static final class FailingEngine extends EngineDecorator {
+    @Nullable KvException nextFailure;
+    boolean failsAfterWriting;
 
-    Failing(StorageEngine inner) {
+    FailingEngine(StorageEngine inner) {
       super(inner);
     }
 
-    private void failNow() {
-      KvException failure = next;
-      next = null;
+    private void failIfArmed() {
+      KvException failure = nextFailure;
+      nextFailure = null;
       if (failure != null) {
         throw failure;
       }
@@ -239,56 +243,56 @@ class SessionTest {
     @Override
     public void write(
         dev.quoin.kv.spi.storage.WriteBatch batch, dev.quoin.kv.spi.storage.Durability durability) {
-      if (!after) {
-        failNow();
+      if (!failsAfterWriting) {
+        failIfArmed();
       }
       super.write(batch, durability);
-      failNow();
+      failIfArmed();
     }
 
     @Override
-    protected void before(@Nullable Table table) {
+    protected void beforeWrite(@Nullable Table table) {
       if (table != null && table.name().equals("session")) {
-        failNow();
+        failIfArmed();
       }
     }
   }
 
   @Test
-  void aWriteThatFailedForCertainMayBeSentAgainAndOneInDoubtIsNotCarriedOutAgain() {
-    Failing engine = new Failing(engine());
-    try (Service served = new Service(engine)) {
-      served.openSession();
-      served.plainly(Service.put("x", "1"));
-      engine.next = KvException.notApplied(ErrorCode.NO_SPACE, "full");
-      assertThat(failure(() -> served.once(1, 0, Service.putIfAbsent("a", "1"))).code())
+  void retryExecutesANotAppliedWriteButNotAnInDoubtOne() {
+    FailingEngine engine = new FailingEngine(engine());
+    try (ServedStore store = new ServedStore(engine)) {
+      store.openSession();
+      store.execute(put("x", "1"));
+      engine.nextFailure = KvException.notApplied(ErrorCode.NO_SPACE, "full");
+      assertThat(failure(() -> store.executeInSession(1, 0, putIfAbsent("a", "1"))).code())
           .isEqualTo(ErrorCode.NO_SPACE);
-      assertThat(served.once(1, 0, Service.putIfAbsent("a", "1")))
+      assertThat(store.executeInSession(1, 0, putIfAbsent("a", "1")))
           .isInstanceOf(Response.Written.class);
-      engine.next = new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "a bad sector");
-      engine.after = true;
+      engine.nextFailure = new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "a bad sector");
+      engine.failsAfterWriting = true;
       for (int attempt = 0; attempt < 3; attempt++) {
-        KvException failed = failure(() -> served.once(2, 0, Service.putIfAbsent("b", "1")));
+        KvException failed = failure(() -> store.executeInSession(2, 0, putIfAbsent("b", "1")));
         assertThat(failed.outcome()).isEqualTo(Outcome.IN_DOUBT);
         assertThat(failed).hasMessage("a bad sector");
       }
     }
-    try (Service served = new Service(engine())) {
-      assertThat(served.once(2, 0, Service.putIfAbsent("b", "1")))
-          .as("the engine knows")
+    try (ServedStore store = new ServedStore(engine())) {
+      assertThat(store.executeInSession(2, 0, putIfAbsent("b", "1")))
+          .as("the stored result")
           .isInstanceOf(Response.Written.class);
     }
   }
 
   @Test
-  void aSessionThatCouldNotBeRegisteredIsNotThere() {
-    Failing engine = new Failing(engine());
-    try (Service served = new Service(engine)) {
-      engine.next = KvException.notApplied(ErrorCode.IO_ERROR, "a bad sector");
-      assertThat(failure(served::openSession).code()).isEqualTo(ErrorCode.IO_ERROR);
-      assertInDoubt(served, 1, ErrorCode.SESSION_EXPIRED);
-      served.openSession();
-      served.once(1, 0, Service.put("a", "1"));
+  void sessionDoesNotExistAfterItsRegistrationFails() {
+    FailingEngine engine = new FailingEngine(engine());
+    try (ServedStore store = new ServedStore(engine)) {
+      engine.nextFailure = KvException.notApplied(ErrorCode.IO_ERROR, "a bad sector");
+      assertThat(failure(store::openSession).code()).isEqualTo(ErrorCode.IO_ERROR);
+      assertInDoubt(store, 1, ErrorCode.SESSION_EXPIRED);
+      store.openSession();
+      store.executeInSession(1, 0, put("a", "1"));
     }
   }
 }

@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -26,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** The writes of one request wait for one sync together, and each has its own answer. */
+/** The writes of a {@link Request.Many} share one sync, and each has its own response. */
 class SharedSyncTest {
   private final CrashableFiles disk = new CrashableFiles();
   private final FaultyFiles files = new FaultyFiles(disk);
@@ -36,18 +39,20 @@ class SharedSyncTest {
         Path.of("/store"), Platform.system().withFiles(files), StorageListener.NONE);
   }
 
-  /** A service whose keyspace, revisions and session are there, so that they need no sync. */
-  private Service open(StorageEngine engine, Durability durability) {
-    Service served = new Service(engine, durability);
-    served.openSession();
-    served.plainly(Service.put("first", "1"));
-    return served;
+  /**
+   * Creates the keyspace, revision range and session in advance, so that they cost no sync later.
+   */
+  private ServedStore open(StorageEngine engine, Durability durability) {
+    ServedStore store = new ServedStore(engine, durability);
+    store.openSession();
+    store.execute(put("first", "1"));
+    return store;
   }
 
   private static Request puts(int count) {
     List<Request> parts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      parts.add(Service.putIfAbsent("k" + i, "v" + i));
+      parts.add(putIfAbsent("k" + i, "v" + i));
     }
     return new Request.Many(parts);
   }
@@ -63,30 +68,30 @@ class SharedSyncTest {
   }
 
   @Test
-  void partsShareOneSync() {
-    try (Service served = open(engine(), Durability.SYNC)) {
-      assertThat(syncs(() -> served.plainly(puts(20)))).isEqualTo(1);
-      assertThat(syncs(() -> served.once(1, 0, puts(20)))).isEqualTo(1);
-      assertThat(syncs(() -> served.plainly(Service.put("one", "1")))).isEqualTo(1);
+  void writesOfOneRequestShareOneSyncAndReadsNeedNone() {
+    try (ServedStore store = open(engine(), Durability.SYNC)) {
+      assertThat(syncs(() -> store.execute(puts(20)))).isEqualTo(1);
+      assertThat(syncs(() -> store.executeInSession(1, 0, puts(20)))).isEqualTo(1);
+      assertThat(syncs(() -> store.execute(put("one", "1")))).isEqualTo(1);
       Request read = new Request.Get("k", utf8("k1"), ReadOptions.DEFAULT);
-      assertThat(syncs(() -> served.plainly(new Request.Many(List.of(read, read))))).isZero();
+      assertThat(syncs(() -> store.execute(new Request.Many(List.of(read, read))))).isZero();
     }
   }
 
   @Test
-  void nobodySyncsWhereNobodyPromisedIt() {
-    try (Service served = open(engine(), Durability.BUFFERED)) {
-      assertThat(syncs(() -> served.plainly(puts(20)))).isZero();
+  void bufferedDurabilityDoesNotSyncAMultiWriteRequest() {
+    try (ServedStore store = open(engine(), Durability.BUFFERED)) {
+      assertThat(syncs(() -> store.execute(puts(20)))).isZero();
     }
   }
 
   @Test
-  void whatWasAnsweredSurvivesTheLossOfPower() {
-    Service served = open(engine(), Durability.SYNC);
-    assertThat(parts(served.plainly(puts(20)))).hasOnlyElementsOfType(Response.Written.class);
+  void acknowledgedMultiWriteRequestSurvivesPowerLoss() {
+    ServedStore store = open(engine(), Durability.SYNC);
+    assertThat(parts(store.execute(puts(20)))).hasOnlyElementsOfType(Response.Written.class);
     Platform after = Platform.system().withFiles(disk.afterPowerLoss(1));
     StorageEngine engine = ReferenceEngine.open(Path.of("/store"), after, StorageListener.NONE);
-    try (Service again = new Service(engine, Durability.SYNC)) {
+    try (ServedStore again = new ServedStore(engine, Durability.SYNC)) {
       for (int i = 0; i < 20; i++) {
         assertThat(again.value("k" + i)).isEqualTo("v" + i);
       }
@@ -94,53 +99,53 @@ class SharedSyncTest {
   }
 
   @Test
-  void ifTheSyncFailsWhatWasWrittenIsInDoubtAndNothingElse() {
+  void failedSharedSyncLeavesOnlyTheExecutedWritesInDoubt() {
     Request many =
         new Request.Many(
             List.of(
-                Service.put("a", "1"),
-                Service.put("", "2"),
-                Service.putIfAbsent("first", "3"),
+                put("a", "1"),
+                put("", "2"),
+                putIfAbsent("first", "3"),
                 new Request.Get("k", utf8("first"), ReadOptions.DEFAULT),
-                Service.delete("first")));
-    Service served = open(engine(), Durability.SYNC);
+                delete("first")));
+    ServedStore store = open(engine(), Durability.SYNC);
     files.fail(FileOperation.SYNC);
-    List<Response> parts = parts(served.once(1, 0, many));
+    List<Response> parts = parts(store.executeInSession(1, 0, many));
     for (int written : new int[] {0, 2, 4}) {
       Response.Failed failed = (Response.Failed) parts.get(written);
       assertThat(failed.code()).isEqualTo(ErrorCode.IO_ERROR);
       assertThat(failed.outcome()).isEqualTo(Outcome.IN_DOUBT);
     }
-    Response.Failed refused = (Response.Failed) parts.get(1);
-    assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    Response.Failed rejected = (Response.Failed) parts.get(1);
+    assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(((Response.Found) parts.get(3)).entry().value()).isEqualTo(utf8("1"));
-    assertThat(parts(served.once(1, 0, many)))
-        .as("nothing is carried out again, and nothing more is known")
-        .isEqualTo(withoutRead(parts, parts(served.once(1, 0, many))));
+    assertThat(parts(store.executeInSession(1, 0, many)))
+        .as("a retry returns the same failures")
+        .isEqualTo(expectedOnRetry(parts, parts(store.executeInSession(1, 0, many))));
     try {
-      served.close();
+      store.close();
     } catch (KvException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR);
     }
     files.heal();
-    try (Service again = new Service(engine(), Durability.SYNC)) {
-      List<Response> known = parts(again.once(1, 0, many));
-      assertThat(known.get(0)).as("the engine knows").isInstanceOf(Response.Written.class);
+    try (ServedStore again = new ServedStore(engine(), Durability.SYNC)) {
+      List<Response> known = parts(again.executeInSession(1, 0, many));
+      assertThat(known.get(0)).as("the stored result").isInstanceOf(Response.Written.class);
       assertThat(known.get(4)).isEqualTo(new Response.Counted(1));
       assertThat(again.value("first")).isEqualTo("-");
     }
   }
 
-  /** The parts as they are to be again: only a read is made anew. */
-  private static List<Response> withoutRead(List<Response> first, List<Response> again) {
+  /** Returns the responses expected of a retry, which executes only the read again. */
+  private static List<Response> expectedOnRetry(List<Response> first, List<Response> again) {
     List<Response> expected = new ArrayList<>(first);
     expected.set(3, again.get(3));
     return expected;
   }
 
   @Test
-  void noOtherAttemptIsAnsweredBeforeTheSyncHasEnded() throws Exception {
+  void retryIsNotAnsweredUntilTheOriginalWriteIsSynced() throws Exception {
     CountDownLatch syncing = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     StorageEngine slow =
@@ -152,23 +157,23 @@ class SharedSyncTest {
             super.sync();
           }
         };
-    try (Service served = open(slow, Durability.SYNC)) {
+    try (ServedStore store = open(slow, Durability.SYNC)) {
       CompletableFuture<Response> first =
-          CompletableFuture.supplyAsync(() -> served.once(1, 0, puts(3)));
+          CompletableFuture.supplyAsync(() -> store.executeInSession(1, 0, puts(3)));
       await(syncing);
-      assertThat(served.value("k1")).as("it is carried out").isEqualTo("v1");
+      assertThat(store.value("k1")).as("applied before the sync ends").isEqualTo("v1");
       RequestContext now = RequestContext.until(System.nanoTime());
       KvException waited =
           catchThrowableOfType(
               KvException.class,
               () ->
-                  served.service.execute(
-                      now.withSession(Service.SESSION, 2, 0), Service.putIfAbsent("k1", "v1")));
+                  store.service.execute(
+                      now.withSession(ServedStore.SESSION, 2, 0), putIfAbsent("k1", "v1")));
       assertThat(waited.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(waited.outcome()).isEqualTo(Outcome.IN_DOUBT);
       released.countDown();
       Response written = parts(first.get()).get(1);
-      assertThat(served.once(2, 0, Service.putIfAbsent("k1", "v1"))).isEqualTo(written);
+      assertThat(store.executeInSession(2, 0, putIfAbsent("k1", "v1"))).isEqualTo(written);
     }
   }
 

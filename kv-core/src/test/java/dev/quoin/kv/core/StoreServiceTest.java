@@ -1,6 +1,8 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -33,115 +35,112 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoreServiceTest {
   @TempDir Path directory;
-  private Service served;
+  private ServedStore store;
 
   @BeforeEach
   void open() {
-    served = new Service(Stores.engine(directory.resolve("e")));
+    store = new ServedStore(Stores.engine(directory.resolve("e")));
   }
 
   @AfterEach
   void close() {
-    served.close();
+    store.close();
   }
 
   private Response get(String key) {
-    return served.plainly(new Request.Get("k", utf8(key), ReadOptions.DEFAULT));
+    return store.execute(new Request.Get("k", utf8(key), ReadOptions.DEFAULT));
   }
 
   private Version put(String key, String value) {
-    return ((Response.Written) served.plainly(Service.put(key, value))).version();
+    return ((Response.Written) store.execute(ServedStore.put(key, value))).version();
   }
 
   @Test
-  void whatIsWrittenByRequestIsReadByApiAndTheOtherWayRound() {
+  void requestsAndTheEmbeddedApiSeeEachOthersWrites() {
     Version version = put("a", "1");
-    assertThat(served.kv.keyspace("k").get(utf8("a")))
+    assertThat(store.kv.keyspace("k").get(utf8("a")))
         .contains(new Entry(utf8("a"), utf8("1"), version));
-    served.kv.keyspace("k").put(utf8("b"), utf8("2"));
+    store.kv.keyspace("k").put(utf8("b"), utf8("2"));
     assertThat(((Response.Found) get("b")).entry().value()).isEqualTo(utf8("2"));
     assertThat(get("c")).isEqualTo(Response.Found.NOTHING);
   }
 
   @Test
-  void whatOnlyAClusterCanDoIsRefusedInOneSentence() {
+  void standaloneNodeRejectsClusterRequestsAsUnsupported() {
     List<Request> requests =
         List.of(
             new Request.GetShardMap(0),
             new Request.ListReplicas(),
             new Request.ChangeNode("n", Request.NodeChange.ADD, false));
     for (Request request : requests) {
-      KvException refused = catchThrowableOfType(KvException.class, () -> served.plainly(request));
-      assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-      assertThat(refused)
+      KvException rejected = catchThrowableOfType(KvException.class, () -> store.execute(request));
+      assertThat(rejected.code()).isEqualTo(ErrorCode.UNSUPPORTED);
+      assertThat(rejected)
           .hasMessage(
               "%s needs a cluster, but this is a standalone node", RequestType.of(request).label());
     }
   }
 
   @Test
-  void aKeyspaceIsMadeByItsFirstWriteOnly() {
+  void putCreatesAKeyspaceButGetAndDeleteDoNot() {
     assertThat(get("a")).isEqualTo(Response.Found.NOTHING);
-    assertThat(served.plainly(Service.delete("a"))).isEqualTo(new Response.Counted(0));
-    assertThat(served.plainly(new Request.DeleteRange("k", KeyRange.all())))
+    assertThat(store.execute(delete("a"))).isEqualTo(new Response.Counted(0));
+    assertThat(store.execute(new Request.DeleteRange("k", KeyRange.all())))
         .isEqualTo(new Response.Removed(0, false));
-    assertThat(served.plainly(new Request.ListKeyspaces()))
-        .isEqualTo(new Response.Names(List.of()));
+    assertThat(store.execute(new Request.ListKeyspaces())).isEqualTo(new Response.Names(List.of()));
     put("a", "1");
-    assertThat(served.plainly(new Request.ListKeyspaces()))
+    assertThat(store.execute(new Request.ListKeyspaces()))
         .isEqualTo(new Response.Names(List.of("k")));
-    KvException refused =
+    KvException rejected =
         catchThrowableOfType(
             KvException.class,
-            () -> served.plainly(new Request.Get("../k", utf8("a"), ReadOptions.DEFAULT)));
-    assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+            () -> store.execute(new Request.Get("../k", utf8("a"), ReadOptions.DEFAULT)));
+    assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @Test
-  void aConditionThatDoesNotHoldIsAnAnswer() {
+  void failedConditionIsAResponseWithTheCurrentVersion() {
     Version first = put("a", "1");
-    assertThat(served.plainly(Service.putIfAbsent("a", "2")))
-        .isEqualTo(new Response.ConditionFailed(first));
+    assertThat(store.execute(putIfAbsent("a", "2"))).isEqualTo(new Response.ConditionFailed(first));
     Version other = new Version(first.index() + 1000, 0);
     assertThat(
-            served.plainly(new Request.Put("k", utf8("x"), utf8("2"), PutOptions.ifVersion(other))))
+            store.execute(new Request.Put("k", utf8("x"), utf8("2"), PutOptions.ifVersion(other))))
         .isEqualTo(new Response.ConditionFailed(null));
-    assertThat(served.plainly(new Request.Delete("k", utf8("a"), DeleteOptions.ifVersion(other))))
+    assertThat(store.execute(new Request.Delete("k", utf8("a"), DeleteOptions.ifVersion(other))))
         .isEqualTo(new Response.ConditionFailed(first));
-    assertThat(
-            served.plainly(new Request.Delete("none", utf8("a"), DeleteOptions.ifVersion(other))))
+    assertThat(store.execute(new Request.Delete("none", utf8("a"), DeleteOptions.ifVersion(other))))
         .isEqualTo(new Response.ConditionFailed(null));
-    assertThat(served.plainly(new Request.Delete("k", utf8("a"), DeleteOptions.ifVersion(first))))
+    assertThat(store.execute(new Request.Delete("k", utf8("a"), DeleteOptions.ifVersion(first))))
         .isEqualTo(new Response.Counted(1));
-    assertThat(served.plainly(Service.delete("a"))).isEqualTo(new Response.Counted(0));
+    assertThat(store.execute(delete("a"))).isEqualTo(new Response.Counted(0));
   }
 
   @Test
-  void batchesCountsAndSeveralReads() {
+  void batchIsVisibleToCountGetAllAndDescribeRequests() {
     Batch batch =
         Batch.builder()
             .put(utf8("a"), utf8("1"))
             .put(utf8("b"), utf8("2"))
             .delete(utf8("c"))
             .build();
-    Version version = ((Response.Written) served.plainly(new Request.Batch("k", batch))).version();
-    assertThat(served.plainly(new Request.Count("k", KeyRange.all())))
+    Version version = ((Response.Written) store.execute(new Request.Batch("k", batch))).version();
+    assertThat(store.execute(new Request.Count("k", KeyRange.all())))
         .isEqualTo(new Response.Counted(2));
     List<Bytes> keys = List.of(utf8("b"), utf8("x"), utf8("a"));
-    assertThat(served.plainly(new Request.GetAll("k", keys, ReadOptions.DEFAULT)))
+    assertThat(store.execute(new Request.GetAll("k", keys, ReadOptions.DEFAULT)))
         .isEqualTo(
             new Response.Entries(
                 List.of(
                     new Entry(utf8("b"), utf8("2"), version),
                     new Entry(utf8("a"), utf8("1"), version))));
-    assertThat(((Response.Described) served.plainly(new Request.Describe())).facts())
+    assertThat(((Response.Described) store.execute(new Request.Describe())).facts())
         .containsEntry("engine", "reference")
         .containsEntry("keyspaces", "1");
-    assertThat(served.plainly(new Request.Ping())).isEqualTo(Response.Done.INSTANCE);
+    assertThat(store.execute(new Request.Ping())).isEqualTo(Response.Done.INSTANCE);
   }
 
   @Test
-  void anAnswerHasABound() {
+  void getAllMultiGetAndScanResponsesAreLimitedInSize() {
     int length = 1 << 20;
     String large = "v".repeat(length);
     List<Bytes> keys = new ArrayList<>();
@@ -151,49 +150,49 @@ class StoreServiceTest {
       keys.add(utf8("k" + i));
       gets.add(new Request.Get("k", utf8("k" + i), ReadOptions.DEFAULT));
     }
-    KvException refused =
+    KvException rejected =
         catchThrowableOfType(
             KvException.class,
-            () -> served.plainly(new Request.GetAll("k", keys, ReadOptions.DEFAULT)));
-    assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
-    Response.Many many = (Response.Many) served.plainly(new Request.Many(gets));
+            () -> store.execute(new Request.GetAll("k", keys, ReadOptions.DEFAULT)));
+    assertThat(rejected.code()).isEqualTo(ErrorCode.TOO_LARGE);
+    Response.Many many = (Response.Many) store.execute(new Request.Many(gets));
     assertThat(many.responses().stream().filter(Response.Found.class::isInstance)).hasSize(15);
     assertThat(many.responses().stream().filter(Response.Failed.class::isInstance))
         .allSatisfy(
             failed -> assertThat(((Response.Failed) failed).toException().isRetryable()).isTrue());
     PagedScan scan =
-        served.service.scan(
-            served.context(),
+        store.service.scan(
+            store.context(),
             new Request.Scan("k", Scan.all().pageBytes(1 << 30), Request.Scan.ALL_PAGES));
     assertThat(scan.next().entries()).hasSize(2);
   }
 
   @Test
-  void aRangeIsRemovedInStepsThatSayWhetherThereIsMore() {
+  void deleteRangeRunsInStepsAndReportsWhetherMoreRemains() {
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < 2 * KeyspaceWrites.REMOVED_PER_STEP; i++) {
       batch.put(utf8("k%06d".formatted(i)), Bytes.EMPTY);
     }
-    served.plainly(new Request.Batch("k", batch.build()));
+    store.execute(new Request.Batch("k", batch.build()));
     Request step = new Request.DeleteRange("k", KeyRange.all());
-    assertThat(served.plainly(step))
+    assertThat(store.execute(step))
         .isEqualTo(new Response.Removed(KeyspaceWrites.REMOVED_PER_STEP, true));
-    assertThat(served.plainly(step))
+    assertThat(store.execute(step))
         .isEqualTo(new Response.Removed(KeyspaceWrites.REMOVED_PER_STEP, false));
-    assertThat(served.plainly(step)).isEqualTo(new Response.Removed(0, false));
-    assertThat(served.plainly(new Request.DeleteRange("k", KeyRange.of(utf8("b"), utf8("a")))))
+    assertThat(store.execute(step)).isEqualTo(new Response.Removed(0, false));
+    assertThat(store.execute(new Request.DeleteRange("k", KeyRange.of(utf8("b"), utf8("a")))))
         .isEqualTo(new Response.Removed(0, false));
   }
 
   @Test
-  void aScanComesInPages() {
+  void scanReturnsPagesUpToTheRequestedPageCount() {
     for (int i = 0; i < 10; i++) {
       put("k" + i, "12345678");
     }
     Scan pagesOfThree = Scan.all().pageBytes(30);
     PagedScan all =
-        served.service.scan(
-            served.context(), new Request.Scan("k", pagesOfThree, Request.Scan.ALL_PAGES));
+        store.service.scan(
+            store.context(), new Request.Scan("k", pagesOfThree, Request.Scan.ALL_PAGES));
     List<String> found = new ArrayList<>();
     int pages = 0;
     while (all.hasNext()) {
@@ -208,41 +207,41 @@ class StoreServiceTest {
             Stream.iterate(0, i -> i + 1).limit(10).map(i -> "k" + i).toList());
     Assertions.assertThatThrownBy(all::next).isInstanceOf(NoSuchElementException.class);
     PagedScan two =
-        served.service.scan(served.context(), new Request.Scan("k", pagesOfThree.reversed(), 2));
+        store.service.scan(store.context(), new Request.Scan("k", pagesOfThree.reversed(), 2));
     two.next();
     assertThat(two.next().more()).isTrue();
     assertThat(two.hasNext()).isFalse();
-    assertThat(served.plainly(new Request.Scan("none", Scan.all(), 1)))
+    assertThat(store.execute(new Request.Scan("none", Scan.all(), 1)))
         .isEqualTo(new Response.Page(List.of(), false));
   }
 
   @Test
-  void partsOfManyAreForThemselves() {
-    served.openSession();
+  void partsOfAMultiRequestFailAndAreDeduplicatedIndependently() {
+    store.openSession();
     List<Request> parts =
         List.of(
-            Service.put("a", "1"),
-            Service.put("", "2"),
-            Service.putIfAbsent("b", "3"),
+            ServedStore.put("a", "1"),
+            ServedStore.put("", "2"),
+            putIfAbsent("b", "3"),
             new Request.Get("k", utf8("a"), ReadOptions.DEFAULT),
-            Service.delete("a"));
-    Response.Many many = (Response.Many) served.once(1, 0, new Request.Many(parts));
+            delete("a"));
+    Response.Many many = (Response.Many) store.executeInSession(1, 0, new Request.Many(parts));
     assertThat(many.responses()).hasSize(5);
     assertThat(((Response.Failed) many.responses().get(1)).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(((Response.Found) many.responses().get(3)).entry().value()).isEqualTo(utf8("1"));
     assertThat(many.responses().get(4)).isEqualTo(new Response.Counted(1));
-    Response.Many again = (Response.Many) served.once(1, 0, new Request.Many(parts));
+    Response.Many again = (Response.Many) store.executeInSession(1, 0, new Request.Many(parts));
     for (int written : new int[] {0, 2, 4}) {
       assertThat(again.responses().get(written)).isEqualTo(many.responses().get(written));
     }
-    assertThat(served.once(4, 0, Service.delete("zzz")))
-        .as("four writes took four sequences, the delete the last")
+    assertThat(store.executeInSession(4, 0, delete("zzz")))
+        .as("sequence 4 belongs to the delete, the fourth write")
         .isEqualTo(new Response.Counted(1));
   }
 
   @Test
-  void whatTakesSeveralStepsEndsAtItsDeadline() {
+  void countAndMultiRequestsFailAfterTheirDeadline() {
     for (int i = 0; i < 300; i++) {
       put("k" + i, "1");
     }
@@ -250,43 +249,43 @@ class StoreServiceTest {
     KvException failed =
         catchThrowableOfType(
             KvException.class,
-            () -> served.service.execute(late, new Request.Count("k", KeyRange.all())));
+            () -> store.service.execute(late, new Request.Count("k", KeyRange.all())));
     assertThat(failed.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     Response.Many many =
         (Response.Many)
-            served.service.execute(late, new Request.Many(List.of(Service.put("x", "1"))));
+            store.service.execute(late, new Request.Many(List.of(ServedStore.put("x", "1"))));
     assertThat(((Response.Failed) many.responses().get(0)).code())
         .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(get("x")).isEqualTo(Response.Found.NOTHING);
   }
 
   @Test
-  void aClosedStoreAnswersNothing() {
-    served.close();
+  void requestToAClosedStoreFailsWithClosed() {
+    store.close();
     KvException failed = catchThrowableOfType(KvException.class, () -> get("a"));
     assertThat(failed.code()).isEqualTo(ErrorCode.CLOSED);
   }
 
   @Test
-  void putsThatTravelTogetherEachHaveTheirAnswer() {
+  void putsInOneRequestApplyInOrderAndEachGetsItsOwnResponse() {
     put("a", "0");
     Request tooLong =
         new Request.Put("k", Bytes.copyOf(new byte[500]), utf8("1"), PutOptions.ALWAYS);
     List<Request> parts =
         List.of(
-            Service.put("a", "1"),
-            Service.put("b", "1"),
-            Service.put("a", "2"),
-            Service.putIfAbsent("a", "3"),
-            Service.put("c", "1"),
+            ServedStore.put("a", "1"),
+            ServedStore.put("b", "1"),
+            ServedStore.put("a", "2"),
+            putIfAbsent("a", "3"),
+            ServedStore.put("c", "1"),
             tooLong,
             new Request.Put("other", utf8("a"), utf8("1"), PutOptions.ALWAYS),
-            Service.put("d", "1"),
+            ServedStore.put("d", "1"),
             new Request.Get("k", utf8("d"), ReadOptions.DEFAULT));
-    List<Response> answers = ((Response.Many) served.plainly(new Request.Many(parts))).responses();
-    assertThat(answers)
-        .extracting(answer -> answer.getClass().getSimpleName())
+    List<Response> responses = ((Response.Many) store.execute(new Request.Many(parts))).responses();
+    assertThat(responses)
+        .extracting(response -> response.getClass().getSimpleName())
         .containsExactly(
             "Written",
             "Written",
@@ -298,12 +297,12 @@ class StoreServiceTest {
             "Written",
             "Found");
     List<Version> versions =
-        answers.subList(0, 3).stream().map(it -> ((Response.Written) it).version()).toList();
+        responses.subList(0, 3).stream().map(it -> ((Response.Written) it).version()).toList();
     assertThat(versions).isSorted().doesNotHaveDuplicates();
-    assertThat(answers.get(3)).isEqualTo(new Response.ConditionFailed(versions.get(2)));
-    assertThat(served.kv.keyspace("k").get(utf8("a")))
+    assertThat(responses.get(3)).isEqualTo(new Response.ConditionFailed(versions.get(2)));
+    assertThat(store.kv.keyspace("k").get(utf8("a")))
         .contains(new Entry(utf8("a"), utf8("2"), versions.get(2)));
-    assertThat(served.kv.keyspace("k").get(utf8("b")))
+    assertThat(store.kv.keyspace("k").get(utf8("b")))
         .contains(new Entry(utf8("b"), utf8("1"), versions.get(1)));
   }
 }

@@ -18,12 +18,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage that the engine does not notice. */
+/** Tests corruption that the engine does not detect itself. */
 class VerificationTest {
   @TempDir Path directory;
 
   @Test
-  void everyReaderFindsDamageAndVerifyFindsAllOfIt() {
+  void readsDetectCorruptEntriesAndVerifyReportsEachOne() {
     try (StorageEngine engine = Stores.engine(directory.resolve("e"));
         EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace users = kv.keyspace("users");
@@ -41,8 +41,8 @@ class VerificationTest {
             }
 
             @Override
-            public void damaged(String keyspace, Bytes key, KvException why) {
-              damaged.add(keyspace + "/" + key + ": " + why.code());
+            public void damaged(String keyspace, Bytes key, KvException cause) {
+              damaged.add(keyspace + "/" + key + ": " + cause.code());
             }
           };
       assertThat(kv.verify(listener)).isEqualTo(new VerifyReport(2, 11, 92, 0));
@@ -54,8 +54,8 @@ class VerificationTest {
       stored[stored.length - 1] ^= 1;
       engine.put(table, utf8("k3"), Bytes.copyOf(stored), Durability.BUFFERED);
       engine.put(table, utf8("k5"), utf8("short"), Durability.BUFFERED);
-      Bytes ofAnother = engine.get(table, utf8("k1"));
-      engine.put(table, utf8("k7"), ofAnother, Durability.BUFFERED);
+      Bytes ofOtherKey = engine.get(table, utf8("k1"));
+      engine.put(table, utf8("k7"), ofOtherKey, Durability.BUFFERED);
 
       assertThatThrownBy(() -> users.get(utf8("k3")))
           .hasMessageContaining("keyspace users, key k3: damaged value: the checksum is ")
@@ -70,7 +70,7 @@ class VerificationTest {
           .containsExactly("users/k3: DAMAGED", "users/k5: DAMAGED", "users/k7: DAMAGED");
       assertThat(kv.verify(VerifyListener.NONE).entries()).isEqualTo(11);
 
-      users.put(utf8("k3"), utf8("mended"));
+      users.put(utf8("k3"), utf8("repaired"));
       assertThat(users.delete(utf8("k5"))).isTrue();
       assertThat(users.delete(utf8("k7"))).isTrue();
       assertThat(kv.verify(VerifyListener.NONE).damaged()).isZero();
@@ -78,21 +78,21 @@ class VerificationTest {
   }
 
   @Test
-  void progressIsToldOnTheWay() {
+  void verifyReportsProgressPeriodically() {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace users = kv.keyspace("users");
       for (int i = 0; i < 5000; i++) {
         users.put(utf8("k" + i), utf8("v"));
       }
-      List<Long> told = new ArrayList<>();
+      List<Long> progress = new ArrayList<>();
       kv.verify(
           new VerifyListener() {
             @Override
             public void progress(String keyspace, long entries, long bytes) {
-              told.add(entries);
+              progress.add(entries);
             }
           });
-      assertThat(told).containsExactly(4096L, 5000L);
+      assertThat(progress).containsExactly(4096L, 5000L);
     }
   }
 }

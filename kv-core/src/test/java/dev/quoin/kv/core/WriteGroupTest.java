@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.ServedStore.delete;
+import static dev.quoin.kv.core.ServedStore.put;
+import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,10 +42,10 @@ class WriteGroupTest {
   /** Thrown by the next engine write, which then has no effect. */
   private RuntimeException nextFailure;
 
-  private Service open(String name, Durability durability) {
+  private ServedStore open(String name, Durability durability) {
     StorageEngine engine = Stores.engine(directory.resolve(name));
-    Service served =
-        new Service(
+    ServedStore store =
+        new ServedStore(
             (StorageEngine)
                 Proxy.newProxyInstance(
                     getClass().getClassLoader(),
@@ -66,19 +69,19 @@ class WriteGroupTest {
                       }
                     }),
             durability);
-    served.openSession();
-    served.plainly(Service.put("old", "0"));
+    store.openSession();
+    store.execute(put("old", "0"));
     engineWrites = 0;
-    return served;
+    return store;
   }
 
   /** Executes writes with the session's sequence numbers from {@code first} on. */
-  private static List<Response> pipeline(Service served, long first, List<Request> writes) {
+  private static List<Response> pipeline(ServedStore store, long first, List<Request> writes) {
     List<RequestContext> contexts =
         IntStream.range(0, writes.size())
-            .mapToObj(i -> served.context().withSession(Service.SESSION, first + i, first - 1))
+            .mapToObj(i -> store.context().withSession(ServedStore.SESSION, first + i, first - 1))
             .toList();
-    return served.service.executeAll(contexts, writes);
+    return store.service.executeAll(contexts, writes);
   }
 
   private static Request increment(String key) {
@@ -92,39 +95,34 @@ class WriteGroupTest {
   }
 
   @Test
-  void writesOfAllKindsTakeOneEngineWriteAndOneSyncAndAreNotRepeated() {
-    try (Service served = open("e", Durability.SYNC)) {
+  void pipelinedWritesShareOneEngineWriteAndSyncAndAreDeduplicated() {
+    try (ServedStore store = open("e", Durability.SYNC)) {
       Request expiring =
           new Request.Put(
               "k",
               utf8("t"),
               utf8("1"),
               PutOptions.ALWAYS.expires(Expiry.after(Duration.ofHours(1))));
-      served.plainly(expiring);
+      store.execute(expiring);
       engineWrites = 0;
       List<Request> writes =
-          List.of(
-              Service.put("a", "1"),
-              Service.putIfAbsent("b", "2"),
-              increment("n"),
-              Service.delete("old"),
-              expiring);
-      List<Response> responses = pipeline(served, 1, writes);
+          List.of(put("a", "1"), putIfAbsent("b", "2"), increment("n"), delete("old"), expiring);
+      List<Response> responses = pipeline(store, 1, writes);
       assertThat(responses).noneMatch(Response.Failed.class::isInstance);
       assertThat(List.of(engineWrites, syncs)).containsExactly(1, 1);
 
-      assertThat(pipeline(served, 1, writes)).isEqualTo(responses);
+      assertThat(pipeline(store, 1, writes)).isEqualTo(responses);
       assertThat(engineWrites).isEqualTo(1);
-      assertThat(Stream.of("a", "b", "n", "old").map(served::value))
+      assertThat(Stream.of("a", "b", "n", "old").map(store::value))
           .containsExactly("1", "2", "1", "-");
     }
   }
 
   @Test
-  void randomPipelinesGiveWhatTheirWritesGiveOneByOne() {
+  void randomPipelinesMatchSequentialExecution() {
     Random random = new Random(1);
-    try (Service grouped = open("grouped", Durability.BUFFERED);
-        Service single = open("single", Durability.BUFFERED)) {
+    try (ServedStore grouped = open("grouped", Durability.BUFFERED);
+        ServedStore single = open("single", Durability.BUFFERED)) {
       long sequence = 1;
       for (int round = 0; round < 300; round++) {
         List<Request> writes =
@@ -144,43 +142,43 @@ class WriteGroupTest {
   private static Request randomWrite(Random random) {
     String key = "" + random.nextInt(8);
     return switch (random.nextInt(7)) {
-      case 0 -> Service.put(key, "" + random.nextInt(100));
-      case 1 -> Service.putIfAbsent(key, "not a number");
-      case 2 -> Service.delete(key);
-      case 3 -> Service.put("too long".repeat(10_000), "1");
+      case 0 -> put(key, "" + random.nextInt(100));
+      case 1 -> putIfAbsent(key, "not a number");
+      case 2 -> delete(key);
+      case 3 -> put("too long".repeat(10_000), "1");
       case 4 -> new Request.Put("other", utf8(key), utf8("1"), PutOptions.ifAbsent());
       default -> increment(key);
     };
   }
 
   @Test
-  void whenAGroupDoesNotFitItsDeletesSucceedAndItsPutsRunAlone() {
-    try (Service served = open("e", Durability.BUFFERED)) {
+  void writeGroupThatHitsAFullDiskIsRetriedOneWriteAtATime() {
+    try (ServedStore store = open("e", Durability.BUFFERED)) {
       nextFailure = KvException.notApplied(ErrorCode.NO_SPACE, "full");
-      List<Request> writes = List.of(Service.put("a", "1"), Service.delete("old"));
-      List<Response> responses = pipeline(served, 1, writes);
+      List<Request> writes = List.of(put("a", "1"), delete("old"));
+      List<Response> responses = pipeline(store, 1, writes);
       assertThat(outcome(responses.get(0))).isEqualTo("Written");
       assertThat(responses.get(1)).isEqualTo(new Response.Counted(1));
-      assertThat(Stream.of("a", "old").map(served::value)).containsExactly("1", "-");
+      assertThat(Stream.of("a", "old").map(store::value)).containsExactly("1", "-");
       assertThat(engineWrites).isEqualTo(3);
 
-      assertThat(pipeline(served, 1, writes)).isEqualTo(responses);
+      assertThat(pipeline(store, 1, writes)).isEqualTo(responses);
     }
   }
 
   @Test
-  void aFailedEngineWriteFailsEveryMemberAndItsRetries() {
-    List<Request> writes = List.of(Service.put("a", "1"), Service.put("b", "2"));
-    try (Service served = open("e", Durability.BUFFERED)) {
+  void failedEngineWriteFailsEveryGroupedWriteAndItsRetries() {
+    List<Request> writes = List.of(put("a", "1"), put("b", "2"));
+    try (ServedStore store = open("e", Durability.BUFFERED)) {
       nextFailure = new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "broken");
       for (int attempt = 0; attempt < 2; attempt++) {
-        assertThat(pipeline(served, 1, writes))
+        assertThat(pipeline(store, 1, writes))
             .map(WriteGroupTest::outcome)
             .containsOnly("IO_ERROR IN_DOUBT");
       }
       nextFailure = new IllegalStateException("a defect");
-      assertThatThrownBy(() -> pipeline(served, 3, writes)).hasMessage("a defect");
-      assertThat(pipeline(served, 3, writes))
+      assertThatThrownBy(() -> pipeline(store, 3, writes)).hasMessage("a defect");
+      assertThat(pipeline(store, 3, writes))
           .map(WriteGroupTest::outcome)
           .containsOnly("INTERNAL IN_DOUBT");
     }
@@ -188,55 +186,54 @@ class WriteGroupTest {
 
   @Test
   void aRetryInThePipelineOfItsFirstAttemptDoesNotWaitForItself() {
-    try (Service served = open("e", Durability.SYNC)) {
-      RequestContext context = served.context().withSession(Service.SESSION, 1, 0);
+    try (ServedStore store = open("e", Durability.SYNC)) {
+      RequestContext context = store.context().withSession(ServedStore.SESSION, 1, 0);
       List<Response> responses =
-          served.service.executeAll(
+          store.service.executeAll(
               List.of(context, context), List.of(increment("n"), increment("n")));
       assertThat(responses).map(WriteGroupTest::outcome).containsOnly("Updated");
-      assertThat(served.value("n")).isEqualTo("1");
+      assertThat(store.value("n")).isEqualTo("1");
     }
   }
 
   @Test
-  void aDefectWhileAGroupIsAssembledFailsTheWritesThatHadJoined() {
-    try (Service served = open("e", Durability.BUFFERED)) {
-      RequestContext first = served.context().withSession(Service.SESSION, 1, 0);
-      List<Request> writes = List.of(Service.put("a", "1"), Service.put("b", "2"));
-      assertThatThrownBy(() -> served.service.executeAll(List.of(first), writes))
+  void exceptionWhileGroupingWritesFailsThoseAlreadyGrouped() {
+    try (ServedStore store = open("e", Durability.BUFFERED)) {
+      RequestContext first = store.context().withSession(ServedStore.SESSION, 1, 0);
+      List<Request> writes = List.of(put("a", "1"), put("b", "2"));
+      assertThatThrownBy(() -> store.service.executeAll(List.of(first), writes))
           .isInstanceOf(IndexOutOfBoundsException.class);
-      assertThat(pipeline(served, 1, writes))
+      assertThat(pipeline(store, 1, writes))
           .map(WriteGroupTest::outcome)
           .containsExactly("INTERNAL IN_DOUBT", "Written");
     }
   }
 
   @Test
-  void aLateWriteDoesNotFailItsNeighbors() {
-    try (Service served = open("e", Durability.BUFFERED)) {
-      RequestContext timely = served.context();
+  void writePastItsDeadlineDoesNotFailOtherPipelinedWrites() {
+    try (ServedStore store = open("e", Durability.BUFFERED)) {
+      RequestContext timely = store.context();
       RequestContext late =
           RequestContext.until(timely.deadlineNanos() - Duration.ofMinutes(1).toNanos());
-      List<Request> writes =
-          Stream.of("a", "b", "c", "d").map(key -> Service.put(key, "1")).toList();
-      assertThat(served.service.executeAll(List.of(timely, late, timely, timely), writes))
+      List<Request> writes = Stream.of("a", "b", "c", "d").map(key -> put(key, "1")).toList();
+      assertThat(store.service.executeAll(List.of(timely, late, timely, timely), writes))
           .map(WriteGroupTest::outcome)
           .containsExactly("Written", "DEADLINE_EXCEEDED NOT_APPLIED", "Written", "Written");
-      assertThat(served.value("b")).isEqualTo("-");
+      assertThat(store.value("b")).isEqualTo("-");
     }
   }
 
   @Test
-  void aDeleteThatFindsAnUnsyncedDeleteSyncsIt() {
-    try (Service served = open("e", Durability.SYNC)) {
+  void deleteOfAnAbsentKeySyncsAnEarlierUnsyncedDelete() {
+    try (ServedStore store = open("e", Durability.SYNC)) {
       beforeFirstSync =
           () -> {
-            assertThat(served.plainly(Service.delete("old"))).isEqualTo(new Response.Counted(0));
+            assertThat(store.execute(delete("old"))).isEqualTo(new Response.Counted(0));
             assertThat(syncs).isEqualTo(2);
           };
-      assertThat(pipeline(served, 1, List.of(Service.delete("old"), Service.put("a", "1"))))
+      assertThat(pipeline(store, 1, List.of(delete("old"), put("a", "1"))))
           .noneMatch(Response.Failed.class::isInstance);
-      served.plainly(Service.delete("old"));
+      store.execute(delete("old"));
       assertThat(syncs).isEqualTo(2);
     }
   }

@@ -22,17 +22,17 @@ class EmbeddedExampleTest {
   @TempDir Path directory;
 
   @Test
-  void doesTheSameOnRocks() {
+  void embeddedExamplePrintsTheExpectedOutputOnRocksDb() {
     run(RocksEngine.open(RocksOptions.at(directory)));
   }
 
   @Test
-  void doesTheSameOnLmdb() {
+  void embeddedExamplePrintsTheExpectedOutputOnLmdb() {
     run(LmdbEngine.open(LmdbOptions.at(directory)));
   }
 
   @Test
-  void doesTheSameOnMmap() {
+  void embeddedExamplePrintsTheExpectedOutputOnMmap() {
     run(MmapEngine.open(MmapOptions.at(directory)));
   }
 

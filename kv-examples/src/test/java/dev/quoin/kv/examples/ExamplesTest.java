@@ -55,7 +55,7 @@ class ExamplesTest {
   }
 
   @Test
-  void clientsCountTogether() {
+  void clientExampleIncrementsACounterOnANode() {
     try (Node node = node("transport = netty");
         Kv kv =
             KvClient.builder()
@@ -68,7 +68,7 @@ class ExamplesTest {
   }
 
   @Test
-  void loginsExpireInThisProcessAndOnANode() {
+  void loginsExampleSetsAnExpiryEmbeddedAndOnANode() {
     try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("logins"))))) {
       logIn(new LoginsExample(kv));
     }
@@ -93,7 +93,7 @@ class ExamplesTest {
   }
 
   @Test
-  void guiceHandsOutTheStore() {
+  void guiceExampleInjectsAKeyspaceOfTheStore() {
     Injector injector =
         Guice.createInjector(
             new MmapStorageModule(MmapOptions.at(directory)),
@@ -108,7 +108,7 @@ class ExamplesTest {
   }
 
   @Test
-  void theEmbeddedExampleRunsOnAnEngineOfOnesOwn() {
+  void embeddedExampleRunsOnACustomEngine() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (Kv kv = EmbeddedKv.open(new HeapEngine())) {
       EmbeddedExample.run(kv, new PrintStream(out, true, UTF_8));
@@ -117,7 +117,7 @@ class ExamplesTest {
   }
 
   @Test
-  void aNodeSpeaksAWireOfOnesOwn() throws Exception {
+  void nodeServesPutGetAndDeleteOverACustomTransport() throws Exception {
     HttpClient http = HttpClient.newHttpClient();
     try (Node node = node("transport = plain-http")) {
       URI alice = URI.create("http://" + node.endpoints().get("main") + "/users/alice");
@@ -133,7 +133,7 @@ class ExamplesTest {
   }
 
   @Test
-  void enginesAreComparedWithOnesOwnData() throws Exception {
+  void engineComparisonReportsThroughputForAUserSuppliedFile() throws Exception {
     Path file = Files.writeString(directory.resolve("r.tsv"), "a\t1\nb\t2\nc\t3\n");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CompareEngines.run(file, directory.resolve("engines"), new PrintStream(out, true, UTF_8));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class TicketOfficeTest {
   private static final int TICKETS = 5;
 
-  /** Sells at two counters that are seldom busy at the same time, while a node loses its power. */
+  /** Sells at two counters that rarely overlap, while one node loses power. */
   private static int sold(VirtualCluster cluster, Predicate<TicketOffice> sale) {
     new TicketOffice(cluster.client().keyspace(Kv.DEFAULT_KEYSPACE)).open(TICKETS);
     int[] sold = new int[1];
@@ -38,27 +38,25 @@ class TicketOfficeTest {
   }
 
   @SimulatedCluster(seeds = 10)
-  void neverSellsMoreThanThereAre(VirtualCluster cluster) {
+  void ticketOfficeSellsExactlyItsStockDespiteAPowerLoss(VirtualCluster cluster) {
     assertThat(sold(cluster, TicketOffice::sell)).isEqualTo(TICKETS);
   }
 
-  /**
-   * Most runs go well; the seed of one that does not brings the mistake back whenever it is asked.
-   */
+  /** Most seeds miss the race, but a seed that hits it does so every time. */
   @Test
-  void aHastyOfficeIsFoundOutAndTheSeedTellsItAgain() {
+  void simulationFindsTheOversellingRaceAndItsSeedReproducesIt() {
     long seed =
         LongStream.rangeClosed(1, 200)
-            .filter(each -> soldHastily(each) > TICKETS)
+            .filter(each -> soldWithRace(each) > TICKETS)
             .findFirst()
             .orElseThrow();
-    int tooMany = soldHastily(seed);
+    int tooMany = soldWithRace(seed);
     assertThat(tooMany).isGreaterThan(TICKETS);
-    assertThat(soldHastily(seed)).isEqualTo(tooMany);
+    assertThat(soldWithRace(seed)).isEqualTo(tooMany);
     System.out.println("seed " + seed + " sells " + tooMany + " of " + TICKETS + " tickets");
   }
 
-  private static int soldHastily(long seed) {
+  private static int soldWithRace(long seed) {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed)) {
       return sold(cluster, TicketOffice::sellWithRace);
     }

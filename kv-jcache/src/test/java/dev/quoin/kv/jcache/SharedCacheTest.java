@@ -61,7 +61,7 @@ final class SharedCacheTest {
   }
 
   /** Returns a manager that shares nothing but the store with the others, like another process. */
-  private CacheManager process(URI uri, Map<String, Object> settings) {
+  private CacheManager newManager(URI uri, Map<String, Object> settings) {
     QuoinCachingProvider provider = new QuoinCachingProvider();
     providers.add(provider);
     Properties properties = new Properties();
@@ -71,8 +71,8 @@ final class SharedCacheTest {
     return provider.getCacheManager(uri, null, properties);
   }
 
-  private CacheManager process(Kv kv) {
-    return process(null, Map.of(QuoinCachingProvider.KV, kv));
+  private CacheManager newManager(Kv kv) {
+    return newManager(null, Map.of(QuoinCachingProvider.KV, kv));
   }
 
   private static MutableConfiguration<String, Long> counters() {
@@ -100,7 +100,7 @@ final class SharedCacheTest {
   }
 
   @Test
-  void theStoreTakesTheSameSettingsAsInTheStarter() {
+  void cacheManagerAcceptsAndValidatesTheSpringStarterSettings() {
     Map<String, Object> valid =
         Map.of(
             "quoin.engine",
@@ -113,21 +113,21 @@ final class SharedCacheTest {
             "1m",
             "quoin.default-ttl-seconds",
             "1h");
-    assertThat(process(null, valid).createCache("c", counters()).putIfAbsent("a", 1L)).isTrue();
+    assertThat(newManager(null, valid).createCache("c", counters()).putIfAbsent("a", 1L)).isTrue();
     for (String name : valid.keySet()) {
-      assertThatThrownBy(() -> process(null, Map.of(name, "wrong")).createCache("c", counters()))
+      assertThatThrownBy(() -> newManager(null, Map.of(name, "wrong")).createCache("c", counters()))
           .hasMessageContaining("wrong");
     }
     assertThatThrownBy(
             () ->
-                process(
+                newManager(
                     null,
                     Map.of("quoin.endpoints", "localhost:1", "quoin.token-file", "missing.jwt")))
         .hasMessageContaining("missing.jwt");
   }
 
   @Test
-  void processorsAreAtomicAndTheWriterSeesEachChangeOnceAndInOrder(@TestKv(cluster = true) Kv kv) {
+  void entryProcessorsAreAtomicAndWriteThroughOnceAndInOrder(@TestKv(cluster = true) Kv kv) {
     List<Long> written = new CopyOnWriteArrayList<>();
     CacheWriter<String, Long> writer =
         new CacheWriter<>() {
@@ -155,7 +155,7 @@ final class SharedCacheTest {
       List<Cache<String, Long>> caches =
           Stream.generate(
                   () ->
-                      process(kv)
+                      newManager(kv)
                           .createCache(
                               "c" + writesThrough,
                               counters()
@@ -217,18 +217,18 @@ final class SharedCacheTest {
   }
 
   @Test
-  void listenersInEveryProcessSeeChangesButNeitherAccessesNorClear(
+  void listenersInEveryProcessSeeChangesButNotReadsOrClear(
       @TestKv Kv embedded, @TestKv(cluster = true) Kv cluster) throws Exception {
     for (Kv kv : List.of(embedded, cluster)) {
       Cache<String, Long> here =
-          process(kv)
+          newManager(kv)
               .createCache(
                   "c",
                   counters()
                       .setExpiryPolicyFactory(
                           AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ONE_HOUR)));
       Cache<String, Long> brief =
-          process(kv)
+          newManager(kv)
               .createCache(
                   "c",
                   counters()
@@ -259,17 +259,17 @@ final class SharedCacheTest {
 
   @Test
   void onlyTheConfiguredTypesAreDeserialized(@TestKv Kv kv) {
-    process(kv)
+    newManager(kv)
         .createCache(
             "c", new MutableConfiguration<String, Price>().setTypes(String.class, Price.class))
         .put("a", new Price(1));
-    Cache<Object, Object> untyped = process(kv).createCache("c", new MutableConfiguration<>());
+    Cache<Object, Object> untyped = newManager(kv).createCache("c", new MutableConfiguration<>());
     assertThatThrownBy(() -> untyped.get("a"))
         .isInstanceOf(CacheException.class)
         .hasMessageContainingAll("Price", "quoin.trusted-classes");
     assertThatThrownBy(() -> untyped.put("b", new Price(2))).isInstanceOf(CacheException.class);
     assertThat(
-            process(
+            newManager(
                     null,
                     Map.of(
                         QuoinCachingProvider.KV,
@@ -283,7 +283,7 @@ final class SharedCacheTest {
   }
 
   @Test
-  void aFileSelectsADirectoryWhoseEntriesOutliveTheManager(@TempDir Path directory)
+  void propertiesFileSelectsADataDirectoryThatOutlivesTheCacheManager(@TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("cache.properties");
     String key = "k".repeat(5_000);
@@ -291,7 +291,7 @@ final class SharedCacheTest {
     for (Charset charset :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
       Files.writeString(file, "\uFEFFquoin.data = " + directory.resolve("data") + " \r\n", charset);
-      try (CacheManager manager = process(file.toUri(), Map.of())) {
+      try (CacheManager manager = newManager(file.toUri(), Map.of())) {
         assertThat(manager.createCache("c", counters()).getAndPut(key, count + 1))
             .isEqualTo(count == 0 ? null : count);
         assertThat(manager.unwrap(Kv.class)).isInstanceOf(EmbeddedKv.class);
@@ -307,7 +307,7 @@ final class SharedCacheTest {
     log.setFilter(entry -> !warnings.add(entry.getMessage()));
     try {
       assertThat(
-              process(null, Map.of("quoin.timout", "1s", "quoin.timeout", "9s", "other", "x"))
+              newManager(null, Map.of("quoin.timout", "1s", "quoin.timeout", "9s", "other", "x"))
                   .getCacheNames())
           .isEmpty();
     } finally {
@@ -317,7 +317,7 @@ final class SharedCacheTest {
   }
 
   @Test
-  void aMistakeInTheSettingsIsExplained() {
+  void invalidCacheManagerSettingsFailWithAnExplanation() {
     Map.of(
             Map.<String, Object>of("quoin.data", "a", "quoin.endpoints", "b:1"),
             "remove one",
@@ -329,15 +329,15 @@ final class SharedCacheTest {
             "must be a Kv")
         .forEach(
             (settings, message) ->
-                assertThatThrownBy(() -> process(null, settings))
+                assertThatThrownBy(() -> newManager(null, settings))
                     .isInstanceOf(CacheException.class)
                     .hasMessageContaining(message));
-    assertThatThrownBy(() -> process(URI.create("classpath:missing.properties"), Map.of()))
+    assertThatThrownBy(() -> newManager(URI.create("classpath:missing.properties"), Map.of()))
         .hasMessageContaining("Cannot find");
   }
 
   @Test
-  void aFailureAfterTheWriterLeavesNoStaleEntry(@TestKv Kv kv) {
+  void failedPutAfterWriteThroughLeavesNoStaleCacheEntry(@TestKv Kv kv) {
     Map<Object, Object> database = new HashMap<>();
     CacheWriter<Object, Object> writer =
         new CacheWriter<>() {
@@ -362,7 +362,7 @@ final class SharedCacheTest {
           }
         };
     Cache<Object, Object> cache =
-        process(kv)
+        newManager(kv)
             .createCache(
                 "c",
                 new MutableConfiguration<>()
@@ -379,9 +379,9 @@ final class SharedCacheTest {
   }
 
   @Test
-  void aReadDoesNotMakeAProcessorRunAgain(@TestKv Kv kv) {
+  void readThatRefreshesTheExpiryDoesNotRerunAnEntryProcessor(@TestKv Kv kv) {
     Cache<String, Long> cache =
-        process(kv)
+        newManager(kv)
             .createCache(
                 "c",
                 counters()
@@ -401,7 +401,7 @@ final class SharedCacheTest {
 
   @Test
   void aCacheWithoutAPolicyGetsTheDefaultTimeToLive(@TestKv Kv kv) {
-    process(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.default-ttl-seconds", "3600"))
+    newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.default-ttl-seconds", "3600"))
         .createCache("c", counters())
         .put("a", 1L);
     Keyspace stored = kv.keyspace("jcache");

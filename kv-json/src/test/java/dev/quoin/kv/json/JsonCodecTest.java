@@ -27,7 +27,7 @@ class JsonCodecTest {
 
   record Cart(String firstName, int items) {}
 
-  /** A bean, as older classes are. */
+  /** A mutable class with a public field. */
   public static final class Bean {
     public String name = "";
   }
@@ -35,7 +35,7 @@ class JsonCodecTest {
   private static final Codec<Order> ORDERS = JsonCodec.of(Order.class);
 
   @Test
-  void recordsAreObjectsAndDatesAreText() {
+  void recordsEncodeAsJsonObjectsWithIsoDates() {
     Order order =
         new Order(
             7,
@@ -53,7 +53,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void classesMayGainAndLoseProperties() {
+  void decodingToleratesUnknownAndMissingProperties() {
     assertThat(JsonCodec.of(Cart.class).decode(utf8("{\"firstName\":\"Ann\",\"was\":[1]}")))
         .isEqualTo(new Cart("Ann", 0));
     assertThat(JsonCodec.of(Bean.class).decode(utf8("{\"name\":\"Ann\",\"was\":1}")).name)
@@ -61,7 +61,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void genericTypesKeepTheirArguments() {
+  void genericTypesRoundTripWithTheirTypeArguments() {
     Codec<Map<String, List<Cart>>> codec = JsonCodec.of(new TypeReference<>() {});
     Map<String, List<Cart>> carts = Map.of("a", List.of(new Cart("Ann", 1)));
     assertThat(codec.decode(codec.encode(carts))).isEqualTo(carts);
@@ -72,7 +72,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void aMapperOfOnesOwnDecides() {
+  void customMapperControlsNamingAndUnknownProperties() {
     JsonMapper mapper =
         JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -88,7 +88,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void whatIsNoJsonOfTheTypeIsRefused() {
+  void malformedJsonAndUnserializableValuesAreRejected() {
     for (String other : List.of("", "{", "[]", "{} {}", "\"Ann\"")) {
       assertThatThrownBy(() -> ORDERS.decode(utf8(other)))
           .as(other)

@@ -26,7 +26,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void aTokenFileIsReadAgainAndItsLatestTokenSurvivesAReplacement() throws IOException {
+  void tokenFileIsRereadAndTheLastTokenIsKeptIfItIsBlankOrMissing() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "\uFEFFone \r\nignored");
     var credentials = of(Map.of("token-file", file.toString())).credentials();
     assertThat(credentials.get()).isEqualTo(Credentials.ofToken("one"));
@@ -53,7 +53,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void aPasswordKeepsItsSpacesAndEachLossOfItsFileIsLoggedOnce() throws IOException {
+  void passwordFileKeepsSpacesAndEachDisappearanceIsLoggedOnce() throws IOException {
     Path file = Files.writeString(directory.resolve("password"), "first");
     var credentials = new CredentialsFile("ann", file);
     Runnable read = () -> assertThat(credentials.get().password()).isEqualTo(" secret ");
@@ -67,7 +67,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void aClientWarnsOfTheSettingsOfAnEmbeddedStore() {
+  void clientWarnsAboutSettingsThatOnlyApplyToAnEmbeddedStore() {
     StoreOpener opener = of(Map.of("durability", "sync", "engine", "mmap"));
     assertThat(
             warnings(
@@ -90,7 +90,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void mistakesAreExplained() {
+  void invalidOrConflictingSettingsFailWithAnExplanation() {
     String file = directory.resolve("missing").toString();
     assertThatThrownBy(of(Map.of("token-file", file))::credentials).hasMessageContaining(file);
     for (String other : List.of("token", "username", "password", "password-file")) {

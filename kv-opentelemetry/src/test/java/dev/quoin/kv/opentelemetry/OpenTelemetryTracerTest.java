@@ -23,13 +23,13 @@ final class OpenTelemetryTracerTest {
   private static final String PARENT = "00-" + TRACE + "-00f067aa0ba902b7-01";
 
   @Test
-  void withoutAnSdkThereIsNoTracer() {
+  void tracerIsANoOpWithoutAnOpenTelemetrySdk() {
     assertThat(OpenTelemetryTracer.of(OpenTelemetry.noop())).isSameAs(Tracer.NONE);
     assertThat(OpenTelemetryTracer.ofProcess()).isSameAs(Tracer.NONE);
   }
 
   @Test
-  void aSpanGoesOnWithTheContextItIsGiven() {
+  void spanContinuesTheIncomingTraceContext() {
     try (Spans spans = new Spans(Sampler.parentBased(Sampler.alwaysOff()))) {
       Span span = spans.tracer().begin(Span.Kind.SERVER, "put", PARENT + " shop=7,bank=a b");
       assertThat(span.context()).matches("00-" + TRACE + "-[0-9a-f]{16}-01 shop=7,bank=a b");
@@ -42,7 +42,7 @@ final class OpenTelemetryTracerTest {
   }
 
   @Test
-  void aStateThatNobodyHasToPassOnIsLeftOut() {
+  void oversizedTraceStateIsNotPropagated() {
     try (Spans spans = new Spans(Sampler.alwaysOn())) {
       String state = " a=" + "x".repeat(255) + ",b=" + "y".repeat(255);
       assertThat(spans.tracer().begin(Span.Kind.SERVER, "put", PARENT + state).context())
@@ -51,7 +51,7 @@ final class OpenTelemetryTracerTest {
   }
 
   @Test
-  void whatTheSamplerLeavesOutIsNoSpan() {
+  void unsampledRequestsGetTheNoOpSpan() {
     try (Spans spans = new Spans(Sampler.parentBased(Sampler.alwaysOff()))) {
       Tracer tracer = spans.tracer();
       assertThat(tracer.begin(Span.Kind.CLIENT, "put", null)).isSameAs(Span.NONE);
@@ -62,7 +62,7 @@ final class OpenTelemetryTracerTest {
   }
 
   @Test
-  void aCallIsPartOfWhatItsThreadDoes() {
+  void clientSpanIsAChildOfTheThreadsCurrentSpan() {
     try (Spans spans = new Spans(Sampler.alwaysOn())) {
       var order = spans.openTelemetry.getTracer("shop").spanBuilder("order").startSpan();
       try (Scope unused = order.makeCurrent()) {
@@ -74,7 +74,7 @@ final class OpenTelemetryTracerTest {
   }
 
   @Test
-  void aFailureIsToldByItsCode() {
+  void failedSpanRecordsItsErrorCodeAndFailedAttempts() {
     try (Spans spans = new Spans(Sampler.alwaysOn())) {
       Span span = spans.tracer().begin(Span.Kind.CLIENT, "put", null);
       span.failedAttempt(ErrorCode.UNAVAILABLE);
@@ -88,7 +88,7 @@ final class OpenTelemetryTracerTest {
   }
 
   @Test
-  void aRequestIsNamedAsDatabasesNameTheirs() {
+  void requestSpanFollowsTheDatabaseSemanticConventions() {
     try (Spans spans = new Spans(Sampler.alwaysOn())) {
       Batch batch = Batch.builder().put(utf8("a"), utf8("1")).delete(utf8("b")).build();
       Request request = new Request.Batch("users", batch);

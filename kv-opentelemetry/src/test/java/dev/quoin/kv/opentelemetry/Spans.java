@@ -13,12 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** An SDK as a user has one, and the spans that it was handed. */
+/** An OpenTelemetry SDK that collects finished spans in memory. */
 final class Spans implements AutoCloseable {
   private final InMemorySpanExporter exporter = InMemorySpanExporter.create();
   private final SdkTracerProvider provider;
 
-  /** What users hand over. */
   final OpenTelemetry openTelemetry;
 
   Spans(Sampler sampler) {
@@ -38,10 +37,7 @@ final class Spans implements AutoCloseable {
     return exporter.getFinishedSpanItems();
   }
 
-  /**
-   * Returns the tree of a trace, a line for each span: its kind, its name, and where it was
-   * recorded.
-   */
+  /** Renders a trace as a tree, with the kind, name and node of one span per line. */
   static String tree(List<SpanData> trace) {
     StringBuilder tree = new StringBuilder();
     trace.stream()

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What users see of a write in a cluster of three nodes. */
+/** Tests the trace of a write in a three-node cluster. */
 final class TracedClusterTest {
   private static final int FILE_BYTES = 1 << 20;
 
@@ -47,7 +47,7 @@ final class TracedClusterTest {
     spans.close();
   }
 
-  /** Puts something within a span of the application, and returns the trace's ID. */
+  /** Puts an entry inside an application span, and returns the trace ID. */
   private String put(Kv kv) {
     Span order = spans.openTelemetry.getTracer("shop").spanBuilder("order").startSpan();
     try (Scope unused = order.makeCurrent()) {
@@ -100,7 +100,7 @@ final class TracedClusterTest {
   }
 
   @Test
-  void aPutIsOneTraceFromTheApplicationToTheEngineOfEachReplica() throws Exception {
+  void putProducesOneTraceFromTheApplicationToEveryReplica() throws Exception {
     try (Kv client = cluster.client()) {
       List<SpanData> trace = putUntil(7, client);
       assertThat(Spans.tree(trace))
@@ -120,7 +120,7 @@ final class TracedClusterTest {
   }
 
   @Test
-  void aNodeThatDoesNotLeadSendsTheTraceOnWithTheWrite() throws Exception {
+  void followerPropagatesTheTraceWhenItForwardsAWrite() throws Exception {
     try (Kv one = cluster.client("n1");
         Kv other = cluster.client("n2")) {
       List<SpanData> trace = putUntil(8, one, other);

@@ -83,7 +83,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void aDirectoryGivesAStoreWithCachesSessionsLocksAndMetrics() {
+  void dataPropertyConfiguresAStoreWithCachesSessionsLocksAndMetrics() {
     embedded()
         .withUserConfiguration(Library.class)
         .withPropertyValues(
@@ -136,7 +136,7 @@ final class AutoConfigurationTest {
   static class App {}
 
   @Test
-  void onlyQuoinsDurationsUseItsGrammar() {
+  void extendedDurationSyntaxAppliesOnlyToQuoinProperties() {
     embedded()
         .withPropertyValues(
             "quoin.timeout=${unset:1.5s }",
@@ -164,7 +164,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void featuresNeedTheirLibrariesAndYieldToTheApplication() {
+  void autoConfigurationBacksOffWithoutItsLibraryOrWhenDisabled() {
     embedded()
         .withClassLoader(
             new FilteredClassLoader(
@@ -198,7 +198,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void healthIsReportedThroughTheInterfacesOfBothGenerations() {
+  void healthIndicatorSupportsSpringBoot3And4() {
     embedded()
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
         .run(
@@ -219,8 +219,8 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void healthNeedsAMajority(@TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster)
-      throws Exception {
+  void clusterHealthIsUpOnlyWhileAMajorityIsReachable(
+      @TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster) throws Exception {
     cluster.kill("n1");
     Awaits.until(() -> StoreHealth.of(kv).isUp());
     assertThat(StoreHealth.of(kv).details()).containsEntry("unreachableNodes", List.of("n1"));
@@ -244,7 +244,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void aMistakeFailsAtStartupWithAnAnalysis() {
+  void misconfigurationFailsStartupWithAFailureAnalysis() {
     String data = "quoin.data=" + directory;
     String endpoints = "quoin.endpoints=127.0.0.1:" + FreePorts.next(1);
     assertExplained("Neither");
@@ -279,7 +279,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void connectionDetailsTakePrecedence() {
+  void connectionDetailsBeanOverridesTheDataProperty() {
     String settings =
         "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }"
             .formatted(directory);
@@ -301,7 +301,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void theMetadataDescribesTheProperties() throws IOException {
+  void configurationMetadataDescribesTheProperties() throws IOException {
     assertThat(
             Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
         .contains("quoin.endpoints", "quoin.cache.ttls", "Name of the SSL bundle");

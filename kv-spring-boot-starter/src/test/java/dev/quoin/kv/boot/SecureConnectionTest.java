@@ -82,7 +82,7 @@ final class SecureConnectionTest {
   }
 
   @Test
-  void theClientUsesTheBundleAndTheCredentials() throws Exception {
+  void clientConnectsOnlyWithValidTlsSettingsAndCredentials() throws Exception {
     createCertificate();
     String settings =
         """

@@ -13,7 +13,7 @@ class HybridLogicalClockTest {
   private final FakeClock wall = new FakeClock();
 
   @Test
-  void followsTheWallClockAndCountsWithinAMillisecond() {
+  void hybridClockFollowsWallTimeAndCountsWithinAMillisecond() {
     HybridLogicalClock clock = new HybridLogicalClock(wall, 0);
     long first = clock.next();
     assertThat(first).isEqualTo(1_000_000L << 16);
@@ -24,7 +24,7 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void neverGoesBack() {
+  void hybridClockNeverMovesBackwards() {
     HybridLogicalClock clock = new HybridLogicalClock(wall, HybridLogicalClock.at(2_000_000));
     long first = clock.next();
     assertThat(first).isGreaterThan(HybridLogicalClock.at(2_000_000));
@@ -36,16 +36,16 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void givesNoTimeTwiceToManyThreads() throws InterruptedException {
+  void hybridClockIssuesUniqueTimestampsToConcurrentThreads() throws InterruptedException {
     HybridLogicalClock clock = new HybridLogicalClock(wall, 0);
-    Set<Long> given = ConcurrentHashMap.newKeySet();
+    Set<Long> issued = ConcurrentHashMap.newKeySet();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       Thread thread =
           new Thread(
               () -> {
                 for (int n = 0; n < 10_000; n++) {
-                  given.add(clock.next());
+                  issued.add(clock.next());
                 }
               });
       thread.start();
@@ -54,6 +54,6 @@ class HybridLogicalClockTest {
     for (Thread thread : threads) {
       thread.join();
     }
-    assertThat(given).hasSize(40_000);
+    assertThat(issued).hasSize(40_000);
   }
 }

@@ -25,7 +25,7 @@ class MetaRecordTest {
   }
 
   @Test
-  void goldenBytes() {
+  void metadataRecordEncodingMatchesGoldenBytes() {
     Bytes record = MetaRecord.seal(KEY, ByteBuffer.allocate(8).putInt(0x01020304));
     assertThat(HexFormat.of().formatHex(record.toByteArray())).isEqualTo("0101020304" + "d1264ab6");
     ByteBuffer fields = MetaRecord.open(KEY, record);
@@ -34,7 +34,7 @@ class MetaRecordTest {
   }
 
   @Test
-  void tellsDamageAndLaterFormats() {
+  void decodingRejectsCorruptTruncatedAndNewerMetadataRecords() {
     byte[] record = MetaRecord.seal(KEY, ByteBuffer.allocate(8).putLong(7)).toByteArray();
     for (int bit = 0; bit < record.length * 8; bit++) {
       byte[] flipped = record.clone();
@@ -61,7 +61,7 @@ class MetaRecordTest {
   }
 
   @Test
-  void aReplicaAndAnEmbeddedStoreDoNotShareAnEngine(@TempDir Path directory) {
+  void embeddedStoreRejectsAnEngineClaimedByAReplica(@TempDir Path directory) {
     try (StorageEngine engine = Stores.engine(directory.resolve("e"))) {
       StoreLayout.claim(engine, engine.table("meta"), StoreLayout.REPLICA, Durability.BUFFERED);
       StoreLayout.claim(engine, engine.table("meta"), StoreLayout.REPLICA, Durability.BUFFERED);

@@ -28,7 +28,7 @@ class ValueHeaderTest {
   }
 
   @Test
-  void goldenBytes() {
+  void valueHeaderEncodingMatchesGoldenBytes() {
     Bytes head = ValueHeader.encode(0x0102030405060708L, 9, 0x1112131415161718L, 0, KEY, VALUE);
     assertThat(hex(head))
         .isEqualTo("0100" + "0102030405060708" + "00000009" + "1112131415161718" + "ccceab41");
@@ -45,11 +45,11 @@ class ValueHeaderTest {
   }
 
   @Test
-  void whatWasEncodedIsDecodedWithoutCopyingTheValue() {
+  void valueHeaderRoundTripsWithoutCopyingTheValue() {
     for (long expiry : new long[] {ValueHeader.NEVER, 1, Long.MAX_VALUE}) {
       ValueHeader header = new ValueHeader(-1, -2, -3, expiry);
       Bytes stored = header.encode(KEY, VALUE).concat(VALUE);
-      // As an engine may return it: a part of a larger record.
+      // An engine may return a slice of a larger array.
       Bytes record = utf8("..").concat(stored).concat(utf8("..."));
       Bytes view = record.slice(2, 2 + stored.length());
       assertThat(ValueHeader.decode("users", KEY, view)).isEqualTo(header);
@@ -65,7 +65,7 @@ class ValueHeaderTest {
   }
 
   @Test
-  void everyFlippedBitAndEveryCutIsDamage() {
+  void everyBitFlipAndTruncationOfAStoredValueIsDetected() {
     for (long expiry : new long[] {ValueHeader.NEVER, 77}) {
       byte[] stored = ValueHeader.encode(5, 6, 7, expiry, KEY, VALUE).concat(VALUE).toByteArray();
       for (int bit = 0; bit < stored.length * 8; bit++) {
@@ -91,7 +91,7 @@ class ValueHeaderTest {
   }
 
   @Test
-  void aLaterFormatIsToldByName() {
+  void newerValueHeaderFormatFailsWithFormatTooNew() {
     byte[] head = ValueHeader.encode(5, 6, 7, 0, KEY, VALUE).toByteArray();
     head[0] = 2;
     CRC32C crc = new CRC32C();
@@ -106,7 +106,7 @@ class ValueHeaderTest {
   }
 
   @Test
-  void expiryIsJudgedByTheMillisecond() {
+  void entryExpiresExactlyAtItsExpiryMillisecond() {
     ValueHeader header = new ValueHeader(1, 0, 0, 1000);
     assertThat(header.isExpiredAt(HybridLogicalClock.at(1000) - 1)).isFalse();
     assertThat(header.isExpiredAt(HybridLogicalClock.at(1000))).isTrue();

@@ -49,45 +49,45 @@ class ChangeHistoryTest {
     return new Query.ReadChanges(KEYSPACE, range, 9, position, false, bytes, (int) WAIT.toMillis());
   }
 
-  private CompletableFuture<Part> ask(long position) {
+  private CompletableFuture<Part> readAfter(long position) {
     return history.read(after(position, KeyRange.all(), 1 << 20));
   }
 
-  private static List<String> keys(CompletableFuture<Part> answer) {
-    return answer.join().changes().stream().map(change -> change.key().toUtf8()).toList();
+  private static List<String> keys(CompletableFuture<Part> result) {
+    return result.join().changes().stream().map(change -> change.key().toUtf8()).toList();
   }
 
-  private static ErrorCode code(CompletableFuture<Part> answer) {
+  private static ErrorCode code(CompletableFuture<Part> result) {
     try {
-      throw new AssertionError("answered: " + answer.join());
+      throw new AssertionError("expected a failure, but got " + result.join());
     } catch (CompletionException e) {
       return ((KvException) e.getCause()).code();
     }
   }
 
   @Test
-  void whoAsksWhereItEndsIsToldAtOnceAndGoesOnFromThere() {
+  void readAtNowReturnsTheEndPositionAndLaterReadsResumeFromIt() {
     write(history, "a");
-    Part now = ask(Query.ReadChanges.NOW).join();
+    Part now = readAfter(Query.ReadChanges.NOW).join();
     assertThat(now).isEqualTo(new Part(9, StoredChange.endOf(1), List.of()));
     write(history, "b", "c");
-    Part next = ask(now.position()).join();
-    assertThat(keys(ask(now.position()))).containsExactly("b", "c");
+    Part next = readAfter(now.position()).join();
+    assertThat(keys(readAfter(now.position()))).containsExactly("b", "c");
     assertThat(next.position()).isEqualTo(StoredChange.endOf(2));
-    assertThat(keys(ask(next.changes().get(0).position()))).containsExactly("c");
+    assertThat(keys(readAfter(next.changes().get(0).position()))).containsExactly("c");
   }
 
   @Test
-  void whoWaitsIsToldSoonAndOfWhatComesTogether() {
-    CompletableFuture<Part> answer = ask(StoredChange.endOf(0));
+  void longPollReturnsBatchedChangesOrTimesOutEmpty() {
+    CompletableFuture<Part> result = readAfter(StoredChange.endOf(0));
     CompletableFuture<Part> other =
         history.read(after(StoredChange.endOf(0), KeyRange.prefix(utf8("x")), 100));
     time.advance(Duration.ofSeconds(1));
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     write(history, "a");
     write(history, "b");
     time.advance(Duration.ofMillis(10));
-    assertThat(keys(answer)).containsExactly("a", "b");
+    assertThat(keys(result)).containsExactly("a", "b");
     assertThat(other).isNotDone();
     time.advance(WAIT);
     assertThat(other.join()).isEqualTo(new Part(9, StoredChange.endOf(2), List.of()));
@@ -96,27 +96,27 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void whoHasSeenMoreThanIsHereWaitsForIt() {
-    CompletableFuture<Part> answer = ask(StoredChange.endOf(2));
+  void readAheadOfTheChangeHistoryWaitsUntilItCatchesUp() {
+    CompletableFuture<Part> result = readAfter(StoredChange.endOf(2));
     write(history, "a");
     write(history, "b");
     time.advance(Duration.ofSeconds(1));
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     write(history, "c");
     time.advance(Duration.ofSeconds(1));
-    assertThat(keys(answer)).containsExactly("c");
+    assertThat(keys(result)).containsExactly("c");
   }
 
   @Test
-  void anAnswerIsBounded() {
+  void changeHistoryReadStopsAtItsByteLimit() {
     write(history, "a", "b", "c");
     Part first = history.read(after(StoredChange.endOf(0), KeyRange.all(), 200)).join();
     assertThat(first.changes()).hasSize(2);
-    assertThat(keys(ask(first.position()))).containsExactly("c");
+    assertThat(keys(readAfter(first.position()))).containsExactly("c");
   }
 
   @Test
-  void whatTheBudgetHasNoRoomForIsGone() {
+  void readOfEvictedChangesFailsWithHistoryGone() {
     ChangeHistory small = history(1_000);
     for (int i = 0; i < 20; i++) {
       write(small, "k" + i);
@@ -131,15 +131,15 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void theEndIsToldToThoseWhoWait() {
-    CompletableFuture<Part> answer = ask(StoredChange.endOf(0));
+  void closingTheChangeHistoryFailsPendingAndLaterReads() {
+    CompletableFuture<Part> result = readAfter(StoredChange.endOf(0));
     history.close();
-    assertThat(code(answer)).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(code(ask(StoredChange.endOf(0)))).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(code(result)).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(code(readAfter(StoredChange.endOf(0)))).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test
-  void previousValuesAreKeptForAWhileAfterSomebodyAskedForThem() {
+  void previousValuesAreRetainedOnlyBrieflyAfterAReadRequestsThem() {
     assertThat(history.keepsPrevious()).isFalse();
     var unused =
         history.read(
@@ -150,7 +150,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void packingKeepsEveryFieldAndEveryPosition() {
+  void packedChangeHistoryPreservesEveryFieldAndPosition() {
     List<StoredChange> all = new ArrayList<>();
     for (int i = 1; i <= 8_000; i++) {
       ValueHeader header =
@@ -170,8 +170,8 @@ class ChangeHistoryTest {
     // As objects they would not fit into the budget.
     assertThat(ChangeBlock.Recent.of(all).bytes()).isGreaterThan(1 << 20);
     assertThat(new EncodedChanges(List.of(), all).changes()).isEqualTo(all);
-    assertThat(UnsafeBytes.array(ask(StoredChange.endOf(0)).join().changes().get(0).key()))
-        .as("what a kept key holds on to")
+    assertThat(UnsafeBytes.array(readAfter(StoredChange.endOf(0)).join().changes().get(0).key()))
+        .as("the array that a returned key retains")
         .hasSize(2);
     for (int from = 0; from < all.size(); from += 37) {
       assertThat(keys(history.read(after(StoredChange.endOf(from), KeyRange.all(), 1))))
@@ -180,7 +180,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void ofManyWhoWaitOnlyThoseConcernedAreToldAndTheOthersMoveOn() {
+  void changeCompletesOnlyTheLongPollsWhoseRangeContainsIt() {
     List<CompletableFuture<Part>> all = new ArrayList<>();
     for (char first = 'a'; first <= 'z'; first++) {
       all.add(

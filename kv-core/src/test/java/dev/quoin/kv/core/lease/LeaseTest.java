@@ -26,29 +26,28 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long leases last, and what goes with them. */
 class LeaseTest {
   @TempDir private Path directory;
-  private World world;
+  private LeaseFixture fixture;
   private Keyspace services;
 
   @BeforeEach
   void open() {
-    world = new World(directory.resolve("store"));
-    services = world.kv.keyspace("services");
+    fixture = new LeaseFixture(directory.resolve("store"));
+    services = fixture.kv.keyspace("services");
   }
 
   @AfterEach
   void close() {
-    world.close();
+    fixture.close();
   }
 
   @Test
-  void whatWasWrittenUnderItIsThereAsLongAsItIs() {
-    Lease lease = world.lease();
+  void leasedEntryLivesUntilTheLeaseIsClosed() {
+    Lease lease = fixture.lease();
     lease.put("services", utf8("a"), utf8("10.0.0.1"));
     lease.put("services", utf8("a"), utf8("10.0.0.2"));
-    world.time.advance(World.TIME.multipliedBy(20));
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(20));
     assertThat(services.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("10.0.0.2"));
     assertThat(lease.isValid()).isTrue();
     assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(6));
@@ -60,20 +59,20 @@ class LeaseTest {
   }
 
   @Test
-  void whatTheDeadHaveWrittenGoesWithinItsTime() {
-    Lease lease = world.leaseOfTheDead();
+  void leasedEntryOfACrashedClientExpiresWithTheLease() {
+    Lease lease = fixture.crashedClientLease();
     lease.put("services", utf8("a"), utf8("10.0.0.1"));
-    world.time.advance(World.TIME.minusMillis(10));
+    fixture.time.advance(LeaseFixture.TTL.minusMillis(10));
     assertThat(services.get(utf8("a"))).isPresent();
     assertThat(lease.isValid()).isTrue();
-    world.time.advance(Duration.ofMillis(20));
+    fixture.time.advance(Duration.ofMillis(20));
     assertThat(services.get(utf8("a"))).isEmpty();
     assertThat(lease.isValid()).isFalse();
   }
 
   @Test
-  void whatSomebodyElseHasWrittenIsHis() {
-    Lease lease = world.lease();
+  void entryOverwrittenByAnotherClientOutlivesTheLease() {
+    Lease lease = fixture.lease();
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     lease.put("services", utf8("a"), utf8("1"));
@@ -81,7 +80,7 @@ class LeaseTest {
     lease.put("services", utf8("c"), utf8("1"));
     services.put(utf8("a"), utf8("2"));
     services.delete(utf8("b"));
-    world.time.advance(World.TIME.multipliedBy(3));
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
     assertThat(lease.isValid()).isTrue();
     services.put(utf8("c"), utf8("2"));
     lease.close();
@@ -90,14 +89,14 @@ class LeaseTest {
   }
 
   @Test
-  void aProcessThatWasHeldUpSeesAtOnceThatItIsOver() {
+  void pausedClientSeesItsLeaseAsLostImmediatelyOnResuming() {
     FakeClock clock = new FakeClock();
     VirtualTime threads = new VirtualTime(2);
-    Lease lease = world.lease(world.kv, threads.platform().withClock(clock));
+    Lease lease = fixture.clientManagedLease(fixture.kv, threads.platform().withClock(clock));
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
-    clock.nanos.addAndGet(World.TIME.toNanos() - 1);
+    clock.nanos.addAndGet(LeaseFixture.TTL.toNanos() - 1);
     assertThat(hold.isValid()).isTrue();
     clock.nanos.incrementAndGet();
     assertThat(hold.isValid()).isFalse();
@@ -111,59 +110,59 @@ class LeaseTest {
     lease.onLost(losses::incrementAndGet);
     threads.run();
     assertThat(losses).hasValue(2);
-    // The store's own time has not passed: nothing was written again.
+    // The store's clock has not advanced, and the rejected put wrote nothing.
     assertThat(services.get(utf8("a"))).isEmpty();
-    world.time.advance(World.TIME);
-    assertThat(world.lease().lock("billing").tryLock()).isPresent();
+    fixture.time.advance(LeaseFixture.TTL);
+    assertThat(fixture.lease().lock("billing").tryLock()).isPresent();
   }
 
   @Test
   void settingTheClockForwardDoesNotEndALease() {
-    Lease lease = world.lease();
+    Lease lease = fixture.lease();
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("leased"), utf8("v"));
     services.put(utf8("timed"), utf8("v"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
 
-    world.ahead = Duration.ofDays(1);
-    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
-    world.time.advance(Duration.ofSeconds(2));
+    fixture.ahead = Duration.ofDays(1);
+    assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
+    fixture.time.advance(Duration.ofSeconds(2));
     assertThat(services.get(utf8("timed"))).isEmpty();
 
-    world.time.advance(World.TIME);
+    fixture.time.advance(LeaseFixture.TTL);
     assertThat(services.get(utf8("leased"))).isPresent();
     assertThat(hold.isValid()).isTrue();
-    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
+    assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
   }
 
   @Test
-  void whatHasExpiredIsNotRenewed() {
-    VirtualTime its = new VirtualTime(2);
-    Lease lease = world.lease(world.kv, its.platform());
+  void leaseThatExpiredInTheStoreIsLostAtItsNextRenewal() {
+    VirtualTime clientTime = new VirtualTime(2);
+    Lease lease = fixture.clientManagedLease(fixture.kv, clientTime.platform());
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold late = lease.lock("billing").tryLock().orElseThrow();
-    world.time.advance(World.TIME.plusMillis(1));
-    Hold next = world.lease().lock("billing").tryLock().orElseThrow();
+    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
+    Hold next = fixture.lease().lock("billing").tryLock().orElseThrow();
     assertThat(next.token()).isGreaterThan(late.token());
-    its.advance(Duration.ofSeconds(4));
-    world.time.run();
-    its.run();
+    clientTime.advance(Duration.ofSeconds(4));
+    fixture.time.run();
+    clientTime.run();
     assertThat(losses).hasValue(1);
     assertThat(late.isValid()).isFalse();
     assertThat(next.isValid()).isTrue();
     late.close();
-    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
+    assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
   }
 
   @Test
-  void whoWasRobbedOfHisLockIsTold() {
-    Lease lease = world.lease();
+  void leaseIsReportedLostWhenAnotherClientDeletesItsLock() {
+    Lease lease = fixture.lease();
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));
-    world.kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
-    world.time.advance(World.TIME);
+    fixture.kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
+    fixture.time.advance(LeaseFixture.TTL);
     assertThat(losses).hasValue(1);
     assertThat(hold.isValid()).isFalse();
     assertThatThrownBy(() -> lease.lock("other").tryLock())
@@ -174,14 +173,14 @@ class LeaseTest {
   }
 
   @Test
-  void whatCannotBeRemovedIsTold() {
-    Lease lease = world.lease();
+  void leaseCloseThrowsWhenItsEntriesCannotBeDeleted() {
+    Lease lease = fixture.lease();
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     lease.put("services", utf8("a"), utf8("1"));
     lease.put("services", utf8("b"), utf8("1"));
-    world.kv.close();
-    world.time.advance(World.TIME.minusMillis(1));
+    fixture.kv.close();
+    fixture.time.advance(LeaseFixture.TTL.minusMillis(1));
     assertThat(lease.isValid()).isTrue();
     assertThatThrownBy(lease::close)
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.getSuppressed()).isNotEmpty());
@@ -189,13 +188,13 @@ class LeaseTest {
   }
 
   @Test
-  void whatCannotBeRenewedIsLost() {
-    Lease lease = world.lease();
+  void leaseIsLostWhenRenewalsFailForItsWholeDuration() {
+    Lease lease = fixture.lease();
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     lease.put("services", utf8("a"), utf8("1"));
-    world.kv.close();
-    world.time.advance(World.TIME.plusMillis(1));
+    fixture.kv.close();
+    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
     assertThat(losses).hasValue(1);
     assertThatThrownBy(() -> lease.put("services", utf8("b"), utf8("1")))
         .hasMessageContaining("lost")
@@ -205,96 +204,96 @@ class LeaseTest {
   }
 
   @Test
-  void aTimeThatIsTooShortIsRefused() {
-    assertThatThrownBy(() -> world.kv.lease(Duration.ofMillis(99)))
+  void leaseShorterThan100MillisecondsIsRejected() {
+    assertThatThrownBy(() -> fixture.kv.lease(Duration.ofMillis(99)))
         .hasMessage("lease: PT0.099S (expected: PT0.1S to PT720H)");
   }
 
   @Test
-  void aStoreThatHasNoneSaysSo() {
-    assertThatThrownBy(() -> new World.FailingKv(world.kv).lease(World.TIME))
+  void leaseFailsWithUnsupportedOnAStoreWithoutLeases() {
+    assertThatThrownBy(() -> new LeaseFixture.FailingKv(fixture.kv).lease(LeaseFixture.TTL))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
   }
 
-  /**
-   * Returns a lease that the store keeps, or one that rewrites each entry as with earlier releases.
-   */
-  private Lease lease(boolean isKeptByStore) {
-    return isKeptByStore ? world.lease() : world.lease(world.kv, world.time.platform());
+  /** Returns a store-managed lease, or a client-managed one as in earlier releases. */
+  private Lease lease(boolean isStoreManaged) {
+    return isStoreManaged
+        ? fixture.lease()
+        : fixture.clientManagedLease(fixture.kv, fixture.time.platform());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anEqualValueOfAnotherWriterIsNotOwned(boolean isKeptByStore) {
-    Lease old = lease(isKeptByStore);
-    Lease successor = lease(isKeptByStore);
+  void leaseCloseKeepsAnEntryThatAnotherWriterSetToTheSameValue(boolean isStoreManaged) {
+    Lease old = lease(isStoreManaged);
+    Lease successor = lease(isStoreManaged);
     old.put("services", utf8("a"), utf8("same"));
     old.put("services", utf8("b"), utf8("same"));
-    world.time.advance(World.TIME);
+    fixture.time.advance(LeaseFixture.TTL);
     successor.put("services", utf8("a"), utf8("same"));
     services.put(utf8("b"), utf8("same"));
 
     old.close();
-    world.time.advance(World.TIME.multipliedBy(2));
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
     assertThat(services.count(KeyRange.all())).isEqualTo(2);
     successor.close();
     assertThat(services.get(utf8("a"))).isEmpty();
   }
 
   @Test
-  void renewalsTouchNoEntryAndTheEndRemovesThemAll() {
-    Lease lease = world.lease();
+  void leaseRenewalRewritesNoEntryAndCloseDeletesThemAll() {
+    Lease lease = fixture.lease();
     String longKey = "k".repeat(475);
     for (int i = 0; i < 1_200; i++) {
       lease.put("services", utf8((i % 2 == 0 ? longKey : "") + i), utf8("v"));
     }
     try (Watch watch = services.watch(KeyRange.all())) {
       Instant before = services.expiry(utf8("1")).orElseThrow();
-      world.time.advance(World.TIME.multipliedBy(10));
+      fixture.time.advance(LeaseFixture.TTL.multipliedBy(10));
       assertThat(services.expiry(utf8("1")).orElseThrow()).isAfter(before);
       assertThat(services.count(KeyRange.all())).isEqualTo(1_200);
       assertThat(watch.next(Duration.ZERO)).isEmpty();
 
       lease.close();
       assertThat(services.count(KeyRange.all())).isZero();
-      world.time.advance(World.TIME.multipliedBy(2));
+      fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
       int removals = 0;
       while (watch.next(Duration.ZERO).filter(change -> change.value().isEmpty()).isPresent()) {
         removals++;
       }
       assertThat(removals).isEqualTo(1_200);
     }
-    assertThat(world.indexRecords()).isZero();
+    assertThat(fixture.indexRecords()).isZero();
   }
 
   @Test
-  void entriesThatOthersDeleteLeaveNothingBehind() {
-    Lease lease = world.lease();
+  void leasedEntriesDeletedByOthersLeaveNoIndexRecords() {
+    Lease lease = fixture.lease();
     for (int i = 0; i < 200; i++) {
       lease.put("services", utf8("k" + i), utf8("v"));
       services.delete(utf8("k" + i));
     }
-    world.time.advance(World.TIME.multipliedBy(3));
-    assertThat(world.indexRecords()).isLessThan(10);
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
+    assertThat(fixture.indexRecords()).isLessThan(10);
     assertThat(lease.isValid()).isTrue();
   }
 
   @Test
-  void aDroppedKeyspaceDoesNotTakeTheLocksWithIt() {
-    Lease lease = world.lease();
+  void droppingAKeyspaceWithLeasedEntriesKeepsTheLeasesLocks() {
+    Lease lease = fixture.lease();
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));
-    world.kv.dropKeyspace("services");
-    world.time.advance(World.TIME.multipliedBy(3));
+    fixture.kv.dropKeyspace("services");
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
     assertThat(hold.isValid()).isTrue();
-    assertThat(world.kv.keyspaces()).containsExactly(Leases.KEYSPACE);
+    assertThat(fixture.kv.keyspaces()).containsExactly(Leases.KEYSPACE);
   }
 
   @Test
-  void steppingTheClientsClockChangesNothing() {
+  void clientWallClockJumpDoesNotInvalidateALock() {
     FakeClock clock = new FakeClock();
-    Lease lease = world.lease(world.kv, world.time.platform().withClock(clock));
+    Lease lease = fixture.clientManagedLease(fixture.kv, fixture.time.platform().withClock(clock));
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     clock.millis.addAndGet(Duration.ofDays(1).toMillis());
     assertThat(hold.isValid()).isTrue();

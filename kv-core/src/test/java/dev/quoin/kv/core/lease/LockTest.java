@@ -15,7 +15,7 @@ import dev.quoin.kv.Lock;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Semaphore;
-import dev.quoin.kv.core.lease.World.FailingKv;
+import dev.quoin.kv.core.lease.LeaseFixture.FailingKv;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
@@ -31,42 +31,42 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who holds locks, permits and leaderships, and who is next. */
+/** Tests locks, semaphores and leader elections. */
 class LockTest {
   @TempDir private Path directory;
-  private World world;
+  private LeaseFixture fixture;
 
   @BeforeEach
   void open() {
-    world = new World(directory.resolve("store"));
+    fixture = new LeaseFixture(directory.resolve("store"));
   }
 
   @AfterEach
   void close() {
-    world.close();
+    fixture.close();
   }
 
   private List<String> entries() {
-    return world.kv.keyspace(Leases.KEYSPACE).scan(Scan.all()).entries().stream()
+    return fixture.kv.keyspace(Leases.KEYSPACE).scan(Scan.all()).entries().stream()
         .filter(entry -> entry.key().toUtf8().contains("/"))
         .map(entry -> entry.key() + " " + entry.value())
         .toList();
   }
 
-  /** Returns when so many are in the queue of a lock, holders included. */
+  /** Waits until the lock queue has this length, holders included. */
   private void awaitQueue(int length) throws Exception {
     Awaits.until("a queue of " + length, () -> entries().size() == length);
   }
 
   private <T> T await(CompletableFuture<T> call) throws Exception {
-    world.passUntil("the call ends", call::isDone);
+    fixture.advanceUntil("the call to complete", call::isDone);
     return call.join();
   }
 
   @Test
-  void onlyOneHasItAndTokensGrow() {
-    Lock one = world.lease().lock("billing");
-    Lock other = world.lease().lock("billing");
+  void lockIsExclusiveAndFencingTokensIncrease() {
+    Lock one = fixture.lease().lock("billing");
+    Lock other = fixture.lease().lock("billing");
     assertThat(one.name()).isEqualTo("billing");
     Hold first = one.tryLock().orElseThrow();
     assertThat(other.tryLock()).isEmpty();
@@ -75,31 +75,31 @@ class LockTest {
     first.close();
     first.close();
     assertThat(first.isValid()).isFalse();
-    try (Hold second = other.lock(World.TIMEOUT)) {
+    try (Hold second = other.lock(LeaseFixture.TIMEOUT)) {
       assertThat(second.token()).isGreaterThan(first.token());
       assertThat(entries())
           .singleElement()
           .asString()
           .matches("lock:\\{billing}/\\+0{15}1-(\\w{16}) holds \\1 ");
     }
-    assertThat(world.kv.keyspace(Leases.KEYSPACE).count(KeyRange.all()))
-        .as("nothing is left")
+    assertThat(fixture.kv.keyspace(Leases.KEYSPACE).count(KeyRange.all()))
+        .as("entries left in the lock keyspace")
         .isZero();
   }
 
   @Test
-  void whoWaitsHasItInTheOrderInWhichTheyCame() throws Exception {
-    Hold first = world.lease().lock("billing").tryLock().orElseThrow();
+  void waitersAcquireTheLockInFifoOrder() throws Exception {
+    Hold first = fixture.lease().lock("billing").tryLock().orElseThrow();
     List<Integer> order = Collections.synchronizedList(new ArrayList<>());
     List<Long> tokens = Collections.synchronizedList(new ArrayList<>(List.of(first.token())));
     List<CompletableFuture<Void>> waiting = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       int number = i;
-      Lock lock = world.lease().lock("billing");
+      Lock lock = fixture.lease().lock("billing");
       waiting.add(
           CompletableFuture.runAsync(
               () -> {
-                try (Hold hold = lock.lock(World.TIMEOUT)) {
+                try (Hold hold = lock.lock(LeaseFixture.TIMEOUT)) {
                   order.add(number);
                   tokens.add(hold.token());
                 }
@@ -116,36 +116,36 @@ class LockTest {
   }
 
   @Test
-  void theNextHasItWhenTheHolderAndWhoWasBeforeHimDie() throws Exception {
-    assertThat(world.leaseOfTheDead().lock("billing").tryLock()).isPresent();
-    Lock dead = world.leaseOfTheDead().lock("billing");
-    Thread waitsForEver = new Thread(() -> dead.lock(World.TIMEOUT));
-    waitsForEver.setUncaughtExceptionHandler((thread, ended) -> {});
-    waitsForEver.start();
+  void waiterAcquiresTheLockAfterTheHolderCrashesAndAWaiterQuits() throws Exception {
+    assertThat(fixture.crashedClientLease().lock("billing").tryLock()).isPresent();
+    Lock crashed = fixture.crashedClientLease().lock("billing");
+    Thread interrupted = new Thread(() -> crashed.lock(LeaseFixture.TIMEOUT));
+    interrupted.setUncaughtExceptionHandler((thread, ended) -> {});
+    interrupted.start();
     awaitQueue(2);
-    waitsForEver.interrupt();
-    waitsForEver.join();
+    interrupted.interrupt();
+    interrupted.join();
     awaitQueue(1);
-    Lease lease = world.lease();
+    Lease lease = fixture.lease();
     CompletableFuture<Hold> next =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
     awaitQueue(2);
     assertThat(next).isNotDone();
     for (int i = 0; i < 11; i++) {
-      world.time.advance(Duration.ofSeconds(1));
+      fixture.time.advance(Duration.ofSeconds(1));
     }
     assertThat(await(next).token()).isGreaterThan(2);
     assertThat(next.join().isValid()).isTrue();
   }
 
   @Test
-  void whoHasWaitedInVainIsNotInTheWayOfOthers() throws Exception {
-    Hold held = world.lease().lock("billing").tryLock().orElseThrow();
-    Lease lease = world.lease();
+  void timedOutWaiterLeavesTheLockQueue() throws Exception {
+    Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
+    Lease lease = fixture.lease();
     CompletableFuture<Hold> late =
         CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(Duration.ofSeconds(3)));
     awaitQueue(2);
-    world.time.advance(Duration.ofSeconds(3));
+    fixture.time.advance(Duration.ofSeconds(3));
     assertThatThrownBy(() -> await(late))
         .cause()
         .isInstanceOfSatisfying(
@@ -156,112 +156,113 @@ class LockTest {
   }
 
   @Test
-  void whoWaitsIsToldThatHisLeaseIsClosed() throws Exception {
-    Hold held = world.lease().lock("billing").tryLock().orElseThrow();
-    Lease lease = world.lease();
-    CompletableFuture<Hold> waits =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
+  void waitingForALockFailsWhenTheLeaseIsClosed() throws Exception {
+    Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
+    Lease lease = fixture.lease();
+    CompletableFuture<Hold> waiter =
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
     awaitQueue(2);
     lease.close();
-    assertThatThrownBy(waits::join).hasMessageContaining("the lease is closed");
+    assertThatThrownBy(waiter::join).hasMessageContaining("the lease is closed");
     awaitQueue(1);
     assertThat(held.isValid()).isTrue();
   }
 
   @Test
-  void whoIsRemovedFromTheQueueJoinsItAgain() throws Exception {
-    Hold held = world.lease().lock("billing").tryLock().orElseThrow();
-    Lease lease = world.lease();
-    CompletableFuture<Hold> waits =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
+  void waiterRejoinsTheLockQueueWhenItsEntryIsDeleted() throws Exception {
+    Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
+    Lease lease = fixture.lease();
+    CompletableFuture<Hold> waiter =
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
     awaitQueue(2);
-    world.kv.keyspace(Leases.KEYSPACE).delete(utf8(entries().get(1).split(" ", -1)[0]));
-    world.passUntil("it queues again", () -> entries().size() == 2);
+    fixture.kv.keyspace(Leases.KEYSPACE).delete(utf8(entries().get(1).split(" ", -1)[0]));
+    fixture.advanceUntil("the waiter to rejoin the queue", () -> entries().size() == 2);
     held.close();
-    assertThat(await(waits).token()).isGreaterThan(held.token());
+    assertThat(await(waiter).token()).isGreaterThan(held.token());
   }
 
   @Test
-  void anAnswerThatWasLostIsFoundOutByReading() {
-    FailingKv failing = new FailingKv(world.kv);
-    Lock lock = world.lease(failing, world.time.platform()).lock("billing");
-    KvException doubt =
-        new KvException(ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT, "no answer came");
-    failing.failures.add(doubt);
+  void lockAcquisitionSucceedsWhenOnlyItsResponseWasLost() {
+    FailingKv failing = new FailingKv(fixture.kv);
+    Lock lock = fixture.clientManagedLease(failing, fixture.time.platform()).lock("billing");
+    KvException inDoubt =
+        new KvException(ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT, "response lost");
+    failing.failures.add(inDoubt);
     Hold hold = lock.tryLock().orElseThrow();
     assertThat(hold.token()).isEqualTo(1);
     assertThat(hold.isValid()).isTrue();
-    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
+    assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
     hold.close();
-    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there"));
-    failing.failures.add(doubt);
-    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there"));
-    assertThat(lock.lock(World.TIMEOUT).token()).isEqualTo(2);
+    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
+    failing.failures.add(inDoubt);
+    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
+    assertThat(lock.lock(LeaseFixture.TIMEOUT).token()).isEqualTo(2);
   }
 
   @Test
-  void whatIsNotThereAfterADoubtIsToldAsOne() {
-    FailingKv failing = new FailingKv(world.kv);
-    Lock lock = world.lease(failing, world.time.platform()).lock("billing");
-    Hold held = world.lease().lock("billing").tryLock().orElseThrow();
-    KvException doubt = new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "no answer came");
-    failing.failures.add(doubt);
-    assertThatThrownBy(lock::tryLock).isSameAs(doubt);
+  void lockAcquisitionRethrowsUnresolvedAndNonRetryableFailures() {
+    FailingKv failing = new FailingKv(fixture.kv);
+    Lock lock = fixture.clientManagedLease(failing, fixture.time.platform()).lock("billing");
+    Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
+    KvException inDoubt = new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "response lost");
+    failing.failures.add(inDoubt);
+    assertThatThrownBy(lock::tryLock).isSameAs(inDoubt);
     failing.failures.add(KvException.notApplied(ErrorCode.FORBIDDEN, "write:locks"));
-    assertThatThrownBy(() -> lock.lock(World.TIMEOUT)).hasMessage("write:locks");
+    assertThatThrownBy(() -> lock.lock(LeaseFixture.TIMEOUT)).hasMessage("write:locks");
     assertThat(held.isValid()).isTrue();
   }
 
   @Test
-  void permitsOfTheDeadAreFreeAgain() {
-    Semaphore semaphore = world.lease().semaphore("gpu", 3);
+  void semaphorePermitIsFreedOnReleaseOrWhenItsHolderCrashes() {
+    Semaphore semaphore = fixture.lease().semaphore("gpu", 3);
     assertThat(semaphore.name() + semaphore.permits()).isEqualTo("gpu3");
-    Hold first = semaphore.acquire(World.TIMEOUT);
-    assertThat(world.leaseOfTheDead().semaphore("gpu", 3).tryAcquire()).isPresent();
+    Hold first = semaphore.acquire(LeaseFixture.TIMEOUT);
+    assertThat(fixture.crashedClientLease().semaphore("gpu", 3).tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
     first.close();
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
-    world.time.advance(World.TIME.plusMillis(1));
+    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
   }
 
   @Test
-  void allSeeWhoLeads() {
-    Election election = world.lease().election("scheduler");
-    List<Optional<Leader>> told = new ArrayList<>();
-    world.lease().election("scheduler").onChange(told::add);
-    world.time.advance(Duration.ofSeconds(2));
+  void electionObserversSeeEveryLeaderChange() {
+    Election election = fixture.lease().election("scheduler");
+    List<Optional<Leader>> notifications = new ArrayList<>();
+    fixture.lease().election("scheduler").onChange(notifications::add);
+    fixture.time.advance(Duration.ofSeconds(2));
     assertThat(election.name()).isEqualTo("scheduler");
     assertThat(election.leader()).isEmpty();
-    Hold hold = election.campaign("10.0.0.7:80 in hall 2", World.TIMEOUT);
+    Hold hold = election.campaign("10.0.0.7:80 in hall 2", LeaseFixture.TIMEOUT);
     Leader leader = new Leader("10.0.0.7:80 in hall 2", hold.token());
-    assertThat(world.lease().election("scheduler").leader()).contains(leader);
-    world.time.advance(World.TIME.multipliedBy(2));
+    assertThat(fixture.lease().election("scheduler").leader()).contains(leader);
+    fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
     hold.close();
     assertThat(election.leader()).isEmpty();
-    world.time.advance(Duration.ofSeconds(2));
-    assertThat(told).containsExactly(Optional.empty(), Optional.of(leader), Optional.empty());
+    fixture.time.advance(Duration.ofSeconds(2));
+    assertThat(notifications)
+        .containsExactly(Optional.empty(), Optional.of(leader), Optional.empty());
   }
 
   @Test
-  void aListenerIsToldNothingMoreWhenTheLeaseIsClosed() {
-    AtomicInteger told = new AtomicInteger();
-    Lease lease = world.lease();
-    lease.election("scheduler").onChange(leader -> told.incrementAndGet());
-    world.time.advance(Duration.ofSeconds(2));
+  void electionListenerIsNotCalledAfterItsLeaseIsClosed() {
+    AtomicInteger notifications = new AtomicInteger();
+    Lease lease = fixture.lease();
+    lease.election("scheduler").onChange(leader -> notifications.incrementAndGet());
+    fixture.time.advance(Duration.ofSeconds(2));
     lease.close();
-    Hold hold = world.lease().election("scheduler").campaign("n1", World.TIMEOUT);
-    world.time.advance(Duration.ofSeconds(2));
-    assertThat(told).hasValue(1);
+    Hold hold = fixture.lease().election("scheduler").campaign("n1", LeaseFixture.TIMEOUT);
+    fixture.time.advance(Duration.ofSeconds(2));
+    assertThat(notifications).hasValue(1);
     assertThat(hold.isValid()).isTrue();
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
-    Lease lease = world.lease();
+  void invalidLockNamesAndPermitCountsAreRejected() {
+    Lease lease = fixture.lease();
     assertThatThrownBy(() -> lease.lock("")).hasMessageContaining("1 to 200 bytes");
     assertThatThrownBy(() -> lease.lock("a}")).hasMessageContaining("without braces");
     assertThatThrownBy(() -> lease.election("é".repeat(101)))
@@ -271,30 +272,32 @@ class LockTest {
   }
 
   @Test
-  void clientsOfEarlierReleasesAndOfThisOneExcludeEachOther() throws Exception {
-    Lock earlier = world.lease(world.kv, world.time.platform()).lock("billing");
-    Lock current = world.lease().lock("billing");
+  void lockIsExclusiveBetweenOldAndCurrentClients() throws Exception {
+    Lock earlier = fixture.clientManagedLease(fixture.kv, fixture.time.platform()).lock("billing");
+    Lock current = fixture.lease().lock("billing");
     Hold hold = current.tryLock().orElseThrow();
     assertThat(earlier.tryLock()).isEmpty();
 
     List<Long> tokens = new ArrayList<>();
     for (Lock next : List.of(earlier, current, earlier, current)) {
-      CompletableFuture<Hold> waits = CompletableFuture.supplyAsync(() -> next.lock(World.TIMEOUT));
+      CompletableFuture<Hold> waiter =
+          CompletableFuture.supplyAsync(() -> next.lock(LeaseFixture.TIMEOUT));
       awaitQueue(2);
-      world.time.advance(World.TIME.multipliedBy(2));
-      assertThat(waits).isNotDone();
+      fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
+      assertThat(waiter).isNotDone();
       hold.close();
-      hold = await(waits);
+      hold = await(waiter);
       tokens.add(hold.token());
     }
     assertThat(tokens).isSorted().doesNotHaveDuplicates();
   }
 
   @Test
-  void tokensGrowAlthoughTheirKeyspaceIsLost() {
-    long before = world.lease().lock("billing").tryLock().orElseThrow().token();
-    world.kv.dropKeyspace(Leases.KEYSPACE);
-    world.time.advance(Duration.ofMillis(1));
-    assertThat(world.lease().lock("billing").tryLock().orElseThrow().token()).isGreaterThan(before);
+  void fencingTokensIncreaseEvenAfterTheLockKeyspaceIsDropped() {
+    long before = fixture.lease().lock("billing").tryLock().orElseThrow().token();
+    fixture.kv.dropKeyspace(Leases.KEYSPACE);
+    fixture.time.advance(Duration.ofMillis(1));
+    assertThat(fixture.lease().lock("billing").tryLock().orElseThrow().token())
+        .isGreaterThan(before);
   }
 }

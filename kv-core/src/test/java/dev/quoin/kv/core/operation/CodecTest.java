@@ -177,7 +177,7 @@ class CodecTest {
   }
 
   @Test
-  void goldenSubmissions() {
+  void commandEncodingMatchesGoldenBytes() {
     submissions()
         .forEach(
             (golden, submission) -> {
@@ -187,7 +187,7 @@ class CodecTest {
   }
 
   @Test
-  void goldenResults() {
+  void resultEncodingMatchesGoldenBytes() {
     results()
         .forEach(
             (golden, result) -> {
@@ -197,7 +197,7 @@ class CodecTest {
   }
 
   @Test
-  void goldenQueries() {
+  void queryEncodingMatchesGoldenBytes() {
     queries()
         .forEach(
             (golden, query) -> {
@@ -209,9 +209,9 @@ class CodecTest {
             });
   }
 
-  /** They may be longer than any key, as those of a program that extends a key are. */
+  /** A bound may be longer than any key, for example when a caller appends to a key. */
   @Test
-  void boundsAreCutToWhatPartsKeys() {
+  void rangeBoundsAreTruncatedToOneByteBeyondTheKeyLimit() {
     Bytes longest = utf8("k".repeat(CommandCodec.MAX_KEY_BYTES));
     KeyRange wide = KeyRange.of(longest.concat(utf8("a".repeat(200))), longest.concat(utf8("b")));
     KeyRange cut = KeyRange.of(longest.concat(utf8("a")), longest.concat(utf8("b")));
@@ -238,7 +238,7 @@ class CodecTest {
   }
 
   @Test
-  void longMessagesAreCut() {
+  void errorMessagesAreTruncatedTo4096BytesWhenEncoded() {
     Result.Refused refused =
         new Result.Refused(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "x".repeat(10_000));
     Result decoded = ResultCodec.decode(ResultCodec.encode(refused));
@@ -247,7 +247,7 @@ class CodecTest {
   }
 
   @Test
-  void laterFormatsAreToldByName() {
+  void newerCommandAndResultFormatsFailWithFormatTooNew() {
     assertThatThrownBy(() -> CommandCodec.decode(bytes("0200")))
         .hasMessage("command has format 2 (expected: <= 1)")
         .extracting(e -> ((KvException) e).code())
@@ -258,7 +258,7 @@ class CodecTest {
   }
 
   @Test
-  void malformedInputIsRefusedWithThePlace() {
+  void decodersRejectMalformedInputAndNameTheFault() {
     Map<String, String> commands =
         Map.ofEntries(
             Map.entry("", "malformed command at byte 0: unexpected end of input"),
@@ -287,7 +287,7 @@ class CodecTest {
             Map.entry("01000680" + "00", "not in its shortest form"),
             Map.entry("010006ffffffffffffffffff02", "longer than 64 bits"),
             Map.entry("010006ffffffffffffffffffff01", "longer than 64 bits"));
-    commands.forEach((hex, message) -> refuses(CommandCodec::decode, hex, message));
+    commands.forEach((hex, message) -> assertRejected(CommandCodec::decode, hex, message));
     Map<String, String> results =
         Map.of(
             "00",
@@ -304,7 +304,7 @@ class CodecTest {
             "outcome: 4",
             "010500",
             "1 unexpected trailing bytes");
-    results.forEach((hex, message) -> refuses(ResultCodec::decode, hex, message));
+    results.forEach((hex, message) -> assertRejected(ResultCodec::decode, hex, message));
     Map<String, String> queries =
         Map.of(
             "010007",
@@ -321,10 +321,10 @@ class CodecTest {
             "limit: -1",
             "0103070000000a00",
             "page: 0");
-    queries.forEach((hex, message) -> refuses(QueryCodec::decode, hex, message));
+    queries.forEach((hex, message) -> assertRejected(QueryCodec::decode, hex, message));
   }
 
-  private static void refuses(Function<Bytes, ?> decode, String hex, String message) {
+  private static void assertRejected(Function<Bytes, ?> decode, String hex, String message) {
     assertThatThrownBy(() -> decode.apply(bytes(hex)))
         .as(hex)
         .hasMessageContaining(message)
@@ -332,21 +332,20 @@ class CodecTest {
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
-  /** What can be decoded has the form it was decoded from; the rest is refused, never worse. */
   @Test
-  void fuzz() {
+  void mutatedInputEitherRoundTripsOrIsRejected() {
     long seed = Seeds.next("fuzzed commands, results and queries");
     SplittableRandom random = new SplittableRandom(seed);
-    List<byte[]> samples =
+    List<byte[]> commands =
         submissions().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
-    List<byte[]> answers =
+    List<byte[]> results =
         results().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
-    List<byte[]> questions =
+    List<byte[]> queries =
         queries().keySet().stream().map(h -> HexFormat.of().parseHex(h)).toList();
     for (int i = Seeds.rounds(100_000); i > 0; i--) {
-      fuzz(seed, mutate(questions, random), in -> QueryCodec.encode(QueryCodec.decode(in)));
-      fuzz(seed, mutate(samples, random), in -> CommandCodec.encode(CommandCodec.decode(in)));
-      fuzz(seed, mutate(answers, random), in -> ResultCodec.encode(ResultCodec.decode(in)));
+      fuzz(seed, mutate(queries, random), in -> QueryCodec.encode(QueryCodec.decode(in)));
+      fuzz(seed, mutate(commands, random), in -> CommandCodec.encode(CommandCodec.decode(in)));
+      fuzz(seed, mutate(results, random), in -> ResultCodec.encode(ResultCodec.decode(in)));
     }
   }
 
@@ -358,10 +357,10 @@ class CodecTest {
     return Bytes.copyOf(input, 0, random.nextInt(input.length + 1));
   }
 
-  private static void fuzz(long seed, Bytes input, Function<Bytes, Bytes> thereAndBack) {
+  private static void fuzz(long seed, Bytes input, Function<Bytes, Bytes> roundTrip) {
     try {
-      Bytes again = thereAndBack.apply(input);
-      // A message that is not UTF-8 does not come back as it was.
+      Bytes again = roundTrip.apply(input);
+      // An error message that is not valid UTF-8 does not round-trip.
       if (!again.toString().equals(input.toString()) && !hex(input).startsWith("0104")) {
         throw new AssertionError("seed " + seed + ": " + hex(input) + " became " + hex(again));
       }
@@ -375,7 +374,7 @@ class CodecTest {
   }
 
   @Test
-  void recordsRefuseNonsense() {
+  void commandConstructorsRejectInvalidLimitsAndSequenceNumbers() {
     assertThatThrownBy(() -> new DeleteRangeOperation(1, KeyRange.all(), 0))
         .hasMessage("limit: 0 (expected: >= 1)");
     Command command = new Command.RegisterSession(1);

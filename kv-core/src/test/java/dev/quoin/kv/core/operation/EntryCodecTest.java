@@ -31,7 +31,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void combinedWritesHaveAFrozenForm() {
+  void combinedWritesEncodingMatchesGoldenBytes() {
     List<Submission> writes =
         List.of(
             new Submission(5, 9, 7, put("k", Bytes.utf8("v"), Condition.ALWAYS)),
@@ -51,7 +51,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void combiningKeepsEveryWriteAndItsSession() {
+  void combinedLogEntryPreservesEveryWriteAndItsSession() {
     SplittableRandom random = new SplittableRandom(Seeds.next("combined writes"));
     for (int round = 0; round < 500; round++) {
       List<Submission> commands = new ArrayList<>();
@@ -82,16 +82,16 @@ class EntryCodecTest {
   }
 
   @Test
-  void whatGoesInComesOut() {
+  void logEntryRoundTrips() {
     assertThat(EntryCodec.decode(9, encode(77, COMMANDS)))
         .isEqualTo(new LogEntry(9, 77, COMMANDS, encode(77, COMMANDS)));
     assertThat(EntryCodec.decode(1, encode(-1, List.of())))
         .isEqualTo(new LogEntry(1, -1, List.of(), encode(-1, List.of())));
   }
 
-  /** Entries of a released version must be read for ever. */
+  /** Log entries written by any release must stay readable. */
   @Test
-  void theFormIsFrozen() {
+  void logEntryEncodingMatchesGoldenBytes() {
     Bytes entry = encode(0x0102030405060708L, COMMANDS.subList(0, 1));
     assertThat(HexFormat.of().formatHex(entry.toByteArray()))
         .isEqualTo(
@@ -99,7 +99,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void damageIsToldWithItsPlace() {
+  void corruptLogEntryErrorNamesTheIndexAndTheFault() {
     Bytes entry = encode(1, COMMANDS);
     assertDamaged(entry.slice(0, 12), "12 bytes (expected: >= 13)");
     assertDamaged(entry.slice(0, entry.length() - 1), "command 2 of 3 extends past the end");
@@ -119,21 +119,21 @@ class EntryCodecTest {
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
   }
 
-  private static void assertDamaged(Bytes entry, String why) {
+  private static void assertDamaged(Bytes entry, String message) {
     assertThatThrownBy(() -> EntryCodec.decode(4, entry))
         .hasMessageStartingWith("log entry 4")
-        .hasMessageContaining(why)
+        .hasMessageContaining(message)
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
   }
 
   @Test
-  void whateverTheBytesTheAnswerIsAnEntryOrAFailure() {
+  void mutatedLogEntryEitherRoundTripsOrIsRejected() {
     long seed = Seeds.next("fuzzed entries");
     SplittableRandom random = new SplittableRandom(seed);
-    Bytes sound = encode(1, COMMANDS);
+    Bytes valid = encode(1, COMMANDS);
     for (int i = 0; i < 20_000; i++) {
-      byte[] bytes = sound.slice(0, random.nextInt(sound.length() + 1)).toByteArray();
+      byte[] bytes = valid.slice(0, random.nextInt(valid.length() + 1)).toByteArray();
       for (int n = random.nextInt(4); n > 0 && bytes.length > 0; n--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
@@ -147,7 +147,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void commandsAreCombinedUpToABound() {
+  void commandsFitIntoALogEntryUpToItsSizeAndCountLimits() {
     assertThat(EntryCodec.fits(0, 0, EntryCodec.MAX_COMMAND_BYTES)).isTrue();
     assertThat(EntryCodec.fits(1, 100, EntryCodec.MAX_ENTRY_BYTES)).isFalse();
     assertThat(EntryCodec.fits(EntryCodec.MAX_COMMANDS, 0, 1)).isFalse();

@@ -27,17 +27,17 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several entries in one batch of the engine do what they do one by one. */
+/** Applying several log entries in one engine batch equals applying them one by one. */
 class JoinedEntriesTest {
   private static final Bytes A = utf8("a");
 
   @TempDir Path directory;
 
-  /** Counts the batches and refuses those that some engine may refuse. */
-  private static final class Counting extends EngineDecorator {
+  /** Counts batches, and fails on any that exceeds the size that all engines guarantee. */
+  private static final class CountingEngine extends EngineDecorator {
     int batches;
 
-    Counting(StorageEngine inner) {
+    CountingEngine(StorageEngine inner) {
       super(inner);
     }
 
@@ -54,8 +54,8 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void entriesShareABatchAndSeeEachOther() {
-    try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
+  void logEntriesShareOneEngineBatchAndSeeEarlierWrites() {
+    try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<List<Result>> results =
           machine.apply(
@@ -82,9 +82,9 @@ class JoinedEntriesTest {
 
   private static final Condition ABSENT = Condition.ABSENT;
 
-  /** The budget of an entry is its own: what it may change does not depend on its neighbours. */
+  /** Each log entry has its own size budget, regardless of the entries applied with it. */
   @Test
-  void largeEntriesAreRefusedAlikeHoweverTheyCome() {
+  void oversizedLogEntriesGetTheSameResultsAloneOrBatched() {
     Bytes large = Bytes.copyOf(new byte[7 << 20]);
     List<LogEntry> log = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
@@ -94,28 +94,28 @@ class JoinedEntriesTest {
       }
       log.add(new LogEntry(i, 0, i % 2 == 0 ? commands : commands.subList(0, 1)));
     }
-    List<List<Result>> one = new ArrayList<>();
-    try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
+    List<List<Result>> oneByOne = new ArrayList<>();
+    try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
-      log.forEach(entry -> one.addAll(machine.apply(List.of(entry))));
+      log.forEach(entry -> oneByOne.addAll(machine.apply(List.of(entry))));
     }
-    try (Counting engine = new Counting(Stores.engine(directory.resolve("f")))) {
+    try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("f")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
-      assertThat(machine.apply(log)).isEqualTo(one);
+      assertThat(machine.apply(log)).isEqualTo(oneByOne);
       assertThat(engine.batches).isEqualTo(6);
     }
-    assertThat(one.get(1).get(2)).isInstanceOf(Result.Written.class);
-    assertThat(one.get(1).get(3)).isInstanceOf(Result.Refused.class);
+    assertThat(oneByOne.get(1).get(2)).isInstanceOf(Result.Written.class);
+    assertThat(oneByOne.get(1).get(3)).isInstanceOf(Result.Refused.class);
   }
 
   @Test
-  void smallEntriesGoToTheEngineWhenThereIsEnough() {
+  void longRunOfLogEntriesIsSplitIntoAFewEngineBatches() {
     Bytes value = Bytes.copyOf(new byte[1 << 20]);
     List<LogEntry> log = new ArrayList<>();
     for (int i = 1; i <= 20; i++) {
       log.add(new LogEntry(i, 0, List.of(put(utf8("k" + i), value, Condition.ALWAYS, 0))));
     }
-    try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
+    try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       machine.apply(log);
       assertThat(engine.batches).isBetween(2, 5);
@@ -124,8 +124,8 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void sessionsEndInSteps() {
-    try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
+  void idleSessionsExpireInBoundedSteps() {
+    try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<Submission> register = new ArrayList<>();
       for (int i = 1; i <= ReplicaSessions.MAX_EXPIRED_RECORDS + 10; i++) {
@@ -147,15 +147,15 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void howEntriesComeTogetherMakesNoDifference() {
+  void batchingLogEntriesChangesNeitherResultsNorState() {
     long seed = Seeds.next("JoinedEntriesTest");
     SplittableRandom random = new SplittableRandom(seed);
     List<LogEntry> log = KeyspaceStateMachineTest.randomLog(random, 400);
     try (StorageEngine first = Stores.engine(directory.resolve("e"));
         StorageEngine second = Stores.engine(directory.resolve("f"))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(first, Durability.BUFFERED);
-      List<List<Result>> one = new ArrayList<>();
-      log.forEach(entry -> one.addAll(machine.apply(List.of(entry))));
+      List<List<Result>> oneByOne = new ArrayList<>();
+      log.forEach(entry -> oneByOne.addAll(machine.apply(List.of(entry))));
       List<List<Result>> joined = new ArrayList<>();
       KeyspaceStateMachine other = KeyspaceStateMachine.open(second, Durability.BUFFERED);
       for (int from = 0; from < log.size(); ) {
@@ -166,7 +166,7 @@ class JoinedEntriesTest {
         }
         from = to;
       }
-      assertThat(joined).as("seed %d", seed).isEqualTo(one);
+      assertThat(joined).as("seed %d", seed).isEqualTo(oneByOne);
       assertThat(KeyspaceStateMachineTest.content(second))
           .as("seed %d", seed)
           .isEqualTo(KeyspaceStateMachineTest.content(first));

@@ -107,7 +107,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void commandsOfOneEntrySeeEarlierOnesAndFailAlone() {
+  void commandsInOneLogEntrySeeEarlierOnesAndFailIndependently() {
     List<Result> results =
         apply(
             put(A, "1", Condition.ABSENT),
@@ -135,7 +135,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void entriesAreAppliedOnceAlsoAfterAReopening() {
+  void appliedLogEntriesAreSkippedEvenAfterReopening() {
     apply(put(A, "1"));
     apply(put(A, "2"));
     assertThat(apply(machine, 2, 99, List.of(Submission.of(put(A, "x"))))).isEmpty();
@@ -152,7 +152,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void whatHasExpiredIsAbsent() {
+  void expiredEntryIsAbsentForReadsConditionsAndRangeDeletes() {
     apply(
         new PutOperation(KEYSPACE, A, utf8("1"), Condition.ALWAYS, 3),
         new PutOperation(KEYSPACE, B, utf8("1"), Condition.ALWAYS, 3));
@@ -168,7 +168,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void rangesAreRemovedThroughTheOverlay() {
+  void deleteRangeSeesEarlierWritesOfTheSameLogEntry() {
     apply(put(utf8("1"), "e"), put(utf8("3"), "e"), put(utf8("5"), "e"), put(utf8("7"), "e"));
     List<Result> results =
         apply(
@@ -196,7 +196,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void oneEntryNeverOutgrowsABatchOfAnEngine() {
+  void commandsThatWouldOverflowTheEngineBatchAreRejected() {
     Bytes large = Bytes.copyOf(new byte[10 << 20]);
     Command put = new PutOperation(KEYSPACE, A, large, Condition.ALWAYS, 0);
     Command batch = new BatchOperation(KEYSPACE, Batch.builder().put(B, large).build().writes());
@@ -215,7 +215,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void aRetriedCommandIsAnsweredAndNotExecutedAgain() {
+  void retriedCommandReturnsItsFirstResultWithoutExecutingAgain() {
     apply(new Command.RegisterSession(5));
     Result first = submit(5, 1, 0, put(A, "1", Condition.ABSENT));
     assertThat(first).isEqualTo(new Result.Written(new Version(2, 0)));
@@ -235,7 +235,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void bothAttemptsInOneEntryAreExecutedOnce() {
+  void duplicateCommandsInOneLogEntryExecuteOnce() {
     apply(new Command.RegisterSession(5));
     Submission attempt = new Submission(5, 1, 0, put(A, "1", Condition.ABSENT));
     List<Result> results = apply(machine, ++index, 0, List.of(attempt, attempt));
@@ -244,7 +244,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void whatWasAcknowledgedIsForgotten() {
+  void acknowledgedResultsAreDiscardedAndTheirRetriesRejected() {
     apply(new Command.RegisterSession(5));
     submit(5, 1, 0, put(A, "1"));
     submit(5, 2, 0, put(A, "2"));
@@ -262,7 +262,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void theWindowIsBounded() {
+  void commandBeyondTheSessionWindowIsRejectedAsOverloaded() {
     apply(new Command.RegisterSession(5));
     List<Submission> many = new ArrayList<>();
     for (int i = 1; i <= SessionWindow.SIZE + 1; i++) {
@@ -276,7 +276,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void anExpiredSessionIsInDoubtAndExecutesNothing() {
+  void commandInAnExpiredSessionFailsInDoubtAndIsNotExecuted() {
     apply(new Command.RegisterSession(5), new Command.RegisterSession(6));
     submit(5, 1, 0, put(A, "1"));
     submit(6, 1, 0, put(B, "1"));
@@ -305,12 +305,12 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void afterAnEngineFailureNothingIsAppliedAnyMore() {
+  void stateMachineRejectsLogEntriesAfterAnEngineFailure() {
     boolean[] broken = new boolean[1];
     StorageEngine failing =
         new EngineDecorator(engine) {
           @Override
-          protected void before(@Nullable Table table) {
+          protected void beforeWrite(@Nullable Table table) {
             if (broken[0]) {
               throw KvException.notApplied(ErrorCode.IO_ERROR, "the disk is gone");
             }
@@ -328,9 +328,8 @@ class KeyspaceStateMachineTest {
     assertThat(machine.appliedIndex()).isEqualTo(1);
   }
 
-  /** One replica is fed the log as it is, the other is stopped and fed again from further back. */
   @Test
-  void twoReplicasOfOneLogAreEqual() {
+  void replicaThatRestartsAndReplaysMatchesAnUninterruptedOne() {
     long seed = Seeds.next("KeyspaceStateMachineTest");
     SplittableRandom random = new SplittableRandom(seed);
     Path path = directory.resolve("f");
@@ -401,7 +400,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void onlyEmptyTablesAreDropped() {
+  void dropEmptyTablesKeepsTablesThatHoldEntries() {
     apply(put(A, "1"));
     machine.dropEmptyTables();
     assertThat(value(A)).isEqualTo("1");

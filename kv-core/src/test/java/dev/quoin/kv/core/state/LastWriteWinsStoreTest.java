@@ -83,18 +83,18 @@ class LastWriteWinsStoreTest {
         .entries().stream().map(Object::toString).toList();
   }
 
-  /** Takes what another store has and this one lacks; returns how many writes that were. */
-  private static int pull(LastWriteWinsStore into, LastWriteWinsStore from, int mostBytes) {
-    long[] own = into.pages().sums();
-    long[] its = from.pages().sums();
+  /** Copies the writes that {@code into} lacks, and returns their number. */
+  private static int pull(LastWriteWinsStore into, LastWriteWinsStore from, int maxBytes) {
+    long[] localSums = into.pages().sums();
+    long[] remoteSums = from.pages().sums();
     BitSet different = new BitSet();
-    for (int i = 0; i < own.length; i++) {
-      different.set(i, own[i] != its[i]);
+    for (int i = 0; i < localSums.length; i++) {
+      different.set(i, localSums[i] != remoteSums[i]);
     }
     int taken = 0;
     for (Position next = ContentPages.BEGIN; next != null; ) {
       Summary summary = into.pages().summary(next, different, 17, HOUR);
-      Page page = from.pages().missing(summary, different, 17, HOUR, mostBytes);
+      Page page = from.pages().missing(summary, different, 17, HOUR, maxBytes);
       into.merge(page.cells());
       taken += page.cells().size();
       next = page.next();
@@ -103,7 +103,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void aSweepRemovesTheRecordsOfOverwrittenCellsAndDroppedKeyspaces() {
+  void sweepRemovesExpiryRecordsOfOverwrittenKeysAndDroppedKeyspaces() {
     ValueHeader expiring = at(SECOND, 600_000);
     for (int i = 0; i < 3_000; i++) {
       one.merge(List.of(Cell.put(KEYSPACE, utf8("k" + i), expiring, utf8("v"))));
@@ -125,7 +125,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void theLatestWriteStaysInWhateverOrderTheyCome() {
+  void latestWriteWinsRegardlessOfMergeOrder() {
     Random random = new Random(Seeds.next("merged writes"));
     List<Cell> writes = new ArrayList<>();
     for (int i = 1; i <= 500; i++) {
@@ -145,7 +145,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void aStoreFindsOutWhatItLacks() {
+  void antiEntropyTransfersExactlyTheMissingWrites() {
     List<Cell> writes = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
       writes.add(put("key" + i, 10 + i, "value" + i));
@@ -162,7 +162,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void sumsAreTheSameAfterARestart() {
+  void digestRecomputedAfterARestartIncludesLaterWrites() {
     one.merge(List.of(put("a", 1, "x"), put("b", 2, "x"), removal("a", 3)));
     long[] before = one.pages().sums();
     engines.remove(0).close();
@@ -177,7 +177,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void whatHasExpiredIsRememberedUntilAllHaveHeardOfIt() {
+  void expiredEntryStaysAsATombstoneUntilAllReplicasHaveSynced() {
     long expiry = HybridLogicalClock.millis(10 * SECOND);
     Bytes key = utf8("a");
     one.merge(List.of(Cell.put(KEYSPACE, key, at(SECOND, expiry), utf8("x"))));
@@ -195,7 +195,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void aDroppedKeyspaceIsGone() {
+  void droppingAKeyspaceRemovesItsEntriesAndResetsTheDigest() {
     one.merge(List.of(put("a", 1, "x")));
     one.drop(keyspace -> keyspace == KEYSPACE);
     assertThat(entries(one)).isEmpty();
@@ -203,7 +203,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void aWriteThatLosesATieIsReportedAndACopyIsNot() {
+  void mergeReportsAWriteThatLosesATieButNotADuplicate() {
     Cell put = put("k", SECOND, "v");
     long[] winners = new long[3];
     one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);

@@ -73,7 +73,7 @@ class QueriesTest {
   }
 
   @Test
-  void aKeyspaceThatIsNotThereYetIsEmptyAndStaysSo() {
+  void queriesOfAMissingKeyspaceReturnNothingAndCreateNoTable() {
     assertThat(read(new Query.Get(KEYSPACE, utf8("a")))).isEqualTo(Response.Found.NOTHING);
     assertThat(read(new Query.GetAll(KEYSPACE, List.of(utf8("a")))))
         .isEqualTo(new Response.Entries(List.of()));
@@ -85,7 +85,7 @@ class QueriesTest {
   }
 
   @Test
-  void everyQueryFindsWhatAModelSays() {
+  void randomQueriesMatchASortedMapModel() {
     SplittableRandom random = new SplittableRandom(4);
     TreeMap<Bytes, Entry> model = new TreeMap<>();
     TreeMap<Bytes, Long> expiries = new TreeMap<>();
@@ -156,7 +156,7 @@ class QueriesTest {
   }
 
   @Test
-  void keysOnlyLeavesValuesOut() {
+  void keysOnlyScanOmitsValues() {
     put(utf8("a"), utf8("1"), 0);
     assertThat(read(new Query.ReadPage(KEYSPACE, Scan.all().keysOnly())))
         .isEqualTo(
@@ -165,7 +165,7 @@ class QueriesTest {
   }
 
   @Test
-  void answersAreBounded() {
+  void getAllAndScanResponsesAreLimitedInSize() {
     Bytes large = Bytes.copyOf(new byte[7 << 20]);
     for (String key : List.of("a", "b", "c")) {
       put(utf8(key), large, 0);
@@ -181,7 +181,7 @@ class QueriesTest {
   }
 
   @Test
-  void aReadEndsWhenItsTimeIsUp() {
+  void longQueriesFailWhenTheirDeadlinePasses() {
     for (int i = 0; i < 600; i++) {
       put(utf8("k" + i), Bytes.EMPTY, 0);
     }
@@ -198,7 +198,7 @@ class QueriesTest {
   }
 
   @Test
-  void aReadSeesWholeBatchesAndNothingBehindTheVisibleIndex() throws InterruptedException {
+  void concurrentReadSeesWholeBatchesAndNothingPastTheVisibleIndex() throws InterruptedException {
     List<Bytes> keys = List.of(utf8("a"), utf8("b"));
     AtomicBoolean stop = new AtomicBoolean();
     Thread writer =

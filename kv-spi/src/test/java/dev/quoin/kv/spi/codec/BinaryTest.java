@@ -17,7 +17,7 @@ class BinaryTest {
   private static final Bytes LONG = Bytes.copyOf(new byte[300]);
 
   @Test
-  void fieldsComeBackInTheirOrder() {
+  void binaryFieldsOfEveryTypeRoundTripInOrder() {
     Bytes written =
         new BinaryWriter()
             .octet(0x1FF)
@@ -49,7 +49,7 @@ class BinaryTest {
   }
 
   @Test
-  void numbersHaveTheirGoldenForm() {
+  void varintAndLengthPrefixEncodingMatchesGoldenBytes() {
     Bytes written = new BinaryWriter().number(300).text("k").optional(Bytes.utf8("v")).finish();
     assertThat(HexFormat.of().formatHex(written.toByteArray())).isEqualTo("ac02" + "016b" + "0276");
   }
@@ -62,27 +62,30 @@ class BinaryTest {
     "ffffffffffffffffff02, a varint is longer than 64 bits",
     "ffffffffffffffffffff01, a varint is longer than 64 bits",
   })
-  void whatIsNoNumberIsRefused(String hex, String why) {
-    refuses(hex, BinaryReader::number, why);
+  void malformedVarintsAreRejected(String hex, String message) {
+    assertRejected(hex, BinaryReader::number, message);
   }
 
   @Test
-  void boundsAreChecked() {
-    refuses("05", in -> in.number("n", 1, 4), "n: 5 (expected: 1 to 4)");
-    refuses("02", in -> in.flag("f"), "f: 2 (expected: 0 to 1)");
-    refuses("036162", in -> in.bytes("b", 9), "b of 3 bytes is truncated: only 2 bytes remain");
-    refuses("036162", in -> in.bytes("b", 2), "b of 3 bytes (expected: <= 2)");
-    refuses("ffffffffffffffffff01", in -> in.bytes("b", 2), "b of 18446744073709551615 bytes");
-    refuses("0461", in -> in.optional("o", 2), "o of 3 bytes (expected: <= 2)");
-    refuses("02c328", in -> in.text("t", 2), "t: \\xc3( (expected: UTF-8)");
-    refuses("018080808010", in -> in.version(), "ordinal: 4294967296 (expected: 32 bits)");
-    refuses("0100", BinaryReader::end, "malformed sample at byte 0: 2 unexpected trailing bytes");
+  void binaryReaderRejectsOutOfRangeTruncatedAndTrailingData() {
+    assertRejected("05", in -> in.number("n", 1, 4), "n: 5 (expected: 1 to 4)");
+    assertRejected("02", in -> in.flag("f"), "f: 2 (expected: 0 to 1)");
+    assertRejected(
+        "036162", in -> in.bytes("b", 9), "b of 3 bytes is truncated: only 2 bytes remain");
+    assertRejected("036162", in -> in.bytes("b", 2), "b of 3 bytes (expected: <= 2)");
+    assertRejected(
+        "ffffffffffffffffff01", in -> in.bytes("b", 2), "b of 18446744073709551615 bytes");
+    assertRejected("0461", in -> in.optional("o", 2), "o of 3 bytes (expected: <= 2)");
+    assertRejected("02c328", in -> in.text("t", 2), "t: \\xc3( (expected: UTF-8)");
+    assertRejected("018080808010", in -> in.version(), "ordinal: 4294967296 (expected: 32 bits)");
+    assertRejected(
+        "0100", BinaryReader::end, "malformed sample at byte 0: 2 unexpected trailing bytes");
   }
 
-  private static void refuses(String hex, Consumer<BinaryReader> read, String why) {
+  private static void assertRejected(String hex, Consumer<BinaryReader> read, String message) {
     BinaryReader in = new BinaryReader(Bytes.copyOf(HexFormat.of().parseHex(hex)), "sample");
     assertThatThrownBy(() -> read.accept(in))
-        .hasMessageContaining(why)
+        .hasMessageContaining(message)
         .extracting(e -> ((KvException) e).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }

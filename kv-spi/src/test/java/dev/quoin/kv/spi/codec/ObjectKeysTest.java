@@ -25,8 +25,8 @@ final class ObjectKeysTest {
   @Test
   void equalObjectsHaveTheSameKey() {
     String shared = "a".repeat(2);
-    Map<Integer, String> roomy = new HashMap<>(1_000);
-    roomy.putAll(Map.of(1, "a", 17, "b"));
+    Map<Integer, String> oversized = new HashMap<>(1_000);
+    oversized.putAll(Map.of(1, "a", 17, "b"));
     assertThat(ObjectKeys.of(new Pair(shared, shared)))
         .isEqualTo(ObjectKeys.of(new Pair(shared, "a".repeat(2))));
     assertThat(ObjectKeys.of(new Pair(List.of(1), Set.of(1, 2, 3))))
@@ -34,7 +34,7 @@ final class ObjectKeysTest {
             ObjectKeys.of(
                 new Pair(
                     new ArrayList<>(List.of(1)), new TreeSet<>(Set.of(1, 2, 3)).descendingSet())));
-    assertThat(ObjectKeys.of(roomy)).isEqualTo(ObjectKeys.of(Map.of(17, "b", 1, "a")));
+    assertThat(ObjectKeys.of(oversized)).isEqualTo(ObjectKeys.of(Map.of(17, "b", 1, "a")));
     assertThat(ObjectKeys.of(Set.of(new Pair(List.of(0), Set.of(1, 2)))))
         .isEqualTo(
             ObjectKeys.of(
@@ -75,7 +75,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void anObjectWithoutAValueIsRejected() {
+  void plainObjectIsRejectedAsAKey() {
     assertThatThrownBy(() -> ObjectKeys.of(new Object()))
         .hasMessageContaining("cannot use the object as a key");
   }
@@ -106,7 +106,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void theFieldsOfAClassCountByTheirContents() {
+  void objectKeyDependsOnFieldContentsNotIdentity() {
     for (Supplier<Object> part :
         List.<Supplier<Object>>of(
             () -> java.time.LocalDate.of(2030, 1, 1),

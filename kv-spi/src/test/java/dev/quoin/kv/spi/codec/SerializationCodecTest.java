@@ -45,7 +45,7 @@ final class SerializationCodecTest {
   private final SerializationCodec trusting = codec("dev.quoin.**");
 
   @Test
-  void valuesOfTheJdkNeedNoPattern() {
+  void jdkValueTypesRoundTripWithoutAnAllowList() {
     for (Object value :
         List.of(
             "",
@@ -77,7 +77,7 @@ final class SerializationCodecTest {
   }
 
   @Test
-  void aProxyIsRejected() {
+  void deserializationRejectsDynamicProxies() {
     Object proxy =
         Proxy.newProxyInstance(
             getClass().getClassLoader(),

@@ -20,7 +20,7 @@ class GuardedStorageListenerTest {
           long.class,
           7L,
           String.class,
-          "told",
+          "message",
           Throwable.class,
           new IllegalStateException(),
           Path.class,
@@ -28,7 +28,7 @@ class GuardedStorageListenerTest {
           KvException.class,
           KvException.notApplied(ErrorCode.IO_ERROR, "failed"));
 
-  private final List<String> heard = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
 
   private StorageListener named(String name) {
     return (StorageListener)
@@ -36,42 +36,42 @@ class GuardedStorageListenerTest {
             StorageListener.class.getClassLoader(),
             new Class<?>[] {StorageListener.class},
             (proxy, method, arguments) -> {
-              heard.add(name + " " + method.getName() + Arrays.toString(arguments));
+              events.add(name + " " + method.getName() + Arrays.toString(arguments));
               return null;
             });
   }
 
-  /** Like one that was compiled against another release of what it uses. */
+  /** Returns a listener that throws as if compiled against another version of a dependency. */
   private StorageListener throwing() {
     return (StorageListener)
         Proxy.newProxyInstance(
             StorageListener.class.getClassLoader(),
             new Class<?>[] {StorageListener.class},
             (proxy, method, arguments) -> {
-              heard.add("thrown by " + method.getName());
+              events.add("thrown by " + method.getName());
               throw new NoSuchMethodError(method.getName());
             });
   }
 
   @Test
-  void whatTheFirstThrowsKeepsNothingFromTheSecond() {
+  void secondListenerIsNotifiedEvenIfTheFirstThrows() {
     StorageListener both = StorageListener.both(throwing(), named("second"));
     both.synced(7, 7);
     both.deviceFailed(Path.of("directory"), KvException.notApplied(ErrorCode.IO_ERROR, "failed"));
-    assertThat(heard).hasSize(4);
-    assertThat(heard.get(0)).isEqualTo("thrown by synced");
-    assertThat(heard.get(3)).startsWith("second deviceFailed");
+    assertThat(events).hasSize(4);
+    assertThat(events.get(0)).isEqualTo("thrown by synced");
+    assertThat(events.get(3)).startsWith("second deviceFailed");
   }
 
   @Test
-  void aGuardIsNotGuardedAgain() {
+  void guardedListenerIsNotWrappedTwice() {
     StorageListener guarded = StorageListener.guarded(named("one"));
     assertThat(StorageListener.guarded(guarded)).isSameAs(guarded);
     assertThat(StorageListener.guarded(StorageListener.NONE)).isSameAs(StorageListener.NONE);
   }
 
   @Test
-  void whateverIsToldIsToldToBothInOrder() throws Exception {
+  void combinedListenerForwardsEveryEventToBothInOrder() throws Exception {
     StorageListener both = StorageListener.both(named("first"), named("second"));
     for (Method event : StorageListener.class.getMethods()) {
       if (Modifier.isStatic(event.getModifiers())) {
@@ -79,10 +79,10 @@ class GuardedStorageListenerTest {
       }
       Object[] arguments = Arrays.stream(event.getParameterTypes()).map(ARGUMENTS::get).toArray();
       assertThat(arguments).as("%s", event).doesNotContainNull();
-      heard.clear();
+      events.clear();
       event.invoke(both, arguments);
-      String told = event.getName() + Arrays.toString(arguments);
-      assertThat(heard).containsExactly("first " + told, "second " + told);
+      String expected = event.getName() + Arrays.toString(arguments);
+      assertThat(events).containsExactly("first " + expected, "second " + expected);
     }
   }
 }

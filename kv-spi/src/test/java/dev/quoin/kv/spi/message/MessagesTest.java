@@ -30,7 +30,7 @@ class MessagesTest {
   private static final Request DELETE = new Request.Delete("k", utf8("a"), DeleteOptions.ALWAYS);
 
   @Test
-  void onlyWhatChangesSomethingIsAWrite() {
+  void isWriteIsTrueOnlyForMutatingRequests() {
     List<Request> reads =
         List.of(
             new Request.Ping(),
@@ -54,7 +54,7 @@ class MessagesTest {
   }
 
   @Test
-  void nothingChangesUnderARequestOrAnAnswer() {
+  void requestsAndResponsesCopyTheirCollections() {
     List<Bytes> keys = new ArrayList<>(List.of(utf8("a")));
     Request.GetAll all = new Request.GetAll("k", keys, ReadOptions.DEFAULT);
     Entry entry = new Entry(utf8("a"), utf8("v"), new Version(1, 0));
@@ -81,7 +81,7 @@ class MessagesTest {
   }
 
   @Test
-  void whatMakesNoSenseCannotBeSaid() {
+  void requestConstructorsRejectZeroPagesAndUnsupportedParts() {
     assertThatThrownBy(() -> new Request.Scan("k", Scan.all(), 0))
         .hasMessage("pages: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new Request.Many(List.of(new Request.Ping())))
@@ -89,7 +89,7 @@ class MessagesTest {
   }
 
   @Test
-  void aFailureSurvivesTheWayThereAndBack() {
+  void exceptionRoundTripsThroughAFailedResponse() {
     KvException failure = new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "full");
     KvException back = Response.Failed.of(failure).toException();
     assertThat(back.code()).isEqualTo(ErrorCode.NO_SPACE);
@@ -98,7 +98,7 @@ class MessagesTest {
   }
 
   @Test
-  void aFailedConditionSaysWhatWasMetAndWhatWasExpected() {
+  void failedConditionMessageNamesTheActualAndExpectedVersion() {
     Version found = new Version(3, 1);
     assertThat(new Response.ConditionFailed(found).toException("k", utf8("a"), null))
         .hasMessageContaining("version 3.1")
@@ -113,7 +113,7 @@ class MessagesTest {
   }
 
   @Test
-  void aContextKnowsHowMuchTimeRemains() {
+  void requestContextReportsRemainingTimeAndSessionFields() {
     RequestContext context = RequestContext.until(100).withSession(7, 2, 1);
     assertThat(context.remainingNanos(40)).isEqualTo(60);
     assertThat(context.session()).isEqualTo(7);
@@ -124,21 +124,21 @@ class MessagesTest {
   }
 
   @Test
-  void namesEmptyKeysAndTimesAreChecked() {
+  void invalidKeyspaceNamesEmptyKeysAndTimeoutsAreRejected() {
     Arguments.checkKeyspace("users.v-2_A");
     Arguments.checkKey("k", utf8("a"));
     Arguments.checkTimeout(Duration.ofNanos(1));
     for (String wrong : List.of("", ".a", "-a", "a b", "a".repeat(65))) {
-      refused(() -> Arguments.checkKeyspace(wrong));
+      assertRejected(() -> Arguments.checkKeyspace(wrong));
     }
-    refused(() -> Arguments.checkKey("k", Bytes.EMPTY));
-    refused(() -> Arguments.checkTimeout(Duration.ZERO));
-    refused(() -> Arguments.checkTimeout(Duration.ofSeconds(-1)));
+    assertRejected(() -> Arguments.checkKey("k", Bytes.EMPTY));
+    assertRejected(() -> Arguments.checkTimeout(Duration.ZERO));
+    assertRejected(() -> Arguments.checkTimeout(Duration.ofSeconds(-1)));
     assertThat(Arguments.nanos(Duration.ofMillis(3))).isEqualTo(3_000_000);
     assertThat(Arguments.nanos(Duration.ofSeconds(Long.MAX_VALUE))).isPositive();
   }
 
-  private static void refused(ThrowingCallable call) {
+  private static void assertRejected(ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             KvException.class,

@@ -14,26 +14,26 @@ import org.junit.jupiter.api.Test;
 
 final class RequestTypeTest {
   @Test
-  void everyRequestHasADescriptorNamedAfterIt() {
+  void everyRequestClassHasARequestTypeWithItsName() {
     assertThat(Stream.of(RequestType.values()).map(RequestType::label))
         .containsExactlyInAnyOrderElementsOf(labels(Request.class).toList());
   }
 
   @Test
-  void everyEditHasADescriptorNamedAfterIt() {
+  void everyEditClassHasAnEditTypeWithItsName() {
     assertThat(Stream.of(Edit.Type.values()).map(type -> type.name().toLowerCase(Locale.ROOT)))
         .containsExactlyInAnyOrderElementsOf(labels(Edit.class).toList());
   }
 
   @Test
-  void featuresDoNotShareABit() {
+  void protocolFeaturesHaveDistinctBits() {
     assertThat(Stream.of(Feature.values()).map(Feature::bit).filter(bit -> bit != 0))
         .doesNotHaveDuplicates()
         .allMatch(bit -> Integer.bitCount(bit) == 1);
   }
 
   @Test
-  void theFeaturesOfARequestDependOnItsContent() {
+  void requiredProtocolFeaturesDependOnTheRequestContent() {
     Bytes key = Bytes.utf8("k");
     Request plain = new Request.Put("a", key, key, PutOptions.ALWAYS);
     Request expiring =

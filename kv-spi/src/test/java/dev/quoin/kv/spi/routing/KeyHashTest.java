@@ -25,14 +25,14 @@ class KeyHashTest {
     "Nobody inspects the spammish repetition, fbcea83c8a378bf1",
     "Call me Ishmael. Some years ago--never mind how long precisely-, 02a2e85470d6fd96",
   })
-  void isXxh64(String text, String hash) {
+  void keyHashMatchesThePublishedXxh64Vectors(String text, String hash) {
     Bytes key = Bytes.utf8(text);
     assertThat(Long.toHexString(KeyHash.of(key))).isEqualTo(hash.replaceFirst("^0", ""));
     Bytes view = Bytes.utf8("<<<" + text + ">").slice(3, 3 + key.length());
     assertThat(KeyHash.of(view)).isEqualTo(KeyHash.of(key));
   }
 
-  /** Where keys live, from the beginning of the first cluster on. Never to be changed. */
+  /** Existing clusters store their keys by this mapping. */
   @ParameterizedTest
   @CsvSource({
     "user:1, 12, 10",
@@ -41,12 +41,12 @@ class KeyHashTest {
     "user:1, 1, 0",
     "user:1, 512, 435"
   })
-  void shardsAreFrozen(String key, int shards, int shard) {
+  void keyToShardMappingNeverChanges(String key, int shards, int shard) {
     assertThat(KeyHash.shard(KeyHash.of(Bytes.utf8(key)), shards)).isEqualTo(shard);
   }
 
   @Test
-  void aShardIsARangeOfHashes() {
+  void eachShardOwnsAnEqualContiguousHashRange() {
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 10_000; i++) {
       long hash = i == 0 ? -1 : i == 1 ? 0 : i == 2 ? Long.MIN_VALUE : random.nextLong();
@@ -60,25 +60,25 @@ class KeyHashTest {
   }
 
   @Test
-  void keysThatDifferInADigitSpreadEvenly() {
+  void sequentialKeysSpreadEvenlyOverShards() {
     int[] perShard = new int[SHARDS];
     for (int i = 0; i < 120_000; i++) {
       perShard[KeyHash.shard(KeyHash.of(Bytes.utf8("user:" + i)), SHARDS)]++;
     }
-    // Four standard deviations of what a fair die would give: 10,000 ± 4·96.
+    // Four standard deviations of a uniform distribution: 10,000 ± 4·96.
     assertThat(Arrays.stream(perShard).min().orElseThrow()).isGreaterThan(9_616);
     assertThat(Arrays.stream(perShard).max().orElseThrow()).isLessThan(10_384);
   }
 
   @Test
-  void keyspacesOfOneShardEachSpreadFromTheFirstOn() {
+  void singleShardKeyspacesSpreadEvenlyForAnyKeyspaceCount() {
     for (int keyspaces = 1; keyspaces <= 200; keyspaces++) {
       int[] perShard = new int[SHARDS];
       for (int number = 1; number <= keyspaces; number++) {
         perShard[KeyHash.shard(KeyHash.ofKeyspace(number), SHARDS)]++;
       }
-      int most = Arrays.stream(perShard).max().orElseThrow();
-      assertThat(most).as("%d keyspaces", keyspaces).isLessThanOrEqualTo(keyspaces / SHARDS + 2);
+      int max = Arrays.stream(perShard).max().orElseThrow();
+      assertThat(max).as("%d keyspaces", keyspaces).isLessThanOrEqualTo(keyspaces / SHARDS + 2);
     }
   }
 }

@@ -6,12 +6,12 @@ import dev.quoin.kv.KvException;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
-/** Feeds a decoder what is nearly right: the answer is a value of that very form, or a refusal. */
+/** Fuzzes a decoder with mutations of valid input: each must round-trip or be rejected. */
 final class Mutations {
   private Mutations() {}
 
   static void fuzz(
-      long seed, SplittableRandom random, Bytes sample, UnaryOperator<Bytes> thereAndBack) {
+      long seed, SplittableRandom random, Bytes sample, UnaryOperator<Bytes> roundTrip) {
     for (int i = 0; i < 20_000; i++) {
       byte[] bytes = sample.toByteArray();
       for (int n = random.nextInt(4); n >= 0; n--) {
@@ -19,7 +19,7 @@ final class Mutations {
       }
       Bytes input = Bytes.copyOf(bytes, 0, bytes.length - random.nextInt(2) * random.nextInt(9));
       try {
-        Bytes again = thereAndBack.apply(input);
+        Bytes again = roundTrip.apply(input);
         if (!again.equals(input)) {
           throw new AssertionError("seed " + seed + ": " + input + " became " + again);
         }

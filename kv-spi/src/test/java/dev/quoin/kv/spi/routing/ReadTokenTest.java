@@ -19,7 +19,7 @@ class ReadTokenTest {
       "0104" + "0005" + "06ac02" + "0001" + "f6ffffffffffffff7f" + "ffffffffffffffff7f";
 
   @Test
-  void onlyGrows() {
+  void readTokenKeepsTheHighestIndexOfEachGroup() {
     ReadToken token = ReadToken.NOTHING.with(3, 10).with(4, 1);
     assertThat(token.with(3, 9)).isSameAs(token);
     assertThat(token.with(3, 11).index(3)).isEqualTo(11);
@@ -32,7 +32,7 @@ class ReadTokenTest {
   }
 
   @Test
-  void goldenForm() {
+  void readTokenEncodingMatchesGoldenBytes() {
     assertThat(HexFormat.of().formatHex(SAMPLE.encode().toByteArray())).isEqualTo(GOLDEN);
     assertThat(ReadToken.decode(SAMPLE.encode())).isEqualTo(SAMPLE);
     assertThat(ReadToken.decode(ReadToken.NOTHING.encode())).isEqualTo(ReadToken.NOTHING);
@@ -50,20 +50,20 @@ class ReadTokenTest {
     "0102ffffffffffffffff7f010001, a group number exceeds 63 bits",
     "0100ff, 1 unexpected trailing bytes",
   })
-  void malformedInputIsRefused(String hex, String why) {
+  void malformedReadTokenIsRejected(String hex, String message) {
     assertThatThrownBy(() -> ReadToken.decode(Bytes.copyOf(HexFormat.of().parseHex(hex))))
         .isInstanceOf(KvException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(message);
   }
 
   @Test
-  void nonsenseIsRefused() {
+  void readTokenRejectsANegativeGroupAndAZeroIndex() {
     assertThatThrownBy(() -> new ReadToken(Map.of(-1L, 1L))).hasMessageContaining("group -1");
     assertThatThrownBy(() -> new ReadToken(Map.of(1L, 0L))).hasMessageContaining("index 0");
   }
 
   @Test
-  void fuzz() {
+  void mutatedReadTokenEitherRoundTripsOrIsRejected() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     Mutations.fuzz(
         seed,

@@ -31,13 +31,13 @@ class RouteRuleTest {
     "tag, a{b, a{b",
     "tag, user:1, user:1",
   })
-  void theRouteIsAPartOfTheKey(String rule, String key, String route) {
+  void routeRuleExtractsTheRoutingPartOfAKey(String rule, String key, String route) {
     assertThat(RouteRule.parse(rule).routeOf(utf8(key))).isEqualTo(utf8(route));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"whole", "tag", "single", "prefix:1", "prefix:480"})
-  void textsAreReadAndWrittenInOneForm(String text) {
+  void routeRuleRoundTripsThroughParseAndToString(String text) {
     assertThat(RouteRule.parse(text).toString()).isEqualTo(text);
   }
 
@@ -53,7 +53,7 @@ class RouteRuleTest {
         "prefix:481",
         "prefix:x"
       })
-  void otherTextsAreRefused(String text) {
+  void parseRejectsMalformedRouteRules(String text) {
     assertThatThrownBy(() -> RouteRule.parse(text))
         .hasMessageContaining("route: " + text)
         .hasMessageContaining("(expected: ")
@@ -62,7 +62,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void aBatchHasOneRoute() {
+  void batchKeysWithDifferentRoutesFailWithCrossShard() {
     RouteRule.tag().checkOneRoute("k", utf8("{a}1"), utf8("{a}2"));
     RouteRule.tag().checkOneRoute("k", utf8("{a}1"), utf8("a"));
     RouteRule.single().checkOneRoute("k", utf8("1"), utf8("2"));
@@ -76,7 +76,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void theHashIsThatOfTheRoute() {
+  void shardHashIsComputedFromTheRouteNotTheWholeKey() {
     assertThat(RouteRule.tag().hash(1, utf8("{a}1"))).isEqualTo(KeyHash.of(utf8("a")));
     assertThat(RouteRule.tag().hash(1, utf8("{a}1")))
         .isEqualTo(RouteRule.whole().hash(2, utf8("a")));
@@ -84,7 +84,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void prefixesOfRanges() {
+  void commonPrefixReturnsThePrefixSharedByAllKeysInARange() {
     assertThat(RouteRule.commonPrefix(KeyRange.all())).isEqualTo(Bytes.EMPTY);
     assertThat(RouteRule.commonPrefix(KeyRange.lessThan(utf8("b")))).isEqualTo(Bytes.EMPTY);
     assertThat(RouteRule.commonPrefix(KeyRange.atLeast(utf8("b")))).isEqualTo(Bytes.EMPTY);
@@ -95,14 +95,13 @@ class RouteRuleTest {
     assertThat(RouteRule.commonPrefix(KeyRange.atLeast(highest))).isEqualTo(highest);
   }
 
-  /** If a rule says that a range has one route, then every key of the range has that one. */
   @Test
-  void aRangeOfOneRouteHasNoKeyOfAnother() {
+  void routeDerivedFromARangeMatchesEveryKeyInTheRange() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     List<RouteRule> rules =
         List.of(RouteRule.whole(), RouteRule.tag(), RouteRule.single(), RouteRule.prefix(2));
-    int[] told = new int[rules.size()];
+    int[] checked = new int[rules.size()];
     for (int i = 0; i < 30_000; i++) {
       Bytes one = key(random);
       KeyRange range =
@@ -116,17 +115,17 @@ class RouteRuleTest {
       for (int r = 0; r < rules.size(); r++) {
         Bytes route = rules.get(r).routeOfPrefix(prefix);
         if (route != null && range.contains(inside)) {
-          told[r]++;
+          checked[r]++;
           assertThat(rules.get(r).routeOf(inside))
               .as("seed %d, %s, %s of %s", seed, rules.get(r), inside, range)
               .isEqualTo(route);
         }
       }
     }
-    assertThat(told[0]).isZero();
-    assertThat(told[1]).isGreaterThan(50);
-    assertThat(told[2]).isGreaterThan(5_000);
-    assertThat(told[3]).isGreaterThan(1_000);
+    assertThat(checked[0]).isZero();
+    assertThat(checked[1]).isGreaterThan(50);
+    assertThat(checked[2]).isGreaterThan(5_000);
+    assertThat(checked[3]).isGreaterThan(1_000);
   }
 
   private static Bytes key(SplittableRandom random) {

@@ -57,19 +57,19 @@ class ShardMapTest {
           + ("057573657273" + "03" + "00" + "03746167" + "e003" + "808040");
 
   @Test
-  void goldenForm() {
+  void shardMapEncodingMatchesGoldenBytes() {
     assertThat(HexFormat.of().formatHex(SAMPLE.encode().toByteArray())).isEqualTo(GOLDEN);
     assertThat(ShardMap.decode(SAMPLE.encode())).isEqualTo(SAMPLE);
   }
 
   @Test
-  void aClusterWithNothingInItHasAForm() {
+  void emptyShardMapRoundTrips() {
     ShardMap empty = new ShardMap("", 0, Map.of(), Map.of(), Map.of());
     assertThat(ShardMap.decode(empty.encode())).isEqualTo(empty);
   }
 
   @Test
-  void aShardTakesAFewBytes() {
+  void shardMapEncodingNeedsUnderSevenBytesPerShard() {
     List<Shard> shards = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       shards.add(new Shard(i, List.of("n1", "n2"), "n1"));
@@ -81,7 +81,7 @@ class ShardMapTest {
   }
 
   @Test
-  void findsTheShardOfAKey() {
+  void shardLookupFollowsTheRouteRuleOfTheKeyspace() {
     for (int i = 0; i < 100; i++) {
       Bytes key = utf8("k" + i);
       int shard = KeyHash.shard(KeyHash.of(key), 2);
@@ -93,7 +93,7 @@ class ShardMapTest {
   }
 
   @Test
-  void findsTheShardsOfARange() {
+  void rangeMapsToOneShardOnlyIfItsKeysShareARoute() {
     assertThat(SAMPLE.shards(USERS, KeyRange.all())).hasSize(2);
     assertThat(SAMPLE.shards(USERS, KeyRange.prefix(utf8("k1")))).hasSize(2);
     assertThat(SAMPLE.shards(USERS, KeyRange.prefix(utf8("{k1}"))))
@@ -102,7 +102,7 @@ class ShardMapTest {
   }
 
   @Test
-  void findsKeyspacesByName() {
+  void keyspaceLookupFindsKnownNamesAndFailsForUnknownOnes() {
     assertThat(SAMPLE.keyspace("users")).isEqualTo(USERS);
     assertThatThrownBy(() -> SAMPLE.keyspace("carts"))
         .hasMessage("keyspace carts does not exist in the shard map of epoch 9")
@@ -111,25 +111,26 @@ class ShardMapTest {
   }
 
   @Test
-  void takesHintsOfLeaders() {
+  void leaderHintUpdatesTheShardMapOnlyForAKnownReplica() {
     ShardMap hinted = SAMPLE.withLeader(2, "n2");
     assertThat(hinted.pools().get("main").shards().get(1).leader()).isEqualTo("n2");
     assertThat(hinted.pools().get("main").shards().get(0))
         .isEqualTo(SAMPLE.pools().get("main").shards().get(0));
     assertThat(hinted.withLeader(2, "n2")).isSameAs(hinted);
-    assertThat(SAMPLE.withLeader(2, "n1")).as("holds no replica of it").isSameAs(SAMPLE);
+    assertThat(SAMPLE.withLeader(2, "n1")).as("n1 has no replica of group 2").isSameAs(SAMPLE);
     assertThat(SAMPLE.withLeader(3, "n1")).as("no such group").isSameAs(SAMPLE);
   }
 
   @Test
-  void refusesWhatRefersToNothing() {
+  void shardMapRejectsDanglingReferencesAndDuplicates() {
     Pool pool = new Pool("p", List.of(new Shard(1, List.of("n3"), null)));
-    refused(Map.of("p", pool), Map.of(), "replicas [n3] are not all among the nodes [n1");
+    assertRejected(Map.of("p", pool), Map.of(), "replicas [n3] are not all among the nodes [n1");
     Pool twice =
         new Pool("p", List.of(new Shard(1, List.of(), null), new Shard(1, List.of(), null)));
-    refused(Map.of("p", twice), Map.of(), "group 1");
-    refused(SAMPLE.pools(), Map.of("one", USERS), "name: users (expected: one)");
-    refused(Map.of(), Map.of("users", USERS), "keyspace users: pool main (expected: one of [])");
+    assertRejected(Map.of("p", twice), Map.of(), "group 1");
+    assertRejected(SAMPLE.pools(), Map.of("one", USERS), "name: users (expected: one)");
+    assertRejected(
+        Map.of(), Map.of("users", USERS), "keyspace users: pool main (expected: one of [])");
     assertThatThrownBy(() -> new Pool("p", List.of())).hasMessageContaining("no shards");
     assertThatThrownBy(() -> new Shard(1, List.of("n1"), "n2")).hasMessageContaining("leader: n2");
     assertThatThrownBy(() -> new Shard(1, List.of("n1", "n1"), null))
@@ -140,11 +141,11 @@ class ShardMapTest {
         .hasMessageContaining("the keyspace belongs to another shard map");
   }
 
-  private static void refused(
-      Map<String, Pool> pools, Map<String, KeyspaceRoute> keyspaces, String why) {
+  private static void assertRejected(
+      Map<String, Pool> pools, Map<String, KeyspaceRoute> keyspaces, String message) {
     assertThatThrownBy(() -> new ShardMap("c", 1, SAMPLE.nodes(), pools, keyspaces))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(message);
   }
 
   @ParameterizedTest
@@ -161,14 +162,14 @@ class ShardMapTest {
     "01016309" + "0000" + "01016b01" + "057768" + "6f6c65" + "0101, pool",
     "02, shard map has format 2 (expected: <= 1)",
   })
-  void malformedInputIsRefused(String hex, String why) {
+  void malformedShardMapIsRejected(String hex, String message) {
     assertThatThrownBy(() -> ShardMap.decode(Bytes.copyOf(HexFormat.of().parseHex(hex))))
         .isInstanceOf(KvException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(message);
   }
 
   @Test
-  void fuzz() {
+  void mutatedShardMapEitherRoundTripsOrIsRejected() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     Mutations.fuzz(
         seed,

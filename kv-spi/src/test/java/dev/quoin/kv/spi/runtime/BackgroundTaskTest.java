@@ -48,21 +48,21 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void pendingRequestsShareOneRun() {
+  void pendingRequestsForABackgroundTaskCoalesceIntoOneRun() {
     task.request();
     task.request();
     assertThat(runAll()).isOne();
   }
 
   @Test
-  void aRequestDuringARunCausesAnother() {
+  void requestDuringABackgroundRunTriggersAnotherRun() {
     duringFirstRun = task::request;
     task.request();
     assertThat(runAll()).isEqualTo(2);
   }
 
   @Test
-  void aFailedRunIsReportedAndRepeated() {
+  void failedBackgroundRunIsReportedAndRetried() {
     duringFirstRun =
         () -> {
           throw new StackOverflowError();
@@ -73,7 +73,7 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void theNextRequestMakesUpForARejectedOne() {
+  void taskRejectedByTheSchedulerRunsOnTheNextRequest() {
     rejections = 3;
     task.request();
     assertThat(runAll()).isZero();
@@ -104,7 +104,7 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void theOtherExecutorsAlsoRecoverFromARejection() {
+  void serialBoundedAndCallbackExecutorsRecoverFromARejection() {
     SerialTask serial = new SerialTask(this::execute, this::work);
     BoundedExecutor bounded = new BoundedExecutor(this::execute, 1);
     for (Runnable request : List.<Runnable>of(serial::run, () -> bounded.execute(this::work))) {

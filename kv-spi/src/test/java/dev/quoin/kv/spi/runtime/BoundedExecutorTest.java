@@ -11,36 +11,36 @@ import org.junit.jupiter.api.Test;
 
 class BoundedExecutorTest {
   @Test
-  void oneThreadTakesAllThatWait() {
+  void oneWorkerDrainsAllQueuedTasks() {
     Queue<Runnable> threads = new ArrayDeque<>();
-    BoundedExecutor few = new BoundedExecutor(threads::add, 1);
+    BoundedExecutor executor = new BoundedExecutor(threads::add, 1);
     AtomicInteger ran = new AtomicInteger();
     for (int i = 0; i < 5; i++) {
-      few.execute(ran::incrementAndGet);
+      executor.execute(ran::incrementAndGet);
     }
     assertThat(threads).hasSize(1);
     threads.remove().run();
     assertThat(ran).hasValue(5);
-    few.execute(ran::incrementAndGet);
+    executor.execute(ran::incrementAndGet);
     assertThat(threads).hasSize(1);
   }
 
   @Test
-  void noneIsForgottenAndNoMoreRunAtOnceThanAllowed() throws Exception {
+  void boundedExecutorRunsEveryTaskWithinItsConcurrencyLimit() throws Exception {
     int tasks = 20_000;
-    BoundedExecutor few = new BoundedExecutor(Platform.system().scheduler()::execute, 2);
-    AtomicInteger atOnce = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
+    BoundedExecutor executor = new BoundedExecutor(Platform.system().scheduler()::execute, 2);
+    AtomicInteger running = new AtomicInteger();
+    AtomicInteger maxRunning = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(tasks);
     for (int i = 0; i < tasks; i++) {
-      few.execute(
+      executor.execute(
           () -> {
-            most.accumulateAndGet(atOnce.incrementAndGet(), Math::max);
-            atOnce.decrementAndGet();
+            maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+            running.decrementAndGet();
             done.countDown();
           });
     }
     assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(most.get()).isBetween(1, 2);
+    assertThat(maxRunning.get()).isBetween(1, 2);
   }
 }

@@ -23,14 +23,14 @@ class CallbacksTest {
   }
 
   @Test
-  void theyRunOnAnotherThread() {
+  void callbacksRunOnAnotherThread() {
     CompletableFuture<Thread> runner = new CompletableFuture<>();
     callbacks.execute(() -> runner.complete(Thread.currentThread()));
     assertThat(runner.orTimeout(20, TimeUnit.SECONDS).join()).isNotSameAs(Thread.currentThread());
   }
 
   @Test
-  void thoseThatBlockHoldUpNobody() {
+  void blockedCallbacksDoNotBlockOtherCallbacks() {
     CountDownLatch end = new CountDownLatch(1);
     CountDownLatch blocked = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) {
@@ -48,7 +48,7 @@ class CallbacksTest {
   }
 
   @Test
-  void noneIsForgotten() {
+  void everyCallbackFromConcurrentSubmittersRuns() {
     CountDownLatch done = new CountDownLatch(4 * TASKS);
     IntStream.range(0, 4)
         .mapToObj(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CloseGateTest {
   @Test
-  void refusesOnceClosed() {
+  void closedGateRejectsNewCalls() {
     CloseGate gate = new CloseGate("engine at x");
     gate.leave(gate.enter());
     gate.checkOpen();
@@ -33,11 +33,11 @@ class CloseGateTest {
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
               });
     }
-    assertThat(gate.close()).as("nobody who was refused is counted inside").isFalse();
+    assertThat(gate.close()).as("rejected calls do not block close").isFalse();
   }
 
   @Test
-  void closingWaitsForThoseInside() throws InterruptedException {
+  void closeWaitsForCallsInProgress() throws InterruptedException {
     CloseGate gate = new CloseGate("it");
     int ticket = gate.enter();
     CountDownLatch closed = new CountDownLatch(2);
@@ -59,9 +59,11 @@ class CloseGateTest {
     assertThat(first.get()).isEqualTo(1);
   }
 
-  /** Memory behind the gate is freed by the closer; nobody may be seen inside after that. */
+  /**
+   * The closing thread frees native memory, so a call still in progress would be a use after free.
+   */
   @Test
-  void nobodyIsInsideAfterTheGateWasClosed() throws InterruptedException {
+  void noCallIsInProgressAfterCloseReturns() throws InterruptedException {
     for (int round = 0; round < 200; round++) {
       CloseGate gate = new CloseGate("it");
       AtomicIntegerArray freed = new AtomicIntegerArray(1);

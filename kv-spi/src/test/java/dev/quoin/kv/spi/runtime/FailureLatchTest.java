@@ -15,32 +15,32 @@ class FailureLatchTest {
   private final FailureLatch latch = new FailureLatch("the log");
 
   @Test
-  void theFirstFailureStaysAndIsToldOnce() {
-    List<KvException> told = new ArrayList<>();
-    latch.onFailure(told::add);
+  void failureLatchKeepsTheFirstFailureAndNotifiesOnce() {
+    List<KvException> reported = new ArrayList<>();
+    latch.onFailure(reported::add);
     assertThatCode(() -> latch.check(Outcome.NOT_APPLIED)).doesNotThrowAnyException();
 
     KvException first = new KvException(ErrorCode.DAMAGED, Outcome.IN_DOUBT, "first");
     latch.set(first);
     latch.set(new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "second"));
 
-    assertThat(told).containsExactly(first);
+    assertThat(reported).containsExactly(first);
     assertThat(latch.failure()).isSameAs(first);
-    KvException refused = refusal();
-    assertThat(refused)
+    KvException rejected = rejection();
+    assertThat(rejected)
         .hasMessageContaining("the log rejects writes")
         .hasMessageContaining("first");
-    assertThat(refused.code()).isEqualTo(ErrorCode.DAMAGED);
-    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(rejected.code()).isEqualTo(ErrorCode.DAMAGED);
+    assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }
 
   @Test
-  void nobodyIsToldToWaitForRoom() {
+  void latchedNoSpaceFailureIsReportedAsAnIoError() {
     latch.set(new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "a sync met a full disk"));
-    assertThat(refusal().code()).isEqualTo(ErrorCode.IO_ERROR);
+    assertThat(rejection().code()).isEqualTo(ErrorCode.IO_ERROR);
   }
 
-  private KvException refusal() {
+  private KvException rejection() {
     return catchThrowableOfType(KvException.class, () -> latch.check(Outcome.NOT_APPLIED));
   }
 }

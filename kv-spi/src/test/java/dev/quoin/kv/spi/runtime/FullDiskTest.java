@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A full disk is told by how full it is, whatever the system's word for it. */
+/** A full disk is detected by its free space, because the error message depends on the locale. */
 class FullDiskTest {
   @TempDir Path directory;
 
   @Test
-  void aFailureIsThatOfAFullDiskIfThereIsNoRoom() throws IOException {
+  void ioFailureBecomesDiskFullWhenFreeSpaceIsTooLow() throws IOException {
     long more = DiskSpace.usableBytes(directory) * 2;
     IOException failure = new IOException("Auf dem Gerät ist kein Speicherplatz mehr verfügbar");
     assertThatThrownBy(() -> DiskSpace.retryUnlessFull(directory, more, failure, () -> {}))
@@ -25,30 +25,30 @@ class FullDiskTest {
   }
 
   @Test
-  void aStepIsDoneOnceMoreIfThereIsRoom() throws IOException {
-    AtomicInteger done = new AtomicInteger();
+  void failedIoStepIsRetriedOnceWhenSpaceIsAvailable() throws IOException {
+    AtomicInteger attempts = new AtomicInteger();
     DiskSpace.runChecked(
         directory.resolve("new"),
         () -> {
-          if (done.incrementAndGet() == 1) {
-            throw new FileSystemException("somebody has made room since");
+          if (attempts.incrementAndGet() == 1) {
+            throw new FileSystemException("the disk was briefly full");
           }
         });
-    assertThat(done).hasValue(2);
-    IOException lasting = new IOException("Eingabe-/Ausgabefehler");
+    assertThat(attempts).hasValue(2);
+    IOException persistent = new IOException("Eingabe-/Ausgabefehler");
     DiskSpace.Step failing =
         () -> {
-          throw lasting;
+          throw persistent;
         };
-    assertThatThrownBy(() -> DiskSpace.runChecked(directory, failing)).isSameAs(lasting);
+    assertThatThrownBy(() -> DiskSpace.runChecked(directory, failing)).isSameAs(persistent);
   }
 
   @Test
-  void aFailureWithANameKeepsIt() {
+  void noSuchFileExceptionIsNeitherRetriedNorReportedAsDiskFull() {
     IOException missing = new NoSuchFileException("f");
     DiskSpace.Step again =
         () -> {
-          throw new AssertionError("done again");
+          throw new AssertionError("must not be retried");
         };
     assertThatThrownBy(
             () -> DiskSpace.retryUnlessFull(directory, Long.MAX_VALUE / 2, missing, again))

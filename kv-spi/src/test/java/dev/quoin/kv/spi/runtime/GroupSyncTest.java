@@ -32,7 +32,7 @@ class GroupSyncTest {
   }
 
   @Test
-  void nothingIsDurableBeforeItsSync() throws Exception {
+  void syncToReturnsOnlyAfterItsPositionIsDurable() throws Exception {
     GroupSync group =
         new GroupSync(
             written::get,
@@ -50,9 +50,9 @@ class GroupSyncTest {
           threads.submit(
               () -> {
                 for (int n = 0; n < each; n++) {
-                  long mine = written.incrementAndGet();
-                  group.syncTo(mine);
-                  assertThat(durable.get()).isGreaterThanOrEqualTo(mine);
+                  long position = written.incrementAndGet();
+                  group.syncTo(position);
+                  assertThat(durable.get()).isGreaterThanOrEqualTo(position);
                 }
               }));
     }
@@ -64,30 +64,30 @@ class GroupSyncTest {
   }
 
   @Test
-  void thoseWhoWaitShareTheNextSync() throws Exception {
-    CountDownLatch first = new CountDownLatch(1);
-    CountDownLatch go = new CountDownLatch(1);
+  void writersThatArriveDuringASyncShareTheNextOne() throws Exception {
+    CountDownLatch syncStarted = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     GroupSync group =
         new GroupSync(
             written::get,
             waiting -> {
               long reached = written.get();
               if (syncs.incrementAndGet() == 1) {
-                first.countDown();
-                await(go);
+                syncStarted.countDown();
+                await(release);
               }
               return reached;
             },
             0);
     Future<?> leader = threads.submit(() -> group.syncTo(written.incrementAndGet()));
-    first.await();
+    syncStarted.await();
     List<Future<?>> rest = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      long mine = written.incrementAndGet();
-      rest.add(threads.submit(() -> group.syncTo(mine)));
+      long position = written.incrementAndGet();
+      rest.add(threads.submit(() -> group.syncTo(position)));
     }
     assertThat(leader.isDone()).isFalse();
-    go.countDown();
+    release.countDown();
     leader.get();
     for (Future<?> one : rest) {
       one.get();
@@ -96,37 +96,37 @@ class GroupSyncTest {
   }
 
   @Test
-  void afterAFailureNobodyIsToldThatAnythingIsDurable() throws Exception {
-    CountDownLatch first = new CountDownLatch(1);
-    CountDownLatch go = new CountDownLatch(1);
+  void failedSyncFailsAllWaitingAndLaterWritersInDoubt() throws Exception {
+    CountDownLatch syncStarted = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     GroupSync group =
         new GroupSync(
             written::get,
             waiting -> {
               syncs.incrementAndGet();
-              first.countDown();
-              await(go);
+              syncStarted.countDown();
+              await(release);
               throw KvException.notApplied(ErrorCode.IO_ERROR, "the device is gone");
             },
             0);
     List<Future<?>> all = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      long mine = written.incrementAndGet();
-      all.add(threads.submit(() -> group.syncTo(mine)));
+      long position = written.incrementAndGet();
+      all.add(threads.submit(() -> group.syncTo(position)));
     }
-    first.await();
-    go.countDown();
+    syncStarted.await();
+    release.countDown();
     for (Future<?> one : all) {
-      assertThatThrownBy(one::get).cause().satisfies(GroupSyncTest::isInDoubt);
+      assertThatThrownBy(one::get).cause().satisfies(GroupSyncTest::assertInDoubt);
     }
     assertThatThrownBy(() -> group.syncTo(written.incrementAndGet()))
-        .satisfies(GroupSyncTest::isInDoubt);
-    assertThat(syncs.get()).as("a device that failed is not asked again").isEqualTo(1);
+        .satisfies(GroupSyncTest::assertInDoubt);
+    assertThat(syncs.get()).as("a failed sync is not retried").isEqualTo(1);
     assertThat(group.synced()).isZero();
   }
 
   @Test
-  void aDefectInTheDeviceIsAFailureToo() {
+  void unexpectedExceptionInASyncFailsAsInternalAndInDoubt() {
     GroupSync group =
         new GroupSync(
             written::get,
@@ -145,36 +145,36 @@ class GroupSyncTest {
   }
 
   @Test
-  void anInterruptDoesNotEndTheWaitAndIsKept() throws Exception {
-    CountDownLatch first = new CountDownLatch(1);
-    CountDownLatch go = new CountDownLatch(1);
+  void interruptedWriterWaitsForItsSyncAndKeepsItsInterruptFlag() throws Exception {
+    CountDownLatch syncStarted = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     GroupSync group =
         new GroupSync(
             written::get,
             waiting -> {
               long reached = written.get();
-              first.countDown();
-              await(go);
+              syncStarted.countDown();
+              await(release);
               return reached;
             },
             0);
     Future<?> leader = threads.submit(() -> group.syncTo(written.incrementAndGet()));
-    first.await();
-    long mine = written.incrementAndGet();
+    syncStarted.await();
+    long position = written.incrementAndGet();
     Future<Boolean> interrupted =
         threads.submit(
             () -> {
               Thread.currentThread().interrupt();
-              group.syncTo(mine);
+              group.syncTo(position);
               return Thread.interrupted();
             });
-    go.countDown();
+    release.countDown();
     leader.get();
     assertThat(interrupted.get()).isTrue();
-    assertThat(group.synced()).isEqualTo(mine);
+    assertThat(group.synced()).isEqualTo(position);
   }
 
-  private static void isInDoubt(Throwable e) {
+  private static void assertInDoubt(Throwable e) {
     assertThat(e)
         .isInstanceOfSatisfying(
             KvException.class,

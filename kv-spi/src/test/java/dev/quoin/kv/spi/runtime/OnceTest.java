@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class OnceTest {
   @Test
-  void itIsMadeWhenItIsFirstAskedForAndThenStays() {
+  void lazyValueIsComputedOnFirstUseAndCached() {
     AtomicInteger made = new AtomicInteger();
     Once<Integer> once = new Once<>(made::incrementAndGet);
     assertThat(made).hasValue(0);
@@ -17,7 +17,7 @@ class OnceTest {
   }
 
   @Test
-  void whatCouldNotBeMadeIsTriedAgain() {
+  void lazyValueIsRecomputedAfterAFailure() {
     AtomicInteger tries = new AtomicInteger();
     Once<String> once =
         new Once<>(

@@ -16,7 +16,7 @@ class SerialTaskTest {
   private final List<String> seen = new ArrayList<>();
 
   @Test
-  void whatIsAskedForDuringARunComesAfterIt() {
+  void reentrantRequestsCoalesceIntoOneRunAfterTheCurrentOne() {
     SerialTask[] task = new SerialTask[1];
     task[0] =
         new SerialTask(
@@ -33,7 +33,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void othersUseTheExecutorBetweenTwoRuns() {
+  void pendingRequestsCoalesceIntoOneExecutorTask() {
     Queue<Runnable> threads = new ArrayDeque<>();
     SerialTask task = new SerialTask(threads::add, () -> seen.add("run"));
     task.run();
@@ -45,7 +45,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void theFirstFailureEndsAllWritesAndIsToldOnce() {
+  void failureLatchRejectsWritesWithTheFirstFailuresMessage() {
     FailureLatch latch = new FailureLatch("log x");
     latch.onFailure(failure -> seen.add(String.valueOf(failure.getMessage())));
     latch.check(Outcome.NOT_APPLIED);
@@ -60,7 +60,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void allIsClosedWhateverFails() {
+  void closersCloseEveryResourceInReverseOrderDespiteAFailure() {
     Closers closers = new Closers();
     closers.add(() -> seen.add("first"));
     closers.add(

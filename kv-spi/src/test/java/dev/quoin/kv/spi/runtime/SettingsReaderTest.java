@@ -40,7 +40,7 @@ class SettingsReaderTest {
         .end();
   }
 
-  private static void refused(ThrowingCallable call, String message) {
+  private static void assertRejected(ThrowingCallable call, String message) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
@@ -48,7 +48,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void handsOverWhatIsSet() {
+  void onlyPresentSettingsAreParsedAndPassedOn() {
     readAll(settings("bytes", "5000000000", "fast", "true"));
     readAll(settings("files", "-7", "ratio", "0.5"));
     readAll(settings("colour", "green"));
@@ -57,19 +57,21 @@ class SettingsReaderTest {
   }
 
   @Test
-  void refusesWhatItCannotRead() {
-    refused(() -> readAll(settings("bytes", "many")), "bytes: many (expected: a whole number)");
-    refused(
+  void unparsableSettingValuesAreRejected() {
+    assertRejected(
+        () -> readAll(settings("bytes", "many")), "bytes: many (expected: a whole number)");
+    assertRejected(
         () -> readAll(settings("files", "5000000000")),
         "files: 5000000000 (expected: -2147483648 to 2147483647)");
-    refused(() -> readAll(settings("ratio", "half")), "ratio: half (expected: a number)");
-    refused(() -> readAll(settings("fast", "yes")), "fast: yes (expected: false or true)");
-    refused(() -> readAll(settings("colour", "blue")), "colour: blue (expected: green or red)");
+    assertRejected(() -> readAll(settings("ratio", "half")), "ratio: half (expected: a number)");
+    assertRejected(() -> readAll(settings("fast", "yes")), "fast: yes (expected: false or true)");
+    assertRejected(
+        () -> readAll(settings("colour", "blue")), "colour: blue (expected: green or red)");
   }
 
   @Test
-  void namesTheSettingThatAnOptionRefuses() {
-    refused(
+  void validationErrorNamesTheSettingThatCausedIt() {
+    assertRejected(
         () ->
             settings("segment-bytes", "7")
                 .number("segment-bytes", n -> SettingsReader.inRange("segmentBytes", n, 8, 9)),
@@ -77,18 +79,19 @@ class SettingsReaderTest {
   }
 
   @Test
-  void refusesWhatNobodyKnows() {
-    refused(
+  void unknownSettingIsRejectedWithTheValidNames() {
+    assertRejected(
         () -> readAll(settings("size", "7")),
         "setting of engine toy: size (expected: one of bytes, colour, fast, files, ratio)");
   }
 
   @Test
-  void checksRanges() {
+  void inRangeRejectsValuesOutsideItsBounds() {
     assertThat(SettingsReader.inRange("n", 3, 3, 4)).isEqualTo(3);
-    refused(() -> SettingsReader.inRange("n", 2, 3, 4), "n: 2 (expected: 3 to 4)");
-    refused(() -> SettingsReader.inRange("n", 5, 3, 4), "n: 5 (expected: 3 to 4)");
-    refused(() -> SettingsReader.inRange("n", 2, 3, Long.MAX_VALUE), "n: 2 (expected: >= 3)");
+    assertRejected(() -> SettingsReader.inRange("n", 2, 3, 4), "n: 2 (expected: 3 to 4)");
+    assertRejected(() -> SettingsReader.inRange("n", 5, 3, 4), "n: 5 (expected: 3 to 4)");
+    assertRejected(
+        () -> SettingsReader.inRange("n", 2, 3, Long.MAX_VALUE), "n: 2 (expected: >= 3)");
   }
 
   @ParameterizedTest
@@ -141,16 +144,16 @@ class SettingsReaderTest {
         "9223372036854775807m"
       })
   void malformedOrUnrepresentableQuantitiesAreRejected(String text) {
-    refused(
+    assertRejected(
         () -> settings("x", text).size("x", read::add),
         "x: " + text + " (expected: a whole number of bytes, or a size such as 64 MiB)");
-    refused(
+    assertRejected(
         () -> settings("x", text).duration("x", ChronoUnit.SECONDS, read::add),
         "x: " + text + " (expected: a duration in ms, s, m, h or d, such as 10s)");
   }
 
   @Test
-  void smallSizeDoesNotOverflow() {
+  void sizeSettingThatOverflowsAnIntIsRejected() {
     assertThatThrownBy(() -> settings("x", "4 GiB").smallSize("x", read::add))
         .hasMessageStartingWith("x: 4294967296 (expected:");
   }

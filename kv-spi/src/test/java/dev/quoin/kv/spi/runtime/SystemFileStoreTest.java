@@ -36,7 +36,7 @@ class SystemFileStoreTest {
   private final FileStore files = Platform.system().files();
 
   @Test
-  void namesAreMadeListedRenamedLinkedAndRemoved() throws IOException {
+  void filesAreCreatedListedRenamedLinkedAndDeleted() throws IOException {
     Path deep = directory.resolve("a/b/c");
     files.createDirectories(deep);
     files.createDirectories(deep);
@@ -61,7 +61,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void replacingLeavesTheOldContentOrTheNew() throws IOException {
+  void replaceOverwritesAFileAndRemovesALeftoverTemporaryFile() throws IOException {
     Path file = directory.resolve("f");
     files.replace(file, new byte[] {1});
     // What a crash in the middle of an earlier replacement leaves behind.
@@ -74,7 +74,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void interruptedThreadsLockSyncAndReplace() throws Exception {
+  void lockSyncAndReplaceWorkOnAnInterruptedThread() throws Exception {
     Path file = directory.resolve("lock");
     Thread.currentThread().interrupt();
     AutoCloseable hold = files.lock(file);
@@ -86,9 +86,9 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void aStormOfInterruptsDisturbsNeitherLocksNorDirectories() throws Exception {
+  void fileLocksAndDirectorySyncsSurviveRepeatedInterrupts() throws Exception {
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean finished = new AtomicBoolean();
     Thread worker =
         new Thread(
             () -> {
@@ -100,13 +100,13 @@ class SystemFileStoreTest {
               } catch (Throwable e) {
                 failure.set(e);
               } finally {
-                over.set(true);
+                finished.set(true);
               }
             });
     worker.start();
-    while (!over.get()) {
+    while (!finished.get()) {
       worker.interrupt();
-      // Without a pause the worker would hardly get anywhere, which shows nothing more.
+      // Pause, or the worker would make almost no progress.
       LockSupport.parkNanos(20_000);
     }
     worker.join();
@@ -114,7 +114,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void oneHolderInThisProcess() throws Exception {
+  void fileLockIsExclusiveWithinAProcess() throws Exception {
     Path file = directory.resolve("lock");
     try (AutoCloseable hold = files.lock(file)) {
       assertThat(hold).isNotNull();
@@ -133,7 +133,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void ofManyAtOnceOneGetsTheLock() throws Exception {
+  void exactlyOneConcurrentThreadAcquiresAFileLock() throws Exception {
     Path file = directory.resolve("lock");
     for (int round = 0; round < 50; round++) {
       AtomicInteger holders = new AtomicInteger();
@@ -152,7 +152,7 @@ class SystemFileStoreTest {
                       holds.add(hold);
                     }
                   } catch (IOException | InterruptedException e) {
-                    // In use: that is what the others are to be told.
+                    // Expected for every thread but the winner.
                   }
                 });
         thread.start();
@@ -167,7 +167,7 @@ class SystemFileStoreTest {
     }
   }
 
-  /** Tries to take a lock, says how that went, and holds it until its input ends. */
+  /** Tries to acquire a lock, prints the result, and holds the lock until its input ends. */
   static final class Child {
     private Child() {}
 
@@ -181,7 +181,7 @@ class SystemFileStoreTest {
     }
   }
 
-  private static Process child(Path file) throws IOException {
+  private static Process startChild(Path file) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
@@ -193,26 +193,26 @@ class SystemFileStoreTest {
         .start();
   }
 
-  private static String line(Process process) throws IOException {
+  private static String firstLine(Process process) throws IOException {
     BufferedReader output =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     return output.readLine();
   }
 
-  private static String attempt(Path file) throws Exception {
-    Process process = child(file);
+  private static String tryLockInChild(Path file) throws Exception {
+    Process process = startChild(file);
     process.getOutputStream().close();
-    String said = line(process);
+    String output = firstLine(process);
     assertThat(process.waitFor()).isZero();
-    return said;
+    return output;
   }
 
   @Test
-  void oneHolderAmongProcesses() throws Exception {
+  void fileLockIsExclusiveAcrossProcessesAndFreedByAKill() throws Exception {
     Path file = directory.resolve("lock");
-    Process child = child(file);
+    Process child = startChild(file);
     try {
-      assertThat(line(child)).isEqualTo("held");
+      assertThat(firstLine(child)).isEqualTo("held");
       assertThatThrownBy(() -> files.lock(file))
           .isInstanceOf(FileInUseException.class)
           .hasMessage(file + " is held by process " + child.pid());
@@ -226,21 +226,21 @@ class SystemFileStoreTest {
 
   /** POSIX drops all of a process's locks on a file when any descriptor of it is closed. */
   @Test
-  void aSecondAttemptDoesNotReleaseTheFirstHold() throws Exception {
+  void failedSecondLockAttemptDoesNotReleaseTheFileLock() throws Exception {
     Path file = directory.resolve("lock");
     try (AutoCloseable hold = files.lock(file)) {
       assertThat(hold).isNotNull();
       for (int i = 0; i < 3; i++) {
         assertThatThrownBy(() -> files.lock(file)).isInstanceOf(FileInUseException.class);
       }
-      assertThat(attempt(file))
+      assertThat(tryLockInChild(file))
           .isEqualTo(file + " is held by process " + ProcessHandle.current().pid());
     }
-    assertThat(attempt(file)).isEqualTo("held");
+    assertThat(tryLockInChild(file)).isEqualTo("held");
   }
 
   @Test
-  void aLockThatCannotBeOpenedLeavesNothingBehind() throws Exception {
+  void failureToOpenALockFileDoesNotBlockALaterLock() throws Exception {
     Path file = directory.resolve("lock");
     Files.createDirectory(file);
     assertThatThrownBy(() -> files.lock(file))
@@ -276,10 +276,11 @@ class SystemFileStoreTest {
     Path file = directory.resolve("lock");
     try (AutoCloseable hold = files.lock(file)) {
       Path copy = Files.copy(file, directory.resolve("copy"));
-      assertThat(attempt(file)).endsWith("is held by process " + ProcessHandle.current().pid());
-      assertThat(attempt(copy)).isEqualTo("held");
+      assertThat(tryLockInChild(file))
+          .endsWith("is held by process " + ProcessHandle.current().pid());
+      assertThat(tryLockInChild(copy)).isEqualTo("held");
     }
-    assertThat(attempt(file)).isEqualTo("held");
+    assertThat(tryLockInChild(file)).isEqualTo("held");
   }
 
   @Test
@@ -302,7 +303,7 @@ class SystemFileStoreTest {
                       .invoke(other, file))
           .cause()
           .isInstanceOf(loader.loadClass(FileInUseException.class.getName()));
-      assertThat(attempt(file)).endsWith("is held by another process");
+      assertThat(tryLockInChild(file)).endsWith("is held by another process");
     }
     assertThat(file).isEmptyFile();
   }

@@ -36,7 +36,7 @@ class SystemFileTest {
   }
 
   @Test
-  void readsAndWritesAtPositions() throws IOException {
+  void fileSupportsPositionalReadsWritesAndResizing() throws IOException {
     Path path = directory.resolve("f");
     try (StorageFile file = files.open(path, OpenMode.CREATE)) {
       assertThat(file.path()).isEqualTo(path);
@@ -66,7 +66,7 @@ class SystemFileTest {
   }
 
   @Test
-  void modesSayWhatMustBeThere() throws IOException {
+  void openModesEnforceFileExistenceAndWriteAccess() throws IOException {
     Path path = directory.resolve("f");
     assertThatThrownBy(() -> files.open(path, OpenMode.READ))
         .isInstanceOf(NoSuchFileException.class);
@@ -85,7 +85,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aClosedFileStaysClosed() throws IOException {
+  void closedFileRejectsOperationsEvenOnAnInterruptedThread() throws IOException {
     StorageFile file = files.open(directory.resolve("f"), OpenMode.CREATE);
     file.close();
     file.close();
@@ -97,7 +97,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aMapSeesWhatIsWrittenAndOutlivesTheFile() throws IOException {
+  void memoryMapSeesFileWritesAndOutlivesTheFile() throws IOException {
     Path path = directory.resolve("f");
     ByteBuffer map;
     try (StorageFile file = files.open(path, OpenMode.CREATE)) {
@@ -115,9 +115,9 @@ class SystemFileTest {
     assertThat(map.getInt(8188)).isEqualTo(8188);
   }
 
-  /** One thread writes ahead and says how far; another reads that far through the map. */
+  /** One thread writes and publishes its position; another reads up to it through the map. */
   @Test
-  void aMapIsCoherentAcrossThreads() throws Exception {
+  void memoryMapSeesFileWritesFromAnotherThread() throws Exception {
     try (StorageFile file = files.open(directory.resolve("f"), OpenMode.CREATE)) {
       int size = 1 << 18;
       file.resize(size);
@@ -150,14 +150,14 @@ class SystemFileTest {
   }
 
   /**
-   * The failure of a sync is told once, to who asked first. So a sync must not be asked for again,
-   * by a descriptor opened anew: here there is no file to open any more.
+   * The kernel reports a sync failure only once, so a sync must not be repeated on a new
+   * descriptor. The file is deleted here, so that reopening it would fail.
    */
   @Test
-  void anInterruptNeverRepeatsASync() throws Exception {
+  void interruptedSyncDoesNotReopenTheFile() throws Exception {
     Path path = directory.resolve("f");
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean finished = new AtomicBoolean();
     try (StorageFile file = files.open(path, OpenMode.CREATE)) {
       files.delete(path);
       Thread syncing =
@@ -171,11 +171,11 @@ class SystemFileTest {
                 } catch (Throwable e) {
                   failure.set(e);
                 } finally {
-                  over.set(true);
+                  finished.set(true);
                 }
               });
       syncing.start();
-      while (!over.get()) {
+      while (!finished.get()) {
         syncing.interrupt();
         Thread.onSpinWait();
       }
@@ -184,9 +184,9 @@ class SystemFileTest {
     assertThat(failure.get()).isNull();
   }
 
-  /** Threads that are interrupted all the time, beside ones that are not, on one file. */
+  /** Two of the four threads that share the file are interrupted continuously. */
   @Test
-  void anInterruptStormDamagesNothing() throws Exception {
+  void repeatedInterruptsDoNotCorruptOrFailConcurrentFileIo() throws Exception {
     int threads = 4;
     int operations = 400;
     int block = 64;
@@ -231,11 +231,11 @@ class SystemFileTest {
         workers.add(worker);
         worker.start();
       }
-      AtomicBoolean over = new AtomicBoolean();
+      AtomicBoolean finished = new AtomicBoolean();
       Thread storm =
           new Thread(
               () -> {
-                while (!over.get()) {
+                while (!finished.get()) {
                   workers.get(0).interrupt();
                   workers.get(1).interrupt();
                   Thread.onSpinWait();
@@ -245,7 +245,7 @@ class SystemFileTest {
       for (Thread worker : workers) {
         worker.join();
       }
-      over.set(true);
+      finished.set(true);
       storm.join();
       if (failure.get() != null) {
         throw new AssertionError(failure.get());

@@ -15,7 +15,7 @@ class SystemSchedulerTest {
   private final Scheduler scheduler = Platform.system().scheduler();
 
   @Test
-  void tasksRunOnDaemonThreadsOfTheirOwn() {
+  void scheduledTasksRunOnDaemonWorkerThreads() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
     scheduler.execute(() -> ran.complete(Thread.currentThread()));
     Thread worker = ran.join();
@@ -25,15 +25,15 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void asManyTasksRunAtOnceAsThereAre() throws InterruptedException {
-    CountDownLatch allThere = new CountDownLatch(20);
+  void schedulerRunsAllBlockingTasksConcurrently() throws InterruptedException {
+    CountDownLatch allStarted = new CountDownLatch(20);
     CountDownLatch done = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) {
       scheduler.execute(
           () -> {
-            allThere.countDown();
+            allStarted.countDown();
             try {
-              allThere.await();
+              allStarted.await();
               done.countDown();
             } catch (InterruptedException e) {
               Thread.currentThread().interrupt();
@@ -44,7 +44,7 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void aTaskComesAfterItsDelay() {
+  void scheduledTaskRunsNoEarlierThanItsDelay() {
     long begin = System.nanoTime();
     CompletableFuture<Long> ran = new CompletableFuture<>();
     Scheduler.Cancellable due =
@@ -54,12 +54,12 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void aTaskThatWasCancelledInTimeDoesNotCome() {
+  void taskCancelledBeforeItsDelayDoesNotRun() {
     Duration delay = Duration.ofMillis(20);
     AtomicBoolean ran;
     long begin;
     do {
-      // On a busy machine the time may be up before we come to cancelling.
+      // On a busy machine the delay may elapse before the cancellation; then try a longer one.
       delay = delay.multipliedBy(2);
       begin = System.nanoTime();
       AtomicBoolean flag = new AtomicBoolean();
@@ -73,7 +73,7 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void theRealWorldHasTimeAndRandomness() {
+  void systemPlatformProvidesARealClockAndRandomNumbers() {
     Platform platform = Platform.system();
     long nanos = platform.clock().nanos();
     assertThat(platform.clock().nanos()).isGreaterThanOrEqualTo(nanos);
@@ -83,7 +83,7 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void partsOfAPlatformCanBeExchanged() {
+  void replacingOnePlatformComponentKeepsTheOthers() {
     Platform platform = Platform.system();
     Clock clock =
         new Clock() {
@@ -105,7 +105,7 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void threadsOutlastAPendingTaskAndThenEnd() throws Exception {
+  void schedulerThreadsExitOnceNoTaskIsPending() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     Scheduler own = new SystemScheduler(Duration.ofMillis(10));
     Scheduler.Cancellable distant = own.schedule(() -> {}, Duration.ofDays(1));

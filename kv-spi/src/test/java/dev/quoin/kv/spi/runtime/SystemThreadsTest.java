@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SystemThreadsTest {
   @Test
-  void aBodyRunsOnADaemonThreadOfThatName() {
+  void startRunsTheTaskOnANamedDaemonThread() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
     Threads.system().start("quoin-test", () -> ran.complete(Thread.currentThread()));
     Thread thread = ran.join();
@@ -16,7 +16,7 @@ class SystemThreadsTest {
   }
 
   @Test
-  void itTakesOverNothingOfTheThreadThatStartsIt() {
+  void startedThreadDoesNotInheritThreadLocals() {
     InheritableThreadLocal<String> ofCaller = new InheritableThreadLocal<>();
     ofCaller.set("of a caller");
     CompletableFuture<String> inherited = new CompletableFuture<>();

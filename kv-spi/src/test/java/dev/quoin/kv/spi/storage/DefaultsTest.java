@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whoever implements the contract leaves these to it. */
+/** Tests the default methods of the storage interfaces. */
 class DefaultsTest {
   private final List<Object> heads = new ArrayList<>();
 
-  private <T> T noting(Class<T> contract) {
+  private <T> T recording(Class<T> type) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           if (method.isDefault()) {
@@ -26,28 +26,27 @@ class DefaultsTest {
           heads.add(arguments[2]);
           return null;
         };
-    return contract.cast(
-        Proxy.newProxyInstance(contract.getClassLoader(), new Class<?>[] {contract}, handler));
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
-  void aValueInOnePartIsOneWithoutAHead() {
+  void singleValuePutDelegatesWithAnEmptyHeader() {
     Table table = () -> "t";
     Bytes key = Bytes.utf8("k");
-    noting(StorageEngine.class).put(table, key, key, Durability.NONE);
-    noting(WriteBatch.class).put(table, key, key);
+    recording(StorageEngine.class).put(table, key, key, Durability.NONE);
+    recording(WriteBatch.class).put(table, key, key);
     assertThat(heads).containsExactly(Bytes.EMPTY, Bytes.EMPTY);
     assertThat(table.name()).isEqualTo("t");
   }
 
   @Test
-  void aListenerHearsOnlyWhatItAsksFor() {
-    List<String> heard = new ArrayList<>();
+  void storageListenerIgnoresEventsThatItDoesNotOverride() {
+    List<String> hints = new ArrayList<>();
     StorageListener listener =
         new StorageListener() {
           @Override
           public void hint(String message) {
-            heard.add(message);
+            hints.add(message);
           }
         };
     for (StorageListener each : List.of(StorageListener.NONE, listener)) {
@@ -62,6 +61,6 @@ class DefaultsTest {
       each.deviceFailed(Path.of("d"), KvException.notApplied(ErrorCode.IO_ERROR, "failed"));
       each.hint("one");
     }
-    assertThat(heard).containsExactly("one");
+    assertThat(hints).containsExactly("one");
   }
 }

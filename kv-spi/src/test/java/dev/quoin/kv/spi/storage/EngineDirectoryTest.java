@@ -29,7 +29,7 @@ class EngineDirectoryTest {
   private Path path;
 
   @BeforeEach
-  void name() {
+  void choosePath() {
     path = parent.resolve("a/engine");
   }
 
@@ -37,7 +37,7 @@ class EngineDirectoryTest {
     return EngineDirectory.open(files, path, "mmap", 3);
   }
 
-  private void make() throws IOException {
+  private void create() throws IOException {
     try (EngineDirectory directory = open()) {
       assertThat(directory.isFresh()).isTrue();
       EngineDirectory.mark(files, path, "mmap", 3);
@@ -53,7 +53,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void aNewDirectoryIsMadeMarkedAndFoundAgain() throws IOException {
+  void newEngineDirectoryIsCreatedMarkedAndRecognizedOnReopen() throws IOException {
     assertThat(EngineDirectory.engineAt(files, path)).isNull();
     try (EngineDirectory directory = open()) {
       assertThat(directory.isFresh()).isTrue();
@@ -74,16 +74,16 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void anOlderFormatIsTheEnginesOwnMatter() throws IOException {
-    make();
+  void openAcceptsADirectoryWithAnOlderFormat() throws IOException {
+    create();
     try (EngineDirectory directory = EngineDirectory.open(files, path, "mmap", 4)) {
       assertThat(directory.isFresh()).isFalse();
     }
   }
 
   @Test
-  void othersAreToldByName() throws IOException {
-    make();
+  void openRejectsAnotherEngineANewerFormatAndADirectoryInUse() throws IOException {
+    create();
     assertThat(failure(() -> EngineDirectory.open(files, path, "rocks", 3), ErrorCode.WRONG_ENGINE))
         .hasMessageContaining("holds the data of engine mmap (expected: rocks)");
     assertThat(
@@ -97,8 +97,8 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void everyDamagedMarkIsDamage() throws IOException {
-    make();
+  void everyBitFlipAndTruncationOfTheMarkerFileIsDetected() throws IOException {
+    create();
     Path mark = path.resolve(EngineDirectory.MARK);
     byte[] whole = Files.readAllBytes(mark);
     for (int bit = 0; bit < whole.length * 8; bit++) {
@@ -117,18 +117,18 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void aStrangersDirectoryIsNotTouched() throws IOException {
+  void openRejectsADirectoryWithForeignFilesAndKeepsThem() throws IOException {
     Files.createDirectories(path);
     Files.writeString(path.resolve("thesis.txt"), "years of work");
     assertThat(failure(this::open, ErrorCode.INVALID_ARGUMENT)).hasMessageContaining("thesis.txt");
     assertThat(path.resolve("thesis.txt")).hasContent("years of work");
     assertThat(path.resolve("QUOIN.making")).doesNotExist();
     Files.delete(path.resolve("thesis.txt"));
-    make();
+    create();
   }
 
   @Test
-  void aMakingThatWasCutOffIsDoneAnew() throws IOException {
+  void interruptedDirectoryCreationRestartsUnlessTheMarkerWasWritten() throws IOException {
     open().close();
     Files.writeString(path.resolve("half-made"), "x");
     Files.writeString(path.resolve("QUOIN.new"), "engi");
@@ -138,7 +138,7 @@ class EngineDirectoryTest {
       assertThat(path.resolve("QUOIN.new")).doesNotExist();
       EngineDirectory.mark(files, path, "mmap", 3);
     }
-    // Cut off between the mark and the removal of the other file.
+    // Simulate a crash after writing the marker but before deleting QUOIN.making.
     Files.writeString(path.resolve("QUOIN.making"), "");
     Files.writeString(path.resolve("data"), "x");
     try (EngineDirectory directory = open()) {
@@ -148,14 +148,14 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void aMakingThatHardlyBeganIsDoneAnew() throws IOException {
+  void directoryWithOnlyATemporaryCreationMarkerOpensAsFresh() throws IOException {
     Files.createDirectories(path);
     Files.writeString(path.resolve("QUOIN.making.new"), "");
-    make();
+    create();
   }
 
   @Test
-  void whatIsNoDirectoryIsAnIoError() throws IOException {
+  void fileInPlaceOfTheDirectoryOrAnUnreadableMarkerIsAnIoError() throws IOException {
     Files.createDirectories(path.getParent());
     Files.writeString(path, "a file");
     failure(this::open, ErrorCode.IO_ERROR);
@@ -167,7 +167,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void recordsOfTheContract() {
+  void scanRangeStatisticsAndDurabilityTypesKeepTheirContracts() {
     assertThat(ScanRange.all().reverse()).isFalse();
     assertThat(ScanRange.all().keysOnly()).isFalse();
     ScanRange reverse = ScanRange.reverse(KeyRange.all()).withoutValues();
@@ -182,7 +182,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void everyNameThatAnEngineMayHaveIsReadBack() throws IOException {
+  void markerFileAcceptsEngineNamesWithPunctuationAndUnicode() throws IOException {
     for (String engine : List.of("my-journal", "acme.kv_2", "größe")) {
       Path store = Files.createTempDirectory(parent, "store");
       EngineDirectory.mark(files, store, engine, 1);
@@ -193,16 +193,16 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void theRootOfAnEmptyVolumeIsEmptyAndKeepsItsRecoveredFiles() throws IOException {
+  void lostAndFoundDirectoryIsIgnoredAndKept() throws IOException {
     Path recovered = Files.createDirectories(path.resolve("lost+found")).resolve("#12");
     Files.writeString(recovered, "x");
     open().close();
-    make();
+    create();
     assertThat(recovered).hasContent("x");
   }
 
   @Test
-  void filesOfFileManagersAreIgnoredAndKept() throws IOException {
+  void fileManagerMetadataFilesAreIgnoredAndKept() throws IOException {
     String[] names = {
       ".DS_Store", "._QUOIN", "Thumbs.db", "Desktop.ini", ".gitkeep", ".Trash-1000"
     };
@@ -211,7 +211,7 @@ class EngineDirectoryTest {
       Files.writeString(path.resolve(name), "x");
     }
     open().close();
-    make();
+    create();
     assertThat(names).allSatisfy(name -> assertThat(path.resolve(name)).hasContent("x"));
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class EngineLimitsTest {
   @Test
-  void limitsAreChecked() {
+  void engineLimitsRejectEmptyKeysAndOversizedKeysValuesAndBatches() {
     EngineLimits limits = new EngineLimits(4, 6, 8);
     limits.checkKey(Bytes.utf8("abcd"));
     assertThat(limits.checkValue(Bytes.utf8("abc"), Bytes.utf8("def"))).isEqualTo(6);

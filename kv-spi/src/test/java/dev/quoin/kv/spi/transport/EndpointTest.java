@@ -18,7 +18,7 @@ class EndpointTest {
     "10.0.0.1:0, 10.0.0.1, 0",
     "[::1]:65535, ::1, 65535",
   })
-  void isReadAndWrittenInOneForm(String text, String host, int port) {
+  void endpointRoundTripsThroughParseAndToString(String text, String host, int port) {
     Endpoint endpoint = Endpoint.parse(text);
     assertThat(endpoint).isEqualTo(new Endpoint(host, port));
     assertThat(endpoint.toString()).isEqualTo(text);
@@ -38,7 +38,7 @@ class EndpointTest {
         "[]:7400",
         "a:b:7400"
       })
-  void whatIsNoneIsRefused(String text) {
+  void parseRejectsMalformedEndpoints(String text) {
     assertThatThrownBy(() -> Endpoint.parse(text))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
@@ -46,7 +46,7 @@ class EndpointTest {
   }
 
   @Test
-  void listenOptionsKeepWhatTheyWereTold() {
+  void listenOptionsKeepValidValuesAndRejectNonPositiveOnes() {
     ListenOptions options =
         ListenOptions.at(Endpoint.parse("localhost:0"))
             .clusterId("c")

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ToldChangesTest {
-  private static Change told(WatchToken before) {
+  private static Change changeAfter(WatchToken before) {
     Response.Changed changed = new Response.Changed(5, utf8("k"), null, new Version(1, 0), 0, null);
     return ToldChanges.of(
             before,
@@ -19,12 +19,12 @@ class ToldChangesTest {
   }
 
   @Test
-  void theSameChangeAtTheSameTokenIsEqual() {
-    Change first = told(WatchToken.NOW);
-    Change again = told(WatchToken.NOW);
+  void watchChangesAreEqualOnlyAtTheSameResumeToken() {
+    Change first = changeAfter(WatchToken.NOW);
+    Change again = changeAfter(WatchToken.NOW);
     assertThat(again)
         .isEqualTo(first)
         .hasSameHashCodeAs(first)
-        .isNotEqualTo(told(WatchToken.NOW.with(2, 9)));
+        .isNotEqualTo(changeAfter(WatchToken.NOW.with(2, 9)));
   }
 }

@@ -34,7 +34,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void cachesAreSeparateEvenIfOneNameStartsWithTheOther() {
+  void cachesAreSeparateEvenIfOneNameIsAPrefixOfTheOther() {
     Cache a = cache("a", true);
     Cache ab = cache("ab", true);
     a.put(new SimpleKey("x", 1), "1");
@@ -117,7 +117,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void aLoadYieldsToAWriteOrAnEvictionDuringIt() {
+  void loadedValueDoesNotOverwriteAConcurrentPutOrEviction() {
     Cache cache = cache("a", true);
     Cache elsewhere = cache("a", true);
     assertThat(

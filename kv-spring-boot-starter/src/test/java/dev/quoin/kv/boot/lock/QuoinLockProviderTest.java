@@ -49,7 +49,7 @@ final class QuoinLockProviderTest extends AbstractExtensibleLockProviderIntegrat
   }
 
   @Test
-  void aLateUnlockLeavesTheLockOfTheSuccessor() throws Exception {
+  void unlockAfterExpiryDoesNotReleaseTheNextHoldersLock() throws Exception {
     SimpleLock late =
         getLockProvider()
             .lock(new LockConfiguration(Instant.now(), "job", Duration.ofMillis(1), Duration.ZERO))

@@ -52,7 +52,7 @@ final class QuoinLockRegistryTest {
 
   @Test
   @SuppressWarnings("LockNotBeforeTry")
-  void anInterruptEndsOnlyAnInterruptibleWait() throws Exception {
+  void interruptAbortsLockInterruptiblyButNotLock() throws Exception {
     Lock lock = here.obtain("a");
     Thread.currentThread().interrupt();
     lock.lock();
@@ -75,7 +75,7 @@ final class QuoinLockRegistryTest {
   }
 
   @Test
-  void aLostLeaseIsReportedAndReplaced() throws Exception {
+  void unlockReportsALostLeaseAndTheLockCanBeReacquired() throws Exception {
     Lock lock = here.obtain("a");
     assertThat(lock.tryLock()).isTrue();
     kv.keyspace("locks").deleteRange(KeyRange.all());
@@ -95,7 +95,7 @@ final class QuoinLockRegistryTest {
   }
 
   @Test
-  void leadershipPassesToTheOtherCandidate() throws Exception {
+  void leadershipPassesToTheOtherCandidateWhenTheLeaderStops() throws Exception {
     LockRegistryLeaderInitiator first = new LockRegistryLeaderInitiator(here);
     LockRegistryLeaderInitiator second = new LockRegistryLeaderInitiator(there);
     try {

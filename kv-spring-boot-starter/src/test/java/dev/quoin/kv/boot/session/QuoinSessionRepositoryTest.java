@@ -45,7 +45,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void concurrentRequestsLoseNoAttribute() {
+  void concurrentSessionSavesLoseNoAttribute() {
     String id = saved("old", 1).getId();
     List<QuoinSession> views = Stream.generate(() -> sessions.findById(id)).limit(8).toList();
     views.get(0).removeAttribute("old");
@@ -79,7 +79,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void theIndexFollowsTheIdAndThePrincipal() {
+  void principalIndexFollowsSessionIdAndPrincipalChanges() {
     QuoinSession session = saved(PRINCIPAL, "alice");
     String other = saved(PRINCIPAL, "alice").getId();
     String first = session.getId();
@@ -96,7 +96,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void anInactiveSessionLeavesTheStore() throws Exception {
+  void inactiveSessionExpiresFromTheStore() throws Exception {
     QuoinSession session = saved("a", 1);
     session.setLastAccessedTime(session.getCreationTime());
     session.setMaxInactiveInterval(Duration.ofMillis(50));
@@ -106,13 +106,13 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void anyCookieValueIsMerelyUnknown() {
+  void findByIdReturnsNullForMalformedSessionIds() {
     assertThat(Stream.of("", "x".repeat(4_000), "\uD800").map(sessions::findById))
         .containsOnlyNulls();
   }
 
   @Test
-  void aSessionIsDeletedUnderItsNewId() {
+  void deleteByIdFindsASessionUnderItsUnsavedNewId() {
     QuoinSession session = saved("a", 1);
     sessions.deleteById(session.changeSessionId());
     assertThat(kv.keyspace("sessions").count(KeyRange.all())).isZero();
@@ -123,7 +123,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void onlyAnExceptionMayBeOmitted() {
+  void unserializableAttributeFailsTheSaveUnlessItIsAnException() {
     assertThat(
             sessions
                 .findById(

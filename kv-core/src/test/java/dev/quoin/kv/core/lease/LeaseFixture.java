@@ -30,9 +30,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A store whose time passes when a test says so, and what its users go through. */
-final class World implements AutoCloseable {
-  static final Duration TIME = Duration.ofSeconds(10);
+/** An embedded store on virtual time, with the kinds of lease that its clients may hold. */
+final class LeaseFixture implements AutoCloseable {
+  static final Duration TTL = Duration.ofSeconds(10);
   static final Duration TIMEOUT = Duration.ofHours(1);
 
   final VirtualTime time = new VirtualTime(1);
@@ -43,7 +43,7 @@ final class World implements AutoCloseable {
 
   private final StorageEngine engine;
 
-  World(Path directory) {
+  LeaseFixture(Path directory) {
     engine = Stores.engine(directory);
     Clock clock =
         new Clock() {
@@ -63,7 +63,7 @@ final class World implements AutoCloseable {
   }
 
   Lease lease() {
-    return kv.lease(TIME);
+    return kv.lease(TTL);
   }
 
   /** Returns how many records the expiry index has, those of leases included. */
@@ -78,8 +78,8 @@ final class World implements AutoCloseable {
     return count;
   }
 
-  /** Lets time pass in small steps until something on another thread has happened. */
-  void passUntil(String what, BooleanSupplier condition) throws Exception {
+  /** Advances the time in small steps until another thread has made the condition true. */
+  void advanceUntil(String what, BooleanSupplier condition) throws Exception {
     Awaits.until(
         what,
         () -> {
@@ -88,15 +88,13 @@ final class World implements AutoCloseable {
         });
   }
 
-  /**
-   * Returns a lease as earlier releases keep it, in a process with a clock and threads of its own.
-   */
-  Lease lease(Kv store, Platform platform) {
-    return Leases.begin(store, platform, pause -> LockSupport.parkNanos(pause.toNanos()), TIME);
+  /** Returns a lease that its client renews on {@code platform}, as in earlier releases. */
+  Lease clientManagedLease(Kv store, Platform platform) {
+    return Leases.begin(store, platform, pause -> LockSupport.parkNanos(pause.toNanos()), TTL);
   }
 
-  /** Returns a lease of a process that dies at once. */
-  Lease leaseOfTheDead() {
+  /** Returns a lease that is never renewed, as if its client had crashed. */
+  Lease crashedClientLease() {
     Scheduler dead =
         new Scheduler() {
           @Override
@@ -107,7 +105,7 @@ final class World implements AutoCloseable {
             return () -> {};
           }
         };
-    return lease(kv, time.platform().withScheduler(dead));
+    return clientManagedLease(kv, time.platform().withScheduler(dead));
   }
 
   @Override
@@ -115,9 +113,9 @@ final class World implements AutoCloseable {
     kv.close();
   }
 
-  /** A store whose transactions end as they are told to: after they were made, or before. */
+  /** A store whose transactions fail on request: NOT_APPLIED before they run, otherwise after. */
   static final class FailingKv implements Kv {
-    /** What the next transactions end with. */
+    /** The failures of the next transactions. */
     final Deque<KvException> failures = new ArrayDeque<>();
 
     private final Kv kv;

@@ -15,24 +15,24 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Duration;
 
-/** A served store for tests, and the requests they make most. */
-final class Service implements AutoCloseable {
+/** An embedded store behind a {@link StoreService}, with factories for common requests. */
+final class ServedStore implements AutoCloseable {
   static final long SESSION = 0x5E55_1071L;
 
   final EmbeddedKv kv;
   final StoreService service;
   private final Platform platform;
 
-  Service(StorageEngine engine) {
+  ServedStore(StorageEngine engine) {
     this(engine, Platform.system(), SessionOptions.defaults(), SessionListener.NONE);
   }
 
-  Service(
+  ServedStore(
       StorageEngine engine, Platform platform, SessionOptions options, SessionListener listener) {
     this(engine, EmbeddedOptions.defaults().platform(platform), options, listener);
   }
 
-  Service(StorageEngine engine, Durability durability) {
+  ServedStore(StorageEngine engine, Durability durability) {
     this(
         engine,
         EmbeddedOptions.defaults().durability(durability),
@@ -40,7 +40,7 @@ final class Service implements AutoCloseable {
         SessionListener.NONE);
   }
 
-  private Service(
+  private ServedStore(
       StorageEngine engine,
       EmbeddedOptions store,
       SessionOptions options,
@@ -66,18 +66,18 @@ final class Service implements AutoCloseable {
     return RequestContext.until(platform.clock().nanos() + Duration.ofSeconds(20).toNanos());
   }
 
-  /** Carries a request out without a session. */
-  Response plainly(Request request) {
+  /** Executes a request without a session. */
+  Response execute(Request request) {
     return service.execute(context(), request);
   }
 
-  /** Carries a write of {@link #SESSION} out. */
-  Response once(long sequence, long acknowledged, Request request) {
+  /** Executes a write in the session {@link #SESSION}. */
+  Response executeInSession(long sequence, long acknowledged, Request request) {
     return service.execute(context().withSession(SESSION, sequence, acknowledged), request);
   }
 
   void openSession() {
-    plainly(new Request.OpenSession(SESSION));
+    execute(new Request.OpenSession(SESSION));
   }
 
   String value(String key) {
