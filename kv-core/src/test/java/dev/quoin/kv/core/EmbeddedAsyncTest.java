@@ -17,20 +17,18 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -43,27 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedAsyncTest {
   @TempDir Path directory;
-
-  /** Runs tasks when the test says so. */
-  private static final class ManualScheduler implements Scheduler {
-    final Queue<Runnable> tasks = new ArrayDeque<>();
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public Cancellable schedule(Runnable task, Duration delay) {
-      throw new AssertionError("nothing is scheduled");
-    }
-
-    void runAll() {
-      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-        task.run();
-      }
-    }
-  }
 
   private static ErrorCode codeOf(CompletableFuture<?> future) {
     Throwable failure = future.handle((result, thrown) -> thrown).join();
@@ -103,7 +80,7 @@ class EmbeddedAsyncTest {
   @Test
   void queuedAsyncCallsCanTimeOutBeCancelledOrOverflowTheQueue() {
     FakeClock clock = new FakeClock();
-    ManualScheduler scheduler = new ManualScheduler();
+    VirtualTime scheduler = new VirtualTime(1);
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
     EmbeddedOptions options = EmbeddedOptions.defaults().platform(platform).async(2, 3);
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")), options)) {
@@ -118,9 +95,9 @@ class EmbeddedAsyncTest {
       more.add(async.put(utf8("5"), utf8("1")));
       CompletableFuture<Version> overload = async.put(utf8("6"), utf8("1"));
       assertThat(codeOf(overload)).isEqualTo(ErrorCode.OVERLOADED);
-      clock.nanos.addAndGet(Duration.ofMillis(5).toNanos());
-      assertThat(scheduler.tasks).as("no more workers than allowed").hasSize(2);
-      scheduler.runAll();
+      clock.advance(Duration.ofMillis(5));
+      assertThat(scheduler.waiting()).as("workers").isEqualTo(2);
+      scheduler.run();
       assertThat(codeOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(timely.join()).isNotNull();
       assertThat(more).allMatch(future -> future.join() != null);
@@ -128,7 +105,7 @@ class EmbeddedAsyncTest {
           .extracting(Entry::key)
           .containsExactly(utf8("4"), utf8("5"), utf8("in time"));
       CompletableFuture<Version> again = async.put(utf8("6"), utf8("1"));
-      scheduler.runAll();
+      scheduler.run();
       assertThat(again.join()).isNotNull();
     }
   }

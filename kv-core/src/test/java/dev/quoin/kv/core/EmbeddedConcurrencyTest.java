@@ -140,17 +140,9 @@ class EmbeddedConcurrencyTest {
     protected void beforeWrite(@Nullable Table table) {
       if (table != null && table.name().equals("d1")) {
         reached.countDown();
-        try {
-          release.await();
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-        }
+        await(release);
       }
     }
-  }
-
-  private static ErrorCode codeOf(Throwable failure) {
-    return ((KvException) failure).code();
   }
 
   @Test
@@ -162,18 +154,18 @@ class EmbeddedConcurrencyTest {
       engine.reached.await();
       Keyspace shortTimeout = keyspace.withTimeout(Duration.ofMillis(20));
       assertThatThrownBy(() -> shortTimeout.put(utf8("a"), utf8("2")))
-          .extracting(EmbeddedConcurrencyTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThatThrownBy(() -> shortTimeout.deleteRange(KeyRange.all()))
-          .extracting(EmbeddedConcurrencyTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThatThrownBy(
               () -> shortTimeout.batch(Batch.builder().delete(utf8("a")).delete(utf8("b")).build()))
-          .extracting(EmbeddedConcurrencyTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> keyspace.delete(utf8("a")))
-          .extracting(EmbeddedConcurrencyTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.CANCELLED);
       assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
       engine.release.countDown();

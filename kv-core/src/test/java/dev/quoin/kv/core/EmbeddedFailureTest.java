@@ -1,8 +1,8 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -13,11 +13,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,35 +58,29 @@ class EmbeddedFailureTest {
     }
   }
 
-  private static KvException failure(ThrowingCallable call) {
-    KvException failure = catchThrowableOfType(KvException.class, call);
-    assertThat(failure).isNotNull();
-    return failure;
-  }
-
   @Test
   void failedDataWriteIsInDoubtButFailedMetadataWriteIsNotApplied() {
     FailingEngine engine = new FailingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
       engine.failsFor = "batch"::equals;
-      KvException creation = failure(() -> keyspace.put(utf8("a"), utf8("1")));
+      KvException creation = failureOf(() -> keyspace.put(utf8("a"), utf8("1")));
       assertThat(creation).hasMessage("cannot create keyspace k: no more disk");
       assertThat(creation.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       engine.failsFor = "meta"::equals;
-      KvException reservation = failure(() -> keyspace.put(utf8("a"), utf8("1")));
+      KvException reservation = failureOf(() -> keyspace.put(utf8("a"), utf8("1")));
       assertThat(reservation).hasMessageContaining("cannot reserve revisions");
       assertThat(reservation.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       assertThat(reservation.code()).isEqualTo(ErrorCode.IO_ERROR);
       engine.failsFor = "d1"::equals;
-      assertThat(failure(() -> keyspace.put(utf8("a"), utf8("1"))).outcome())
+      assertThat(failureOf(() -> keyspace.put(utf8("a"), utf8("1"))).outcome())
           .as("the data write, after revisions were reserved")
           .isEqualTo(Outcome.IN_DOUBT);
       engine.failsFor = name -> false;
       keyspace.put(utf8("a"), utf8("1"));
       engine.failsFor = "batch"::equals;
       Batch batch = Batch.builder().put(utf8("a"), utf8("2")).build();
-      assertThat(failure(() -> keyspace.batch(batch)).outcome()).isEqualTo(Outcome.IN_DOUBT);
+      assertThat(failureOf(() -> keyspace.batch(batch)).outcome()).isEqualTo(Outcome.IN_DOUBT);
       engine.failsFor = name -> false;
       assertThat(keyspace.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("1"));
       keyspace.batch(batch);
@@ -101,9 +95,10 @@ class EmbeddedFailureTest {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(utf8("damaged"), utf8("1"));
       keyspace.put(utf8("unreadable"), utf8("1"));
-      assertThat(failure(() -> keyspace.get(utf8("damaged"))).code()).isEqualTo(ErrorCode.DAMAGED);
+      assertThat(failureOf(() -> keyspace.get(utf8("damaged"))).code())
+          .isEqualTo(ErrorCode.DAMAGED);
       assertThat(keyspace.delete(utf8("damaged"))).isTrue();
-      assertThat(failure(() -> keyspace.delete(utf8("unreadable"))).code())
+      assertThat(failureOf(() -> keyspace.delete(utf8("unreadable"))).code())
           .isEqualTo(ErrorCode.IO_ERROR);
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
     }
@@ -117,13 +112,13 @@ class EmbeddedFailureTest {
       fill(keyspace, KeyspaceWrites.REMOVED_PER_STEP + 10);
       int[] batches = new int[1];
       engine.failsFor = name -> name.equals("batch") && ++batches[0] == 2;
-      KvException failed = failure(() -> keyspace.deleteRange(KeyRange.all()));
+      KvException failed = failureOf(() -> keyspace.deleteRange(KeyRange.all()));
       assertThat(failed.outcome()).isEqualTo(Outcome.PARTIAL);
       assertThat(failed).hasMessageContaining("failed after deleting 4096 entries: no more disk");
       assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(10);
       fill(keyspace, 1);
       engine.failsFor = "batch"::equals;
-      assertThat(failure(() -> keyspace.deleteRange(KeyRange.all())).outcome())
+      assertThat(failureOf(() -> keyspace.deleteRange(KeyRange.all())).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
     }
   }
@@ -148,25 +143,25 @@ class EmbeddedFailureTest {
       for (int i = 0; i < 1000; i++) {
         keys.add(utf8("k" + i));
       }
-      clock.stepNanos = Duration.ofSeconds(4).toNanos();
+      clock.advanceOnEachRead(Duration.ofSeconds(4));
       for (ThrowingCallable call :
           List.<ThrowingCallable>of(
               () -> keyspace.count(KeyRange.all()),
               () -> keyspace.scan(Scan.all()),
               () -> keyspace.getAll(keys))) {
-        KvException failed = failure(call);
+        KvException failed = failureOf(call);
         assertThat(failed.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(failed).hasMessage("the call timed out after PT10S");
       }
-      clock.stepNanos = Duration.ofSeconds(6).toNanos();
-      KvException partial = failure(() -> keyspace.deleteRange(KeyRange.all()));
+      clock.advanceOnEachRead(Duration.ofSeconds(6));
+      KvException partial = failureOf(() -> keyspace.deleteRange(KeyRange.all()));
       assertThat(partial.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(partial.outcome()).isEqualTo(Outcome.PARTIAL);
-      clock.stepNanos = Duration.ofSeconds(11).toNanos();
-      assertThat(failure(() -> keyspace.deleteRange(KeyRange.all())).outcome())
+      clock.advanceOnEachRead(Duration.ofSeconds(11));
+      assertThat(failureOf(() -> keyspace.deleteRange(KeyRange.all())).outcome())
           .isEqualTo(Outcome.NOT_APPLIED);
-      clock.stepNanos = 0;
+      clock.advanceOnEachRead(Duration.ZERO);
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(KeyspaceWrites.REMOVED_PER_STEP);
     }
   }
@@ -209,7 +204,7 @@ class EmbeddedFailureTest {
         }
       }
       long time = source.timestamp();
-      clock.millis.set(0);
+      clock.setWallMillis(0);
       RevisionSource next =
           new RevisionSource(
               engine, engine.table(MetaRecord.TABLE), Platform.system().withClock(clock));

@@ -1,9 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -53,12 +53,6 @@ class EmbeddedKvTest {
     kv.close();
   }
 
-  private static KvException failure(ThrowingCallable call) {
-    KvException failure = catchThrowableOfType(KvException.class, call);
-    assertThat(failure).as("a KvException").isNotNull();
-    return failure;
-  }
-
   private static Bytes key(int number) {
     return utf8("k%05d".formatted(number));
   }
@@ -95,7 +89,8 @@ class EmbeddedKvTest {
     assertThat(other.count(KeyRange.all())).isZero();
     assertThat(other.deleteRange(KeyRange.all())).isZero();
     assertThat(other.delete(utf8("a"))).isFalse();
-    assertThat(failure(() -> other.get(Bytes.EMPTY)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureOf(() -> other.get(Bytes.EMPTY)).code())
+        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(kv.keyspaces()).isEmpty();
     other.put(utf8("a"), utf8("1"));
     users.put(utf8("a"), utf8("2"));
@@ -113,7 +108,7 @@ class EmbeddedKvTest {
   @Test
   void refusesNamesThatNoKeyspaceCanHave() {
     for (String name : List.of("", ".a", "-a", "a b", "é", "a".repeat(65), "a/b")) {
-      assertThat(failure(() -> kv.keyspace(name)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      assertThat(failureOf(() -> kv.keyspace(name)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     }
     for (String name : List.of("_", "A.b-c_9", "a".repeat(64))) {
       assertThat(kv.keyspace(name).name()).isEqualTo(name);
@@ -130,7 +125,7 @@ class EmbeddedKvTest {
     assertThat(users.compareAndSet(utf8("a"), first.orElseThrow(), utf8("4"))).isEmpty();
     assertThat(users.compareAndSet(utf8("b"), first.orElseThrow(), utf8("4"))).isEmpty();
     PutOptions stale = PutOptions.ifVersion(first.orElseThrow());
-    KvException failed = failure(() -> users.put(utf8("a"), utf8("5"), stale));
+    KvException failed = failureOf(() -> users.put(utf8("a"), utf8("5"), stale));
     assertThat(failed.code()).isEqualTo(ErrorCode.CONDITION_FAILED);
     assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(failed)
@@ -152,11 +147,11 @@ class EmbeddedKvTest {
     Version version = users.put(utf8("a"), utf8("1"));
     assertThat(users.delete(utf8("b"))).isFalse();
     DeleteOptions wrong = DeleteOptions.ifVersion(new Version(77, 0));
-    assertThat(failure(() -> users.delete(utf8("a"), wrong)).code())
+    assertThat(failureOf(() -> users.delete(utf8("a"), wrong)).code())
         .isEqualTo(ErrorCode.CONDITION_FAILED);
-    assertThat(failure(() -> users.delete(utf8("b"), wrong)).code())
+    assertThat(failureOf(() -> users.delete(utf8("b"), wrong)).code())
         .isEqualTo(ErrorCode.CONDITION_FAILED);
-    assertThat(failure(() -> kv.keyspace("new").delete(utf8("b"), wrong)))
+    assertThat(failureOf(() -> kv.keyspace("new").delete(utf8("b"), wrong)))
         .hasMessageContaining("does not exist, but the write requires version 77.0");
     assertThat(users.delete(utf8("a"), DeleteOptions.ifVersion(version))).isTrue();
     assertThat(users.delete(utf8("a"))).isFalse();
@@ -207,12 +202,12 @@ class EmbeddedKvTest {
             () -> users.get(longKey),
             () -> users.getAll(List.of(longKey)));
     for (ThrowingCallable call : calls) {
-      KvException failed = failure(call);
+      KvException failed = failureOf(call);
       assertThat(failed.code()).isEqualTo(ErrorCode.TOO_LARGE);
       assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       assertThat(failed).hasMessageContaining("expected: <= ");
     }
-    assertThat(failure(() -> users.put(Bytes.EMPTY, a)).code())
+    assertThat(failureOf(() -> users.put(Bytes.EMPTY, a)).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(users.count(KeyRange.all())).isZero();
     users.put(Bytes.copyOf(new byte[480]), Bytes.copyOf(new byte[1 << 20]));
@@ -228,7 +223,7 @@ class EmbeddedKvTest {
     Bytes large = Bytes.copyOf(new byte[16 << 20]);
     kv.keyspace("large").put(utf8("a"), large);
     assertThat(kv.keyspace("large").get(utf8("a")).orElseThrow().value()).isEqualTo(large);
-    assertThat(failure(() -> kv.keyspace("users").put(utf8("a"), large)).code())
+    assertThat(failureOf(() -> kv.keyspace("users").put(utf8("a"), large)).code())
         .isEqualTo(ErrorCode.TOO_LARGE);
   }
 
@@ -299,7 +294,7 @@ class EmbeddedKvTest {
             () -> kv.verify(VerifyListener.NONE),
             () -> engine.get(engine.table("meta"), utf8("x")));
     for (ThrowingCallable call : calls) {
-      KvException failed = failure(call);
+      KvException failed = failureOf(call);
       assertThat(failed.code()).isEqualTo(ErrorCode.CLOSED);
       assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
@@ -312,7 +307,7 @@ class EmbeddedKvTest {
     EmbeddedKv kept = EmbeddedKv.open(again, EmbeddedOptions.defaults().keepEngineOpen());
     kept.keyspace("a").put(utf8("a"), utf8("1"));
     kept.close();
-    assertThat(failure(() -> kept.keyspace("a")).code()).isEqualTo(ErrorCode.CLOSED);
+    assertThat(failureOf(() -> kept.keyspace("a")).code()).isEqualTo(ErrorCode.CLOSED);
     assertThat(again.tableNames()).contains("d1");
     again.close();
   }
@@ -322,8 +317,8 @@ class EmbeddedKvTest {
     engine.put(engine.table("meta"), utf8("layout"), utf8("not a record"), Durability.BUFFERED);
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
-    assertThat(failure(() -> EmbeddedKv.open(again)).code()).isEqualTo(ErrorCode.DAMAGED);
-    assertThat(failure(again::sync).code()).isEqualTo(ErrorCode.CLOSED);
+    assertThat(failureOf(() -> EmbeddedKv.open(again)).code()).isEqualTo(ErrorCode.DAMAGED);
+    assertThat(failureOf(again::sync).code()).isEqualTo(ErrorCode.CLOSED);
   }
 
   @Test
@@ -332,9 +327,9 @@ class EmbeddedKvTest {
     assertThat(users.withTimeout(Duration.ofDays(1_000_000)).put(utf8("a"), utf8("1"))).isNotNull();
     assertThat(users.withTimeout(Duration.ofMillis(5)).timeout()).isEqualTo(Duration.ofMillis(5));
     assertThat(users.withTimeout(Duration.ofMillis(5)).name()).isEqualTo("users");
-    assertThat(failure(() -> users.withTimeout(Duration.ZERO)).code())
+    assertThat(failureOf(() -> users.withTimeout(Duration.ZERO)).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(() -> users.withTimeout(Duration.ofSeconds(-1))))
+    assertThat(failureOf(() -> users.withTimeout(Duration.ofSeconds(-1))))
         .hasMessage("timeout: PT-1S (expected: > 0)");
   }
 

@@ -1,8 +1,8 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -34,8 +34,7 @@ class EmbeddedRouteTest {
 
   private static void assertRejectsCrossRouteBatch(Keyspace keyspace) {
     long before = keyspace.count(KeyRange.all());
-    KvException failure =
-        catchThrowableOfType(KvException.class, () -> keyspace.batch(batch(A1, B1)));
+    KvException failure = failureOf(() -> keyspace.batch(batch(A1, B1)));
     assertThat(failure.code()).isEqualTo(ErrorCode.CROSS_SHARD);
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(failure)

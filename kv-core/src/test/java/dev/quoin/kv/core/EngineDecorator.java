@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /** A forwarding engine for tests to override. {@link #beforeWrite} runs before every write. */
@@ -25,6 +26,15 @@ public class EngineDecorator implements StorageEngine {
 
   /** Called with the table of a single write, or with null for a batch. */
   protected void beforeWrite(@Nullable Table table) {}
+
+  /** Blocks an engine call until the latch opens or the thread is interrupted. */
+  protected static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
 
   @Override
   public String name() {

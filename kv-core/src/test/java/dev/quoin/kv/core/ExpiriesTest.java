@@ -12,8 +12,6 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
@@ -55,13 +53,7 @@ class ExpiriesTest {
   }
 
   private int recordCount(int keyspace) {
-    int count = 0;
-    try (Cursor cursor = engine.scan(engine.table(StoreLayout.table(keyspace)), ScanRange.all())) {
-      while (cursor.next()) {
-        count++;
-      }
-    }
-    return count;
+    return Stores.countRecords(engine, StoreLayout.table(keyspace));
   }
 
   @Test

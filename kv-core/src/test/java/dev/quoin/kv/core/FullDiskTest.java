@@ -1,10 +1,10 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -18,9 +18,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
@@ -169,9 +167,7 @@ class FullDiskTest {
         assertThat(kv.keyspace("locks").count(KeyRange.all())).isZero();
       }
       time.advance(Duration.ofSeconds(3));
-      try (Cursor cursor = engine.scan(engine.table(StoreLayout.table(1)), ScanRange.all())) {
-        assertThat(cursor.next()).isFalse();
-      }
+      assertThat(Stores.countRecords(engine, StoreLayout.table(1))).isZero();
       kv.dropKeyspace("k");
     }
   }
@@ -238,8 +234,7 @@ class FullDiskTest {
   }
 
   private static void assertNoSpace(ServedStore store, long sequence, Request request) {
-    KvException rejected =
-        catchThrowableOfType(KvException.class, () -> store.executeInSession(sequence, 0, request));
+    KvException rejected = failureOf(() -> store.executeInSession(sequence, 0, request));
     assertThat(rejected.code()).isEqualTo(ErrorCode.NO_SPACE);
     assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }

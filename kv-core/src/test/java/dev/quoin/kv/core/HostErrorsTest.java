@@ -1,10 +1,10 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -140,7 +140,7 @@ class HostErrorsTest {
       failingReads.set(1);
       failToWrite();
       time.advance(Duration.ofSeconds(1));
-      assertThat(catchThrowableOfType(KvException.class, () -> watch.next(Duration.ZERO)).code())
+      assertThat(failureOf(() -> watch.next(Duration.ZERO)).code())
           .isEqualTo(ErrorCode.HISTORY_GONE);
     }
     try (Watch watch = keyspace.watch(KeyRange.all())) {
@@ -234,8 +234,7 @@ class HostErrorsTest {
       Request many = new Request.Many(List.of(put("a", "1"), put("b", "1")));
       failingSyncs.set(1);
       assertThatThrownBy(() -> service.execute(context, many)).isInstanceOf(OutOfMemoryError.class);
-      KvException retry =
-          catchThrowableOfType(KvException.class, () -> service.execute(context, put("a", "1")));
+      KvException retry = failureOf(() -> service.execute(context, put("a", "1")));
       assertThat(retry.code()).isEqualTo(ErrorCode.INTERNAL);
       assertThat(retry.outcome()).isEqualTo(Outcome.IN_DOUBT);
 

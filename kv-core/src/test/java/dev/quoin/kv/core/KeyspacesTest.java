@@ -1,9 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
@@ -30,7 +30,7 @@ class KeyspacesTest {
   }
 
   private static KvException rejection(ServedStore store, Request request) {
-    KvException rejected = catchThrowableOfType(KvException.class, () -> store.execute(request));
+    KvException rejected = failureOf(() -> store.execute(request));
     assertThat(rejected.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     return rejected;
   }
@@ -71,9 +71,7 @@ class KeyspacesTest {
         };
     try (ServedStore store = new ServedStore(engine)) {
       store.execute(put("a", "1"));
-      KvException failure =
-          catchThrowableOfType(
-              KvException.class, () -> store.execute(new Request.DropKeyspace("k")));
+      KvException failure = failureOf(() -> store.execute(new Request.DropKeyspace("k")));
       assertThat(failure.outcome()).isEqualTo(Outcome.PARTIAL);
     }
     StorageEngine again = engine();
@@ -107,9 +105,7 @@ class KeyspacesTest {
       store.service.limitKeyspaces(2);
       store.execute(put("a", "1"));
       store.execute(new Request.CreateKeyspace("second", "", RouteRule.single()));
-      KvException rejected =
-          catchThrowableOfType(
-              KvException.class, () -> store.kv.keyspace("third").put(utf8("a"), utf8("1")));
+      KvException rejected = failureOf(() -> store.kv.keyspace("third").put(utf8("a"), utf8("1")));
       assertThat(rejected.code()).isEqualTo(ErrorCode.TOO_LARGE);
       assertThat(rejected).hasMessageContaining("third").hasMessageContaining("2");
       store.execute(put("a", "2"));

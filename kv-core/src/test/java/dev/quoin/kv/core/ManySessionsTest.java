@@ -1,8 +1,8 @@
 package dev.quoin.kv.core;
 
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -11,6 +11,7 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class ManySessionsTest {
       open(store, 2, "newcomer");
       assertThat(put(store, 1)).as("the oldest session").isInstanceOf(Response.Written.class);
       assertThat(put(store, 2)).isInstanceOf(Response.Written.class);
-      KvException evicted = catchThrowableOfType(KvException.class, () -> put(store, 1000));
+      KvException evicted = failureOf(() -> put(store, 1000));
       assertThat(evicted.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
     }
     try (ServedStore store = serve(Stores.engine(directory))) {
@@ -67,10 +68,10 @@ class ManySessionsTest {
     StorageEngine engine =
         new EngineDecorator(Stores.engine(directory)) {
           @Override
-          public void write(WriteBatch batch, dev.quoin.kv.spi.storage.Durability durability) {
+          public void write(WriteBatch batch, Durability durability) {
             if (Thread.currentThread().getName().equals("slow")) {
               writing.countDown();
-              awaitQuietly(release);
+              await(release);
             }
             super.write(batch, durability);
           }
@@ -89,14 +90,6 @@ class ManySessionsTest {
       slow.join();
       assertThat(response[0]).isInstanceOf(Response.Written.class);
       assertThat(put(store, 1)).as("a retry").isEqualTo(response[0]);
-    }
-  }
-
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

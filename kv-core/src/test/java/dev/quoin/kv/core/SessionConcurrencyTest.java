@@ -1,9 +1,9 @@
 package dev.quoin.kv.core;
 
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -92,8 +92,7 @@ class SessionConcurrencyTest {
           RequestContext.until(System.nanoTime() + 1_000_000)
               .withSession(ServedStore.SESSION, 1, 0);
       KvException late =
-          catchThrowableOfType(
-              KvException.class, () -> store.service.execute(shortDeadline, putIfAbsent("a", "1")));
+          failureOf(() -> store.service.execute(shortDeadline, putIfAbsent("a", "1")));
       assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(late.outcome()).isEqualTo(Outcome.IN_DOUBT);
       assertThat(attempts).noneMatch(Future::isDone);
@@ -118,9 +117,7 @@ class SessionConcurrencyTest {
       Future<Response> first = threads.submit(() -> store.executeInSession(1, 0, put("a", "1")));
       assertThat(engine.arrived.await(20, TimeUnit.SECONDS)).isTrue();
       KvException full =
-          catchThrowableOfType(
-              KvException.class,
-              () -> store.executeInSession(WINDOW + 1, WINDOW, putIfAbsent("b", "1")));
+          failureOf(() -> store.executeInSession(WINDOW + 1, WINDOW, putIfAbsent("b", "1")));
       assertThat(full.code()).isEqualTo(ErrorCode.OVERLOADED);
       engine.gate.countDown();
       first.get();

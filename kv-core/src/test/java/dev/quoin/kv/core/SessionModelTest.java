@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
@@ -65,8 +66,7 @@ class SessionModelTest {
   @Test
   void randomRetriesAcrossRestartsReturnTheOriginalResponse() {
     for (int round = 0; round < 4; round++) {
-      long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
-      System.out.println("[sessions] repeat with -Dquoin.tck.seed=" + seed);
+      long seed = Seeds.next("sessions");
       try {
         run(seed);
       } catch (AssertionError | RuntimeException e) {

@@ -1,32 +1,32 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,12 +39,6 @@ class SessionTest {
 
   private StorageEngine engine() {
     return Stores.engine(directory.resolve("e"));
-  }
-
-  private static KvException failure(ThrowingCallable call) {
-    KvException failure = catchThrowableOfType(KvException.class, call);
-    assertThat(failure).isNotNull();
-    return failure;
   }
 
   /** One write of each kind, chosen so that a second execution would change the response. */
@@ -105,7 +99,7 @@ class SessionTest {
   }
 
   private static void assertInDoubt(ServedStore store, long sequence, ErrorCode code) {
-    KvException failed = failure(() -> store.executeInSession(sequence, 0, put("a", "again")));
+    KvException failed = failureOf(() -> store.executeInSession(sequence, 0, put("a", "again")));
     assertThat(failed.code()).isEqualTo(code);
     assertThat(failed.outcome()).isEqualTo(Outcome.IN_DOUBT);
   }
@@ -124,11 +118,11 @@ class SessionTest {
       store.openSession();
       for (long[] numbers : new long[][] {{0, 0}, {-1, -2}, {1, 1}, {1, -1}, {5, 7}}) {
         KvException failed =
-            failure(() -> store.executeInSession(numbers[0], numbers[1], put("a", "1")));
+            failureOf(() -> store.executeInSession(numbers[0], numbers[1], put("a", "1")));
         assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       }
-      KvException failed = failure(() -> store.execute(new Request.OpenSession(0)));
+      KvException failed = failureOf(() -> store.execute(new Request.OpenSession(0)));
       assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     }
   }
@@ -140,7 +134,7 @@ class SessionTest {
       for (long sequence = 1; sequence <= WINDOW; sequence++) {
         store.executeInSession(sequence, 0, put("a" + sequence, "1"));
       }
-      KvException full = failure(() -> store.executeInSession(WINDOW + 1, 0, put("b", "1")));
+      KvException full = failureOf(() -> store.executeInSession(WINDOW + 1, 0, put("b", "1")));
       assertThat(full.code()).isEqualTo(ErrorCode.OVERLOADED);
       assertThat(full.isRetryable()).isTrue();
       assertThat(store.value("b")).isEqualTo("-");
@@ -164,13 +158,7 @@ class SessionTest {
       for (long sequence = 1; sequence <= 3 * WINDOW; sequence++) {
         store.executeInSession(sequence, sequence - 1, put("a", "" + sequence));
       }
-      int records = 0;
-      try (var cursor = engine.scan(engine.table("session"), ScanRange.all())) {
-        while (cursor.next()) {
-          records++;
-        }
-      }
-      assertThat(records).isEqualTo(WINDOW + 1);
+      assertThat(Stores.countRecords(engine, "session")).isEqualTo(WINDOW + 1);
     }
   }
 
@@ -193,18 +181,18 @@ class SessionTest {
       store.openSession();
       store.executeInSession(1, 0, put("a", "1"));
       store.execute(new Request.OpenSession(99));
-      pass(clock, Duration.ofMinutes(6));
+      clock.advance(Duration.ofMinutes(6));
       scheduler.runAll();
       assertThat(expired).isEmpty();
       store.executeInSession(2, 1, put("a", "2"));
-      pass(clock, Duration.ofMinutes(6));
+      clock.advance(Duration.ofMinutes(6));
       scheduler.runAll();
       assertThat(expired).containsExactly(99L);
     }
     assertThat(scheduler.size()).as("tasks still scheduled after close").isZero();
     try (ServedStore store = new ServedStore(engine(), platform, options, listener)) {
       assertThat(store.service.sessions()).isEqualTo(1);
-      pass(clock, Duration.ofMinutes(5));
+      clock.advance(Duration.ofMinutes(5));
       scheduler.runAll();
       assertThat(expired).as("the time before the restart counts").hasSize(2);
       assertInDoubt(store, 2, ErrorCode.SESSION_EXPIRED);
@@ -216,11 +204,6 @@ class SessionTest {
     try (ServedStore store = new ServedStore(engine(), platform, options, listener)) {
       assertThat(store.service.sessions()).isEqualTo(1);
     }
-  }
-
-  private static void pass(FakeClock clock, Duration time) {
-    clock.nanos.addAndGet(time.toNanos());
-    clock.millis.addAndGet(time.toMillis());
   }
 
   /** An engine whose next batch or session write fails, before or after it is applied. */
@@ -241,8 +224,7 @@ class SessionTest {
     }
 
     @Override
-    public void write(
-        dev.quoin.kv.spi.storage.WriteBatch batch, dev.quoin.kv.spi.storage.Durability durability) {
+    public void write(WriteBatch batch, Durability durability) {
       if (!failsAfterWriting) {
         failIfArmed();
       }
@@ -265,14 +247,14 @@ class SessionTest {
       store.openSession();
       store.execute(put("x", "1"));
       engine.nextFailure = KvException.notApplied(ErrorCode.NO_SPACE, "full");
-      assertThat(failure(() -> store.executeInSession(1, 0, putIfAbsent("a", "1"))).code())
+      assertThat(failureOf(() -> store.executeInSession(1, 0, putIfAbsent("a", "1"))).code())
           .isEqualTo(ErrorCode.NO_SPACE);
       assertThat(store.executeInSession(1, 0, putIfAbsent("a", "1")))
           .isInstanceOf(Response.Written.class);
       engine.nextFailure = new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "a bad sector");
       engine.failsAfterWriting = true;
       for (int attempt = 0; attempt < 3; attempt++) {
-        KvException failed = failure(() -> store.executeInSession(2, 0, putIfAbsent("b", "1")));
+        KvException failed = failureOf(() -> store.executeInSession(2, 0, putIfAbsent("b", "1")));
         assertThat(failed.outcome()).isEqualTo(Outcome.IN_DOUBT);
         assertThat(failed).hasMessage("a bad sector");
       }
@@ -289,7 +271,7 @@ class SessionTest {
     FailingEngine engine = new FailingEngine(engine());
     try (ServedStore store = new ServedStore(engine)) {
       engine.nextFailure = KvException.notApplied(ErrorCode.IO_ERROR, "a bad sector");
-      assertThat(failure(store::openSession).code()).isEqualTo(ErrorCode.IO_ERROR);
+      assertThat(failureOf(store::openSession).code()).isEqualTo(ErrorCode.IO_ERROR);
       assertInDoubt(store, 1, ErrorCode.SESSION_EXPIRED);
       store.openSession();
       store.executeInSession(1, 0, put("a", "1"));

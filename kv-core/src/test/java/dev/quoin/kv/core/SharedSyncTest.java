@@ -1,11 +1,11 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -160,12 +160,11 @@ class SharedSyncTest {
     try (ServedStore store = open(slow, Durability.SYNC)) {
       CompletableFuture<Response> first =
           CompletableFuture.supplyAsync(() -> store.executeInSession(1, 0, puts(3)));
-      await(syncing);
+      syncing.await();
       assertThat(store.value("k1")).as("applied before the sync ends").isEqualTo("v1");
       RequestContext now = RequestContext.until(System.nanoTime());
       KvException waited =
-          catchThrowableOfType(
-              KvException.class,
+          failureOf(
               () ->
                   store.service.execute(
                       now.withSession(ServedStore.SESSION, 2, 0), putIfAbsent("k1", "v1")));
@@ -174,14 +173,6 @@ class SharedSyncTest {
       released.countDown();
       Response written = parts(first.get()).get(1);
       assertThat(store.executeInSession(2, 0, putIfAbsent("k1", "v1"))).isEqualTo(written);
-    }
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

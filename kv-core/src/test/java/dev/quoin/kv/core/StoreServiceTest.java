@@ -1,10 +1,10 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -73,7 +73,7 @@ class StoreServiceTest {
             new Request.ListReplicas(),
             new Request.ChangeNode("n", Request.NodeChange.ADD, false));
     for (Request request : requests) {
-      KvException rejected = catchThrowableOfType(KvException.class, () -> store.execute(request));
+      KvException rejected = failureOf(() -> store.execute(request));
       assertThat(rejected.code()).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(rejected)
           .hasMessage(
@@ -92,9 +92,7 @@ class StoreServiceTest {
     assertThat(store.execute(new Request.ListKeyspaces()))
         .isEqualTo(new Response.Names(List.of("k")));
     KvException rejected =
-        catchThrowableOfType(
-            KvException.class,
-            () -> store.execute(new Request.Get("../k", utf8("a"), ReadOptions.DEFAULT)));
+        failureOf(() -> store.execute(new Request.Get("../k", utf8("a"), ReadOptions.DEFAULT)));
     assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
@@ -151,9 +149,7 @@ class StoreServiceTest {
       gets.add(new Request.Get("k", utf8("k" + i), ReadOptions.DEFAULT));
     }
     KvException rejected =
-        catchThrowableOfType(
-            KvException.class,
-            () -> store.execute(new Request.GetAll("k", keys, ReadOptions.DEFAULT)));
+        failureOf(() -> store.execute(new Request.GetAll("k", keys, ReadOptions.DEFAULT)));
     assertThat(rejected.code()).isEqualTo(ErrorCode.TOO_LARGE);
     Response.Many many = (Response.Many) store.execute(new Request.Many(gets));
     assertThat(many.responses().stream().filter(Response.Found.class::isInstance)).hasSize(15);
@@ -247,9 +243,7 @@ class StoreServiceTest {
     }
     RequestContext late = RequestContext.until(System.nanoTime() - 1);
     KvException failed =
-        catchThrowableOfType(
-            KvException.class,
-            () -> store.service.execute(late, new Request.Count("k", KeyRange.all())));
+        failureOf(() -> store.service.execute(late, new Request.Count("k", KeyRange.all())));
     assertThat(failed.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     Response.Many many =
@@ -263,7 +257,7 @@ class StoreServiceTest {
   @Test
   void requestToAClosedStoreFailsWithClosed() {
     store.close();
-    KvException failed = catchThrowableOfType(KvException.class, () -> get("a"));
+    KvException failed = failureOf(() -> get("a"));
     assertThat(failed.code()).isEqualTo(ErrorCode.CLOSED);
   }
 

@@ -59,7 +59,7 @@ class VerificationTest {
 
       assertThatThrownBy(() -> users.get(utf8("k3")))
           .hasMessageContaining("keyspace users, key k3: damaged value: the checksum is ")
-          .extracting(e -> ((KvException) e).code())
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DAMAGED);
       assertThatThrownBy(() -> users.scan(Scan.all())).hasMessageContaining("key k3");
       assertThatThrownBy(() -> users.getAll(List.of(utf8("k5")))).hasMessageContaining("key k5");

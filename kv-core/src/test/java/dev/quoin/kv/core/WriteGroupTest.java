@@ -18,15 +18,14 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import dev.quoin.kv.spi.storage.Table;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,32 +42,27 @@ class WriteGroupTest {
   private RuntimeException nextFailure;
 
   private ServedStore open(String name, Durability durability) {
-    StorageEngine engine = Stores.engine(directory.resolve(name));
-    ServedStore store =
-        new ServedStore(
-            (StorageEngine)
-                Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {StorageEngine.class},
-                    (proxy, method, arguments) -> {
-                      if (method.getName().equals("sync") && ++syncs == 1) {
-                        beforeFirstSync.run();
-                      }
-                      if (Set.of("write", "put", "delete").contains(method.getName())) {
-                        engineWrites++;
-                        RuntimeException failure = nextFailure;
-                        nextFailure = null;
-                        if (failure != null) {
-                          throw failure;
-                        }
-                      }
-                      try {
-                        return method.invoke(engine, arguments);
-                      } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                      }
-                    }),
-            durability);
+    StorageEngine engine =
+        new EngineDecorator(Stores.engine(directory.resolve(name))) {
+          @Override
+          protected void beforeWrite(@Nullable Table table) {
+            engineWrites++;
+            RuntimeException failure = nextFailure;
+            nextFailure = null;
+            if (failure != null) {
+              throw failure;
+            }
+          }
+
+          @Override
+          public void sync() {
+            if (++syncs == 1) {
+              beforeFirstSync.run();
+            }
+            super.sync();
+          }
+        };
+    ServedStore store = new ServedStore(engine, durability);
     store.openSession();
     store.execute(put("old", "0"));
     engineWrites = 0;

@@ -2,11 +2,12 @@ package dev.quoin.kv.core.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.core.Stores.FakeClock;
-import java.util.ArrayList;
-import java.util.List;
+import dev.quoin.kv.tck.Workers;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HybridLogicalClockTest {
@@ -18,7 +19,7 @@ class HybridLogicalClockTest {
     long first = clock.next();
     assertThat(first).isEqualTo(1_000_000L << 16);
     assertThat(clock.next()).isEqualTo(first + 1);
-    wall.millis.addAndGet(5);
+    wall.advance(Duration.ofMillis(5));
     assertThat(HybridLogicalClock.millis(clock.next())).isEqualTo(1_000_005);
     assertThat(clock.last()).isEqualTo(HybridLogicalClock.at(1_000_005));
   }
@@ -28,7 +29,7 @@ class HybridLogicalClockTest {
     HybridLogicalClock clock = new HybridLogicalClock(wall, HybridLogicalClock.at(2_000_000));
     long first = clock.next();
     assertThat(first).isGreaterThan(HybridLogicalClock.at(2_000_000));
-    wall.millis.set(10);
+    wall.setWallMillis(10);
     assertThat(clock.next()).isGreaterThan(first);
     clock.observe(HybridLogicalClock.at(3_000_000));
     clock.observe(7);
@@ -36,24 +37,14 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void hybridClockIssuesUniqueTimestampsToConcurrentThreads() throws InterruptedException {
+  void hybridClockIssuesUniqueTimestampsToConcurrentThreads() {
     HybridLogicalClock clock = new HybridLogicalClock(wall, 0);
     Set<Long> issued = ConcurrentHashMap.newKeySet();
-    List<Thread> threads = new ArrayList<>();
+    Workers workers = new Workers();
     for (int i = 0; i < 4; i++) {
-      Thread thread =
-          new Thread(
-              () -> {
-                for (int n = 0; n < 10_000; n++) {
-                  issued.add(clock.next());
-                }
-              });
-      thread.start();
-      threads.add(thread);
+      workers.start(() -> IntStream.range(0, 10_000).forEach(n -> issued.add(clock.next())));
     }
-    for (Thread thread : threads) {
-      thread.join();
-    }
+    workers.join();
     assertThat(issued).hasSize(40_000);
   }
 }

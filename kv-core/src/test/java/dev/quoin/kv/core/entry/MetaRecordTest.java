@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.Failures;
 import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -19,10 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MetaRecordTest {
   private static final Bytes KEY = utf8("k");
-
-  private static ErrorCode codeOf(Throwable failure) {
-    return ((KvException) failure).code();
-  }
 
   @Test
   void metadataRecordEncodingMatchesGoldenBytes() {
@@ -40,13 +36,13 @@ class MetaRecordTest {
       byte[] flipped = record.clone();
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
       assertThatThrownBy(() -> MetaRecord.open(KEY, Bytes.copyOf(flipped)))
-          .extracting(MetaRecordTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DAMAGED);
     }
     for (int length = 0; length < record.length; length++) {
       Bytes cut = Bytes.copyOf(record, 0, length);
       assertThatThrownBy(() -> MetaRecord.open(KEY, cut))
-          .extracting(MetaRecordTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DAMAGED);
     }
     CRC32C crc = new CRC32C();
@@ -56,7 +52,7 @@ class MetaRecordTest {
         Bytes.copyOf(ByteBuffer.allocate(5).put((byte) 3).putInt((int) crc.getValue()).flip());
     assertThatThrownBy(() -> MetaRecord.open(KEY, later))
         .hasMessageContaining("format 3")
-        .extracting(MetaRecordTest::codeOf)
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.FORMAT_TOO_NEW);
   }
 
@@ -70,7 +66,7 @@ class MetaRecordTest {
                   StoreLayout.claim(
                       engine, engine.table("meta"), StoreLayout.EMBEDDED, Durability.SYNC))
           .hasMessageContaining("layout 2, not 1, EMBEDDED")
-          .extracting(MetaRecordTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.WRONG_ENGINE);
     }
   }

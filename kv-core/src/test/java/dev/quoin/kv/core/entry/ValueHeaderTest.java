@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.Failures;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
@@ -21,10 +21,6 @@ class ValueHeaderTest {
 
   private static String hex(Bytes bytes) {
     return HexFormat.of().formatHex(bytes.toByteArray());
-  }
-
-  private static ErrorCode codeOf(Throwable failure) {
-    return ((KvException) failure).code();
   }
 
   @Test
@@ -75,17 +71,17 @@ class ValueHeaderTest {
             .as("bit %d", bit)
             .hasMessageMatching(
                 "keyspace users, key user:1: damaged value: (too short|the checksum).*")
-            .extracting(ValueHeaderTest::codeOf)
+            .extracting(Failures::codeOf)
             .isEqualTo(ErrorCode.DAMAGED);
       }
       for (int length = 0; length < stored.length; length++) {
         Bytes cut = Bytes.copyOf(stored, 0, length);
         assertThatThrownBy(() -> ValueHeader.decode("users", KEY, cut))
-            .extracting(ValueHeaderTest::codeOf)
+            .extracting(Failures::codeOf)
             .isEqualTo(ErrorCode.DAMAGED);
       }
       assertThatThrownBy(() -> ValueHeader.read("users", utf8("user:2"), Bytes.copyOf(stored)))
-          .extracting(ValueHeaderTest::codeOf)
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DAMAGED);
     }
   }
@@ -101,7 +97,7 @@ class ValueHeaderTest {
     ByteBuffer.wrap(head).putInt(22, (int) crc.getValue());
     assertThatThrownBy(() -> ValueHeader.read("u", KEY, Bytes.copyOf(head).concat(VALUE)))
         .hasMessageContaining("format 2")
-        .extracting(ValueHeaderTest::codeOf)
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.FORMAT_TOO_NEW);
   }
 

@@ -12,13 +12,11 @@ import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.lease.Leases;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.reference.ManualScheduler;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,29 +35,14 @@ final class LeaseFixture implements AutoCloseable {
 
   final VirtualTime time = new VirtualTime(1);
   final EmbeddedKv kv;
-
-  /** How far the store's time of day is ahead. */
-  volatile Duration ahead = Duration.ZERO;
-
+  final FakeClock storeClock = new FakeClock(time);
   private final StorageEngine engine;
 
   LeaseFixture(Path directory) {
     engine = Stores.engine(directory);
-    Clock clock =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return time.nanos();
-          }
-
-          @Override
-          public long wallMillis() {
-            return time.wallMillis() + ahead.toMillis();
-          }
-        };
     kv =
         EmbeddedKv.open(
-            engine, EmbeddedOptions.defaults().platform(time.platform().withClock(clock)));
+            engine, EmbeddedOptions.defaults().platform(time.platform().withClock(storeClock)));
   }
 
   Lease lease() {
@@ -68,14 +51,7 @@ final class LeaseFixture implements AutoCloseable {
 
   /** Returns how many records the expiry index has, those of leases included. */
   int indexRecords() {
-    int count = 0;
-    try (Cursor cursor =
-        engine.scan(engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE)), ScanRange.all())) {
-      while (cursor.next()) {
-        count++;
-      }
-    }
-    return count;
+    return Stores.countRecords(engine, StoreLayout.table(ExpiryIndex.KEYSPACE));
   }
 
   /** Advances the time in small steps until another thread has made the condition true. */
@@ -95,17 +71,7 @@ final class LeaseFixture implements AutoCloseable {
 
   /** Returns a lease that is never renewed, as if its client had crashed. */
   Lease crashedClientLease() {
-    Scheduler dead =
-        new Scheduler() {
-          @Override
-          public void execute(Runnable task) {}
-
-          @Override
-          public Cancellable schedule(Runnable task, Duration delay) {
-            return () -> {};
-          }
-        };
-    return clientManagedLease(kv, time.platform().withScheduler(dead));
+    return clientManagedLease(kv, time.platform().withScheduler(new ManualScheduler()));
   }
 
   @Override

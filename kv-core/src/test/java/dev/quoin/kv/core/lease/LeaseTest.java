@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.lease;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.lease.LeaseFixture.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +13,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ class LeaseTest {
     Lease lease = fixture.lease();
     lease.put("services", utf8("a"), utf8("10.0.0.1"));
     lease.put("services", utf8("a"), utf8("10.0.0.2"));
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(20));
+    fixture.time.advance(TTL.multipliedBy(20));
     assertThat(services.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("10.0.0.2"));
     assertThat(lease.isValid()).isTrue();
     assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(6));
@@ -62,7 +63,7 @@ class LeaseTest {
   void leasedEntryOfACrashedClientExpiresWithTheLease() {
     Lease lease = fixture.crashedClientLease();
     lease.put("services", utf8("a"), utf8("10.0.0.1"));
-    fixture.time.advance(LeaseFixture.TTL.minusMillis(10));
+    fixture.time.advance(TTL.minusMillis(10));
     assertThat(services.get(utf8("a"))).isPresent();
     assertThat(lease.isValid()).isTrue();
     fixture.time.advance(Duration.ofMillis(20));
@@ -80,7 +81,7 @@ class LeaseTest {
     lease.put("services", utf8("c"), utf8("1"));
     services.put(utf8("a"), utf8("2"));
     services.delete(utf8("b"));
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
+    fixture.time.advance(TTL.multipliedBy(3));
     assertThat(lease.isValid()).isTrue();
     services.put(utf8("c"), utf8("2"));
     lease.close();
@@ -96,9 +97,9 @@ class LeaseTest {
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
-    clock.nanos.addAndGet(LeaseFixture.TTL.toNanos() - 1);
+    clock.advance(TTL.minusNanos(1));
     assertThat(hold.isValid()).isTrue();
-    clock.nanos.incrementAndGet();
+    clock.advance(Duration.ofNanos(1));
     assertThat(hold.isValid()).isFalse();
     assertThat(lease.isValid()).isFalse();
     assertThatThrownBy(() -> lease.put("services", utf8("a"), utf8("1")))
@@ -112,7 +113,7 @@ class LeaseTest {
     assertThat(losses).hasValue(2);
     // The store's clock has not advanced, and the rejected put wrote nothing.
     assertThat(services.get(utf8("a"))).isEmpty();
-    fixture.time.advance(LeaseFixture.TTL);
+    fixture.time.advance(TTL);
     assertThat(fixture.lease().lock("billing").tryLock()).isPresent();
   }
 
@@ -123,12 +124,12 @@ class LeaseTest {
     lease.put("services", utf8("leased"), utf8("v"));
     services.put(utf8("timed"), utf8("v"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
 
-    fixture.ahead = Duration.ofDays(1);
+    fixture.storeClock.shiftWallTime(Duration.ofDays(1));
     assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
     fixture.time.advance(Duration.ofSeconds(2));
     assertThat(services.get(utf8("timed"))).isEmpty();
 
-    fixture.time.advance(LeaseFixture.TTL);
+    fixture.time.advance(TTL);
     assertThat(services.get(utf8("leased"))).isPresent();
     assertThat(hold.isValid()).isTrue();
     assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
@@ -141,7 +142,7 @@ class LeaseTest {
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold late = lease.lock("billing").tryLock().orElseThrow();
-    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
+    fixture.time.advance(TTL.plusMillis(1));
     Hold next = fixture.lease().lock("billing").tryLock().orElseThrow();
     assertThat(next.token()).isGreaterThan(late.token());
     clientTime.advance(Duration.ofSeconds(4));
@@ -162,7 +163,7 @@ class LeaseTest {
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));
     fixture.kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
-    fixture.time.advance(LeaseFixture.TTL);
+    fixture.time.advance(TTL);
     assertThat(losses).hasValue(1);
     assertThat(hold.isValid()).isFalse();
     assertThatThrownBy(() -> lease.lock("other").tryLock())
@@ -180,7 +181,7 @@ class LeaseTest {
     lease.put("services", utf8("a"), utf8("1"));
     lease.put("services", utf8("b"), utf8("1"));
     fixture.kv.close();
-    fixture.time.advance(LeaseFixture.TTL.minusMillis(1));
+    fixture.time.advance(TTL.minusMillis(1));
     assertThat(lease.isValid()).isTrue();
     assertThatThrownBy(lease::close)
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.getSuppressed()).isNotEmpty());
@@ -194,7 +195,7 @@ class LeaseTest {
     lease.onLost(losses::incrementAndGet);
     lease.put("services", utf8("a"), utf8("1"));
     fixture.kv.close();
-    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
+    fixture.time.advance(TTL.plusMillis(1));
     assertThat(losses).hasValue(1);
     assertThatThrownBy(() -> lease.put("services", utf8("b"), utf8("1")))
         .hasMessageContaining("lost")
@@ -211,7 +212,7 @@ class LeaseTest {
 
   @Test
   void leaseFailsWithUnsupportedOnAStoreWithoutLeases() {
-    assertThatThrownBy(() -> new LeaseFixture.FailingKv(fixture.kv).lease(LeaseFixture.TTL))
+    assertThatThrownBy(() -> new LeaseFixture.FailingKv(fixture.kv).lease(TTL))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
   }
@@ -230,12 +231,12 @@ class LeaseTest {
     Lease successor = lease(isStoreManaged);
     old.put("services", utf8("a"), utf8("same"));
     old.put("services", utf8("b"), utf8("same"));
-    fixture.time.advance(LeaseFixture.TTL);
+    fixture.time.advance(TTL);
     successor.put("services", utf8("a"), utf8("same"));
     services.put(utf8("b"), utf8("same"));
 
     old.close();
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
+    fixture.time.advance(TTL.multipliedBy(2));
     assertThat(services.count(KeyRange.all())).isEqualTo(2);
     successor.close();
     assertThat(services.get(utf8("a"))).isEmpty();
@@ -250,14 +251,14 @@ class LeaseTest {
     }
     try (Watch watch = services.watch(KeyRange.all())) {
       Instant before = services.expiry(utf8("1")).orElseThrow();
-      fixture.time.advance(LeaseFixture.TTL.multipliedBy(10));
+      fixture.time.advance(TTL.multipliedBy(10));
       assertThat(services.expiry(utf8("1")).orElseThrow()).isAfter(before);
       assertThat(services.count(KeyRange.all())).isEqualTo(1_200);
       assertThat(watch.next(Duration.ZERO)).isEmpty();
 
       lease.close();
       assertThat(services.count(KeyRange.all())).isZero();
-      fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
+      fixture.time.advance(TTL.multipliedBy(2));
       int removals = 0;
       while (watch.next(Duration.ZERO).filter(change -> change.value().isEmpty()).isPresent()) {
         removals++;
@@ -274,7 +275,7 @@ class LeaseTest {
       lease.put("services", utf8("k" + i), utf8("v"));
       services.delete(utf8("k" + i));
     }
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
+    fixture.time.advance(TTL.multipliedBy(3));
     assertThat(fixture.indexRecords()).isLessThan(10);
     assertThat(lease.isValid()).isTrue();
   }
@@ -285,7 +286,7 @@ class LeaseTest {
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));
     fixture.kv.dropKeyspace("services");
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(3));
+    fixture.time.advance(TTL.multipliedBy(3));
     assertThat(hold.isValid()).isTrue();
     assertThat(fixture.kv.keyspaces()).containsExactly(Leases.KEYSPACE);
   }
@@ -295,7 +296,7 @@ class LeaseTest {
     FakeClock clock = new FakeClock();
     Lease lease = fixture.clientManagedLease(fixture.kv, fixture.time.platform().withClock(clock));
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
-    clock.millis.addAndGet(Duration.ofDays(1).toMillis());
+    clock.shiftWallTime(Duration.ofDays(1));
     assertThat(hold.isValid()).isTrue();
   }
 }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.core.lease;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.core.lease.LeaseFixture.TIMEOUT;
+import static dev.quoin.kv.core.lease.LeaseFixture.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,7 +77,7 @@ class LockTest {
     first.close();
     first.close();
     assertThat(first.isValid()).isFalse();
-    try (Hold second = other.lock(LeaseFixture.TIMEOUT)) {
+    try (Hold second = other.lock(TIMEOUT)) {
       assertThat(second.token()).isGreaterThan(first.token());
       assertThat(entries())
           .singleElement()
@@ -99,7 +101,7 @@ class LockTest {
       waiting.add(
           CompletableFuture.runAsync(
               () -> {
-                try (Hold hold = lock.lock(LeaseFixture.TIMEOUT)) {
+                try (Hold hold = lock.lock(TIMEOUT)) {
                   order.add(number);
                   tokens.add(hold.token());
                 }
@@ -119,7 +121,7 @@ class LockTest {
   void waiterAcquiresTheLockAfterTheHolderCrashesAndAWaiterQuits() throws Exception {
     assertThat(fixture.crashedClientLease().lock("billing").tryLock()).isPresent();
     Lock crashed = fixture.crashedClientLease().lock("billing");
-    Thread interrupted = new Thread(() -> crashed.lock(LeaseFixture.TIMEOUT));
+    Thread interrupted = new Thread(() -> crashed.lock(TIMEOUT));
     interrupted.setUncaughtExceptionHandler((thread, ended) -> {});
     interrupted.start();
     awaitQueue(2);
@@ -128,7 +130,7 @@ class LockTest {
     awaitQueue(1);
     Lease lease = fixture.lease();
     CompletableFuture<Hold> next =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(TIMEOUT));
     awaitQueue(2);
     assertThat(next).isNotDone();
     for (int i = 0; i < 11; i++) {
@@ -160,7 +162,7 @@ class LockTest {
     Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
     Lease lease = fixture.lease();
     CompletableFuture<Hold> waiter =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(TIMEOUT));
     awaitQueue(2);
     lease.close();
     assertThatThrownBy(waiter::join).hasMessageContaining("the lease is closed");
@@ -173,7 +175,7 @@ class LockTest {
     Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
     Lease lease = fixture.lease();
     CompletableFuture<Hold> waiter =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(LeaseFixture.TIMEOUT));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(TIMEOUT));
     awaitQueue(2);
     fixture.kv.keyspace(Leases.KEYSPACE).delete(utf8(entries().get(1).split(" ", -1)[0]));
     fixture.advanceUntil("the waiter to rejoin the queue", () -> entries().size() == 2);
@@ -196,7 +198,7 @@ class LockTest {
     failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
     failing.failures.add(inDoubt);
     failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
-    assertThat(lock.lock(LeaseFixture.TIMEOUT).token()).isEqualTo(2);
+    assertThat(lock.lock(TIMEOUT).token()).isEqualTo(2);
   }
 
   @Test
@@ -208,7 +210,7 @@ class LockTest {
     failing.failures.add(inDoubt);
     assertThatThrownBy(lock::tryLock).isSameAs(inDoubt);
     failing.failures.add(KvException.notApplied(ErrorCode.FORBIDDEN, "write:locks"));
-    assertThatThrownBy(() -> lock.lock(LeaseFixture.TIMEOUT)).hasMessage("write:locks");
+    assertThatThrownBy(() -> lock.lock(TIMEOUT)).hasMessage("write:locks");
     assertThat(held.isValid()).isTrue();
   }
 
@@ -216,14 +218,14 @@ class LockTest {
   void semaphorePermitIsFreedOnReleaseOrWhenItsHolderCrashes() {
     Semaphore semaphore = fixture.lease().semaphore("gpu", 3);
     assertThat(semaphore.name() + semaphore.permits()).isEqualTo("gpu3");
-    Hold first = semaphore.acquire(LeaseFixture.TIMEOUT);
+    Hold first = semaphore.acquire(TIMEOUT);
     assertThat(fixture.crashedClientLease().semaphore("gpu", 3).tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
     first.close();
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
-    fixture.time.advance(LeaseFixture.TTL.plusMillis(1));
+    fixture.time.advance(TTL.plusMillis(1));
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
   }
@@ -236,10 +238,10 @@ class LockTest {
     fixture.time.advance(Duration.ofSeconds(2));
     assertThat(election.name()).isEqualTo("scheduler");
     assertThat(election.leader()).isEmpty();
-    Hold hold = election.campaign("10.0.0.7:80 in hall 2", LeaseFixture.TIMEOUT);
+    Hold hold = election.campaign("10.0.0.7:80 in hall 2", TIMEOUT);
     Leader leader = new Leader("10.0.0.7:80 in hall 2", hold.token());
     assertThat(fixture.lease().election("scheduler").leader()).contains(leader);
-    fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
+    fixture.time.advance(TTL.multipliedBy(2));
     hold.close();
     assertThat(election.leader()).isEmpty();
     fixture.time.advance(Duration.ofSeconds(2));
@@ -254,7 +256,7 @@ class LockTest {
     lease.election("scheduler").onChange(leader -> notifications.incrementAndGet());
     fixture.time.advance(Duration.ofSeconds(2));
     lease.close();
-    Hold hold = fixture.lease().election("scheduler").campaign("n1", LeaseFixture.TIMEOUT);
+    Hold hold = fixture.lease().election("scheduler").campaign("n1", TIMEOUT);
     fixture.time.advance(Duration.ofSeconds(2));
     assertThat(notifications).hasValue(1);
     assertThat(hold.isValid()).isTrue();
@@ -280,10 +282,9 @@ class LockTest {
 
     List<Long> tokens = new ArrayList<>();
     for (Lock next : List.of(earlier, current, earlier, current)) {
-      CompletableFuture<Hold> waiter =
-          CompletableFuture.supplyAsync(() -> next.lock(LeaseFixture.TIMEOUT));
+      CompletableFuture<Hold> waiter = CompletableFuture.supplyAsync(() -> next.lock(TIMEOUT));
       awaitQueue(2);
-      fixture.time.advance(LeaseFixture.TTL.multipliedBy(2));
+      fixture.time.advance(TTL.multipliedBy(2));
       assertThat(waiter).isNotDone();
       hold.close();
       hold = await(waiter);

@@ -14,6 +14,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.Failures;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.tck.Seeds;
@@ -250,10 +251,10 @@ class CodecTest {
   void newerCommandAndResultFormatsFailWithFormatTooNew() {
     assertThatThrownBy(() -> CommandCodec.decode(bytes("0200")))
         .hasMessage("command has format 2 (expected: <= 1)")
-        .extracting(e -> ((KvException) e).code())
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.FORMAT_TOO_NEW);
     assertThatThrownBy(() -> ResultCodec.decode(bytes("0205")))
-        .extracting(e -> ((KvException) e).code())
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.FORMAT_TOO_NEW);
   }
 
@@ -328,7 +329,7 @@ class CodecTest {
     assertThatThrownBy(() -> decode.apply(bytes(hex)))
         .as(hex)
         .hasMessageContaining(message)
-        .extracting(e -> ((KvException) e).code())
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 

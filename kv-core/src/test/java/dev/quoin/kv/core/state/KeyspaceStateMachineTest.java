@@ -189,10 +189,7 @@ class KeyspaceStateMachineTest {
             new Result.Deleted(1, false),
             new Result.Deleted(0, false));
     assertThat(value(utf8("1"))).isEqualTo("e");
-    try (Cursor cursor = engine.scan(engine.table("d7"), ScanRange.all())) {
-      assertThat(cursor.next()).isTrue();
-      assertThat(cursor.next()).isFalse();
-    }
+    assertThat(Stores.countRecords(engine, "d7")).isOne();
   }
 
   @Test
@@ -203,13 +200,7 @@ class KeyspaceStateMachineTest {
     List<Result> results = apply(put, batch, put, batch, put(B, "small"));
     assertThat(results.get(1)).isEqualTo(new Result.Written(new Version(1, 1)));
     for (Result refused : results.subList(2, 4)) {
-      assertThat(refused)
-          .isInstanceOfSatisfying(
-              Result.Refused.class,
-              r -> {
-                assertThat(r.code()).isEqualTo(ErrorCode.TOO_LARGE);
-                assertThat(r.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-              });
+      assertRefused(refused, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
     }
     assertThat(results.get(4)).isEqualTo(new Result.Written(new Version(1, 4)));
   }
@@ -249,14 +240,9 @@ class KeyspaceStateMachineTest {
     submit(5, 1, 0, put(A, "1"));
     submit(5, 2, 0, put(A, "2"));
     submit(5, 3, 2, put(A, "3"));
-    Table session = engine.table("session");
-    int records = 0;
-    try (Cursor cursor = engine.scan(session, ScanRange.all())) {
-      while (cursor.next()) {
-        records++;
-      }
-    }
-    assertThat(records).as("one overwritten, one not yet").isEqualTo(2);
+    assertThat(Stores.countRecords(engine, "session"))
+        .as("one overwritten, one not yet")
+        .isEqualTo(2);
     assertRefused(submit(5, 2, 0, put(A, "x")), ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT);
     assertThat(value(A)).isEqualTo("3");
   }

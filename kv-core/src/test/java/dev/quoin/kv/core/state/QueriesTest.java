@@ -9,9 +9,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.Failures;
 import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -172,7 +172,7 @@ class QueriesTest {
     }
     List<Bytes> keys = List.of(utf8("a"), utf8("b"), utf8("c"));
     assertThatThrownBy(() -> read(new Query.GetAll(KEYSPACE, keys)))
-        .extracting(e -> ((KvException) e).code())
+        .extracting(Failures::codeOf)
         .isEqualTo(ErrorCode.TOO_LARGE);
     Response.Page page =
         (Response.Page) read(new Query.ReadPage(KEYSPACE, Scan.all().pageBytes(100 << 20)));
@@ -192,7 +192,7 @@ class QueriesTest {
             new Query.GetAll(KEYSPACE, Collections.nCopies(600, utf8("k1"))))) {
       assertThatThrownBy(() -> machine.read(query, 0, () -> true))
           .as(query.toString())
-          .extracting(e -> ((KvException) e).code())
+          .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     }
   }
