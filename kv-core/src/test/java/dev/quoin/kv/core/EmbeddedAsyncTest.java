@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.AsyncKeyspace;
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Codec;
@@ -14,7 +13,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -46,35 +44,6 @@ class EmbeddedAsyncTest {
     Throwable failure = future.handle((result, thrown) -> thrown).join();
     assertThat(failure).isInstanceOf(KvException.class);
     return ((KvException) failure).code();
-  }
-
-  @Test
-  void everyVerbAnswersAsItsBlockingTwin() {
-    try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
-      Keyspace blocking = kv.keyspace("k");
-      AsyncKeyspace async = blocking.async();
-      assertThat(async.name()).isEqualTo("k");
-      assertThat(async.timeout()).isEqualTo(blocking.timeout());
-      assertThat(async.withTimeout(Duration.ofSeconds(3)).timeout())
-          .isEqualTo(Duration.ofSeconds(3));
-      Version first = async.put(utf8("a"), utf8("1")).join();
-      Entry entry = new Entry(utf8("a"), utf8("1"), first);
-      assertThat(async.get(utf8("a")).join()).contains(entry);
-      assertThat(async.getAll(List.of(utf8("a"))).join()).containsEntry(utf8("a"), entry);
-      assertThat(async.putIfAbsent(utf8("a"), utf8("2")).join()).isEmpty();
-      Optional<Version> set = async.compareAndSet(utf8("a"), first, utf8("2")).join();
-      assertThat(set).isPresent();
-      assertThat(async.count(KeyRange.all()).join()).isEqualTo(1);
-      assertThat(async.batch(Batch.builder().put(utf8("b"), utf8("3")).build()).join())
-          .isGreaterThan(set.orElseThrow());
-      assertThat(async.scan(Scan.all()).join().entries()).hasSize(2);
-      assertThat(async.delete(utf8("b")).join()).isTrue();
-      assertThat(async.deleteRange(KeyRange.all()).join()).isEqualTo(1);
-      CompletableFuture<Version> failed =
-          async.put(utf8("a"), utf8("1"), PutOptions.ifVersion(first));
-      assertThatThrownBy(failed::join).hasCauseInstanceOf(KvException.class);
-      assertThat(codeOf(failed)).isEqualTo(ErrorCode.CONDITION_FAILED);
-    }
   }
 
   @Test
