@@ -17,7 +17,10 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.Workers;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,41 +83,33 @@ class EmbeddedTransactionsTest {
     }
     long seed = Seeds.next("transfers");
     AtomicInteger moved = new AtomicInteger();
-    List<Throwable> failures = new ArrayList<>();
-    List<Thread> threads = new ArrayList<>();
+    Workers workers = new Workers();
     for (int t = 0; t < 4; t++) {
       Random random = new Random(seed + t);
-      Thread thread =
-          new Thread(
-              () -> {
-                for (int i = 0; i < Seeds.rounds(300); i++) {
-                  Bytes from = account(random.nextInt(ACCOUNTS));
-                  Bytes to = account(random.nextInt(ACCOUNTS));
-                  long amount = random.nextInt(50);
-                  boolean done =
-                      kv.transact(
-                          tx -> {
-                            long left = number(tx.get("a", from)) - amount;
-                            if (left < 0) {
-                              return false;
-                            }
-                            tx.put("a", from, utf8(Long.toString(left)));
-                            tx.increment("a", to, amount);
-                            tx.increment("log", utf8("moves"), 1);
-                            return true;
-                          });
-                  moved.addAndGet(done ? 1 : 0);
-                  assertThat(kv.transact(EmbeddedTransactionsTest::sum)).isEqualTo(100L * ACCOUNTS);
-                }
-              });
-      thread.setUncaughtExceptionHandler((which, failure) -> failures.add(failure));
-      threads.add(thread);
-      thread.start();
+      workers.start(
+          () -> {
+            for (int i = 0; i < Seeds.rounds(300); i++) {
+              Bytes from = account(random.nextInt(ACCOUNTS));
+              Bytes to = account(random.nextInt(ACCOUNTS));
+              long amount = random.nextInt(50);
+              boolean done =
+                  kv.transact(
+                      tx -> {
+                        long left = number(tx.get("a", from)) - amount;
+                        if (left < 0) {
+                          return false;
+                        }
+                        tx.put("a", from, utf8(Long.toString(left)));
+                        tx.increment("a", to, amount);
+                        tx.increment("log", utf8("moves"), 1);
+                        return true;
+                      });
+              moved.addAndGet(done ? 1 : 0);
+              assertThat(kv.transact(EmbeddedTransactionsTest::sum)).isEqualTo(100L * ACCOUNTS);
+            }
+          });
     }
-    for (Thread thread : threads) {
-      thread.join();
-    }
-    assertThat(failures).isEmpty();
+    workers.join();
     assertThat(number(kv.keyspace("log").get(utf8("moves")))).isEqualTo(moved.get());
   }
 
@@ -214,10 +209,11 @@ class EmbeddedTransactionsTest {
 
   @Test
   void transactionThatKeepsConflictingFailsAndNamesTheKey() {
+    FakeClock clock = new FakeClock();
     EmbeddedKv store =
         EmbeddedKv.open(
             Stores.engine(directory.resolve("short-timeout")),
-            EmbeddedOptions.defaults().timeout(Duration.ofMillis(50)));
+            EmbeddedOptions.defaults().platform(Platform.system().withClock(clock)));
     assertThatThrownBy(
             () ->
                 store.transact(
@@ -225,6 +221,7 @@ class EmbeddedTransactionsTest {
                       tx.get("a", utf8("hot"));
                       store.keyspace("a").put(utf8("hot"), utf8("other"));
                       tx.put("a", utf8("x"), utf8("1"));
+                      clock.advance(Duration.ofSeconds(3));
                       return null;
                     }))
         .isInstanceOfSatisfying(

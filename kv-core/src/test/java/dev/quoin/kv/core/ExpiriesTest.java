@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,6 +164,7 @@ class ExpiriesTest {
   }
 
   @Test
+  @Tag("campaign")
   void expiryIndexStaysBoundedUnderALongFifoQueueWorkload() {
     Keyspace jobs = kv.keyspace("jobs");
     int live = 60_000;

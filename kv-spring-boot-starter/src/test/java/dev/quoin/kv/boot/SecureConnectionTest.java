@@ -11,8 +11,8 @@ import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.access.Accounts;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -30,7 +29,19 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 final class SecureConnectionTest {
+  /** The password "sesame", hashed with one round so that a login takes no noticeable time. */
+  private static final String PASSWORD_HASH =
+      "pbkdf2-sha512:1:c2FsdA:tVYAbreRLU9eBU4hFs2miVr7XK9ByIi5JcXQMsLqIao";
+
   @TempDir Path directory;
+
+  private void createAdministrator() {
+    String user = "{\"password\":\"%s\",\"roles\":[\"admin\"]}".formatted(PASSWORD_HASH);
+    try (Kv kv =
+        new StoreOpener(name -> null).embed(directory.resolve("data"), Map.of(), null).kv()) {
+      kv.keyspace(Accounts.KEYSPACE).put(utf8("user/admin"), utf8(user));
+    }
+  }
 
   /** Creates a self-signed certificate, as a key store and as PEM files. */
   private void createCertificate() throws Exception {
@@ -72,7 +83,7 @@ final class SecureConnectionTest {
         new StoreOpener(settings::get)
             .client("localhost:" + node.endpoints().get("main").port(), StoreOpener::netty);
     Files.delete(file);
-    // The only attempt must outlast the node's password hashing on a busy machine.
+    // The only attempt must not time out on a busy machine.
     Duration timeout = Duration.ofMinutes(1);
     return builder
         .retry(RetryOptions.defaults().attempts(1))
@@ -84,10 +95,11 @@ final class SecureConnectionTest {
   @Test
   void clientConnectsOnlyWithValidTlsSettingsAndCredentials() throws Exception {
     createCertificate();
+    createAdministrator();
     String settings =
         """
     quoin.store.data = "%1$s/data"
-    quoin.security { enabled = true, administrator.password = sesame }
+    quoin.security.enabled = true
     quoin.listeners.main {
       endpoint = "localhost:0"
       tls { certificate = "%1$s/node.pem", key = "%1$s/node.key" }
@@ -101,18 +113,13 @@ final class SecureConnectionTest {
                   AutoConfigurations.of(SslAutoConfiguration.class, QuoinAutoConfiguration.class))
               .withPropertyValues(
                   "quoin.endpoints=localhost:" + node.endpoints().get("main").port(),
+                  // Leaves time to retry a connection attempt that times out.
+                  "quoin.timeout=1m",
                   "quoin.ssl.bundle=quoin",
                   "spring.ssl.bundle.pem.quoin.truststore.certificate=file:"
                       + directory.resolve("node.pem"),
                   "quoin.username=admin",
                   "quoin.password=sesame");
-      Awaits.until(
-          "the administrator to be created",
-          () -> {
-            AtomicBoolean hasStarted = new AtomicBoolean();
-            runner.run(context -> hasStarted.set(context.getStartupFailure() == null));
-            return hasStarted.get();
-          });
       runner.run(
           context ->
               assertThat(context.getBean(Kv.class).keyspace("users").increment(utf8("a"), 1))

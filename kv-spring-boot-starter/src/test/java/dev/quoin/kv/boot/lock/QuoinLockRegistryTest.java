@@ -2,6 +2,7 @@ package dev.quoin.kv.boot.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
@@ -24,8 +25,8 @@ final class QuoinLockRegistryTest {
 
   @BeforeEach
   void open() {
-    here = new QuoinLockRegistry(kv, Duration.ofSeconds(3));
-    there = new QuoinLockRegistry(kv, Duration.ofSeconds(3));
+    here = new QuoinLockRegistry(kv, Duration.ofMinutes(5));
+    there = new QuoinLockRegistry(kv, Duration.ofMinutes(5));
   }
 
   @AfterEach
@@ -60,11 +61,7 @@ final class QuoinLockRegistryTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(there.obtain("a").tryLock()).isTrue();
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    Thread waiter =
-        new Thread(
-            () ->
-                failure.complete(
-                    org.assertj.core.api.Assertions.catchThrowable(lock::lockInterruptibly)));
+    Thread waiter = new Thread(() -> failure.complete(catchThrowable(lock::lockInterruptibly)));
     waiter.start();
     Awaits.until(
         () ->
@@ -76,6 +73,9 @@ final class QuoinLockRegistryTest {
 
   @Test
   void unlockReportsALostLeaseAndTheLockCanBeReacquired() throws Exception {
+    // Only a renewal detects the loss, so this lease must be short.
+    here.close();
+    here = new QuoinLockRegistry(kv, Duration.ofSeconds(3));
     Lock lock = here.obtain("a");
     assertThat(lock.tryLock()).isTrue();
     kv.keyspace("locks").deleteRange(KeyRange.all());
