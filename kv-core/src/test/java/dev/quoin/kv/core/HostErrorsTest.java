@@ -201,7 +201,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void aFailedAcquisitionOrReleaseLeavesTheLockFree() {
+  void failedLockAcquisitionOrReleaseLeavesTheLockFree() {
     try (Lease lease = kv.lease(Duration.ofSeconds(10))) {
       Lock lock = lease.lock("job");
       lock.tryLock().orElseThrow().close();

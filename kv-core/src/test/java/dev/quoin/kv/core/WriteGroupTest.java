@@ -179,7 +179,7 @@ class WriteGroupTest {
   }
 
   @Test
-  void aRetryInThePipelineOfItsFirstAttemptDoesNotWaitForItself() {
+  void retryPipelinedWithItsOriginalAppliesOnceWithoutDeadlock() {
     try (ServedStore store = open("e", Durability.SYNC)) {
       RequestContext context = store.context().withSession(ServedStore.SESSION, 1, 0);
       List<Response> responses =

@@ -118,7 +118,7 @@ public record CopyPage(List<Row> rows, Position next, boolean isLast, long time)
     if (row.table > ExpiryIndex.KEYSPACE) {
       return new ExpiryIndex.Place(row.table, row.key);
     }
-    // A deleted index record no longer tells the full key of its entry.
+    // A deleted index record no longer holds the full key of its entry.
     return row.table == SESSIONS || row.stored == null
         ? null
         : LeaseIndex.entryOf(row.key, decode(row.key, row.stored).value());

@@ -224,7 +224,7 @@ class CodecTest {
   }
 
   @Test
-  void batchesWithExtremeExpiriesDecode() {
+  void batchCommandsWithExtremeExpiriesRoundTrip() {
     for (Expiry expiry :
         List.of(
             Expiry.KEPT,

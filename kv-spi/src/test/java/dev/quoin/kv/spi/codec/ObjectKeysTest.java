@@ -42,7 +42,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void differentObjectsHaveDifferentShortKeys() {
+  void differentObjectsGetDistinctKeysOfBoundedLength() {
     List<Object> keys =
         List.of(
             "1",
@@ -69,7 +69,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void keysAreStableBetweenReleases() {
+  void objectKeyEncodingIsStableBetweenReleases() {
     assertThat(Stream.of("a", 1, 2L, List.of("a", 1)).map(key -> ObjectKeys.of(key).toUtf8()))
         .containsExactly("sa", "i1", "l2", "#5gPV4hWWItejttwo_FVWZjfcuj_ct_uTNjimLzSq6Fw");
   }

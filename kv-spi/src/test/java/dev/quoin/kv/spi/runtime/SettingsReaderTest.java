@@ -107,7 +107,7 @@ class SettingsReaderTest {
     "1TB,1000000000000",
     "9223372036854775807,9223372036854775807"
   })
-  void sizesAcceptUnits(String text, long bytes) {
+  void sizeSettingsAcceptUnitSuffixes(String text, long bytes) {
     settings("x", text).size("x", read::add).end();
     assertThat(read).containsExactly(bytes);
   }
@@ -125,7 +125,7 @@ class SettingsReaderTest {
     "pt0.0015s,PT0.002S",
     "7d,P7D"
   })
-  void durationsAcceptUnits(String text, Duration time) {
+  void durationSettingsAcceptUnitSuffixes(String text, Duration time) {
     settings("x", text).duration("x", ChronoUnit.SECONDS, read::add).end();
     assertThat(read).containsExactly(time);
   }
@@ -143,7 +143,7 @@ class SettingsReaderTest {
         "0.0001",
         "9223372036854775807m"
       })
-  void malformedOrUnrepresentableQuantitiesAreRejected(String text) {
+  void malformedOrOverflowingSizesAndDurationsAreRejected(String text) {
     assertRejected(
         () -> settings("x", text).size("x", read::add),
         "x: " + text + " (expected: a whole number of bytes, or a size such as 64 MiB)");

@@ -53,7 +53,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void aValueThatCannotBeDecodedIsAMiss() {
+  void undecodableValueIsACacheMiss() {
     Cache cache = cache("a", true);
     cache.put("k", "1");
     Keyspace keyspace = kv.keyspace("cache");
