@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The Redis protocol (RESP2 and RESP3), for redis-cli, redis-benchmark and Redis client libraries.
  * It is detected by a leading array or the name of an inline command. {@code
- * docs/reference/protocol.md} lists the commands.
+ * docs/reference/resp.md} lists the commands.
  */
 public final class RespProtocol implements WireProtocol {
 

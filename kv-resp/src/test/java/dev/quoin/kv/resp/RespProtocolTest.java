@@ -68,7 +68,7 @@ final class RespProtocolTest {
 
   @Test
   void everyCommandIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "reference", "protocol.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference", "resp.md"));
     for (String name : RespCommands.names()) {
       assertThat(page)
           .as(name.toLowerCase(Locale.ROOT))

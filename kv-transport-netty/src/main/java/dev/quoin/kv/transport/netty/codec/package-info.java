@@ -1,6 +1,6 @@
 /**
  * The encoding of the native binary protocol: the handshake, frames, and the {@code spi.message}
- * records inside them. {@code docs/reference/protocol.md} specifies the protocol.
+ * records inside them. {@code docs/reference/native.md} specifies the protocol.
  *
  * <p>Start at {@link dev.quoin.kv.transport.netty.codec.Frame} for the frame layout; {@link
  * dev.quoin.kv.transport.netty.codec.RequestCodec} and {@link

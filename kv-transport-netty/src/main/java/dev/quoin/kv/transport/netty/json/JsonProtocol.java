@@ -14,7 +14,7 @@ import java.time.Duration;
 /**
  * The JSON-lines protocol, in which the request {@code {"Get":{"key":"user:1"}}} gets the reply
  * {@code {"Ok":"Alice"}}. It is detected by a leading opening brace. {@code
- * docs/reference/protocol.md} lists the requests.
+ * docs/reference/json-lines.md} lists the requests.
  */
 public final class JsonProtocol implements WireProtocol {
   private final Duration timeout;
