@@ -34,31 +34,40 @@
   </scm>
 
   <modules>
-    <module>kv-bom</module>
+    <!-- Core: the API, the embedded store, replication, the node and the client -->
     <module>kv-api</module>
-    <module>kv-json</module>
     <module>kv-spi</module>
-    <module>kv-tck</module>
     <module>kv-core</module>
     <module>kv-backup</module>
     <module>kv-consensus</module>
     <module>kv-log</module>
+    <module>kv-client</module>
+    <module>kv-server</module>
+
+    <!-- Engines: implementations of StorageEngine -->
     <module>kv-storage-rocks</module>
     <module>kv-storage-lmdb</module>
     <module>kv-storage-mmap</module>
+
+    <!-- Protocols: how clients and nodes reach a node -->
     <module>kv-netty</module>
     <module>kv-resp</module>
     <module>kv-transport-netty</module>
     <module>kv-transport-grpc</module>
     <module>kv-http</module>
+
+    <!-- Integrations: adapters for other libraries and services -->
+    <module>kv-json</module>
     <module>kv-backup-s3</module>
-    <module>kv-client</module>
-    <module>kv-server</module>
-    <module>kv-testkit</module>
     <module>kv-opentelemetry</module>
     <module>kv-opener</module>
     <module>kv-jcache</module>
     <module>kv-spring-boot-starter</module>
+
+    <!-- Tools: test kits, the command, packaging and checks of the whole project -->
+    <module>kv-bom</module>
+    <module>kv-tck</module>
+    <module>kv-testkit</module>
     <module>kv-cli</module>
     <module>kv-bench</module>
     <module>kv-dist</module>
