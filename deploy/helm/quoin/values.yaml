@@ -13,7 +13,7 @@ image:
   # For example: [{name: my-registry}]
   pullSecrets: []
 
-# The number of nodes. Read "Scaling" in docs/guides/deploy.md before you change it.
+# The number of nodes. To change it, follow "Add a node" or "Remove a node" in docs/guides/deploy.md.
 replicas: 3
 # The number of nodes that form the initial cluster. Do not change it after installation.
 founders: 3

@@ -15,7 +15,7 @@ public enum Consistency {
   LINEARIZABLE,
   /** The read may be stale, but never older than what this client has already written or read. */
   SEQUENTIAL,
-  /** The read returns the current state of the nearest replica, which may be stale. */
+  /** The read returns the possibly stale state of one replica, chosen by health and load. */
   EVENTUAL,
   /** The read returns the current state of one replica in an eventually consistent pool. */
   LOCAL,
