@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command with real child processes. */
+/** Runs the engines benchmark with real child processes. */
 class EnginesCommandTest {
   @TempDir Path directory;
 
@@ -28,7 +28,7 @@ class EnginesCommandTest {
 
   @Test
   @Tag("campaign")
-  void comparesInProcessesOfTheirOwnAndLeavesNothingBehind() throws Exception {
+  void enginesBenchmarkWritesReportsAndDeletesItsData() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     Path chart = directory.resolve("report/out.svg");
@@ -55,7 +55,7 @@ class EnginesCommandTest {
   }
 
   @Test
-  void aProcessThatDiesIsTold() {
+  void enginesBenchmarkReportsAChildProcessThatRunsOutOfMemory() {
     int code =
         execute(
             "--quick",
@@ -69,7 +69,7 @@ class EnginesCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
+  void enginesBenchmarkRejectsInvalidOptions() {
     assertThat(execute("--contenders=nobody")).isEqualTo(2);
     assertThat(err.toString()).contains("--contenders: nobody (expected: some of");
     assertThat(execute("--workloads=nothing")).isEqualTo(2);
@@ -78,7 +78,7 @@ class EnginesCommandTest {
   }
 
   @Test
-  void settingsNameEverybody() {
+  void settingsOptionListsTheConfigurationOfPeerEngines() {
     assertThat(execute("--settings")).isZero();
     assertThat(out.toString()).contains("mvstore", "xodus", "mapdb", "chronicle", "SYNC      —");
   }

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 
 final class QuantitiesTest {
   @Test
-  void convertsToTheUnitOfTheOption() {
+  void sizesAndDurationsAreConvertedToTheUnitOfTheOption() {
     assertThat(new Quantities.InMib().convert("3")).isEqualTo(3);
     assertThat(new Quantities.InMib().convert("1GiB")).isEqualTo(1024);
     assertThat(new Quantities.InMillis().convert("2s")).isEqualTo(2000);
@@ -24,7 +24,7 @@ final class QuantitiesTest {
   }
 
   @Test
-  void rejectsFractionsAndOtherUnits() {
+  void sizeOptionRejectsFractionalResultsAndTimeUnits() {
     assertThatThrownBy(() -> new Quantities.InMib().convert("1MB"))
         .hasMessageContaining("whole number of MiB");
     assertThatThrownBy(() -> new Quantities.InBytes().convert("5d"))

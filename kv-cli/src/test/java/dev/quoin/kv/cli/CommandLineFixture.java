@@ -9,22 +9,22 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 
-/** Runs commands in this process and keeps what they print. */
+/** Runs commands in this process and captures their output. */
 public final class CommandLineFixture {
   private InputStream input = InputStream.nullInputStream();
 
-  /** What one command answered. */
+  /** The exit code and output of a command. */
   public record Answer(int code, Bytes bytes, String err) {
     public String out() {
       return bytes.toUtf8();
     }
   }
 
-  public CommandLineFixture typing(String text) {
-    return typing(new ByteArrayInputStream(text.getBytes(UTF_8)));
+  public CommandLineFixture withInput(String text) {
+    return withInput(new ByteArrayInputStream(text.getBytes(UTF_8)));
   }
 
-  public CommandLineFixture typing(InputStream in) {
+  public CommandLineFixture withInput(InputStream in) {
     input = in;
     return this;
   }

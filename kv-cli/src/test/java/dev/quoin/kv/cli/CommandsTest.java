@@ -24,7 +24,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void singleEntriesComeAndGo(String engine) {
+  void putGetScanAndDeleteWorkOnEveryEngine(String engine) {
     Path data = directory.resolve("store");
     assertThat(run(data, engine, "put", "user:1", "Alice").out()).isEqualTo("OK\n");
     assertThat(run(data, engine, "put", "user:2", "Bob").code()).isZero();
@@ -51,7 +51,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void aFileComesBackByteForByte(String engine) throws IOException {
+  void loadThenDumpReproducesTheSortedFileByteForByte(String engine) throws IOException {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
       lines.add("package-%05d\tdescription %d of \\ \"things\"\t☃".formatted(i, i * 7));
@@ -84,22 +84,22 @@ class CommandsTest {
   }
 
   @Test
-  void standardInputIsLoaded() {
+  void loadReadsRecordsFromStandardInput() {
     Path data = directory.resolve("store");
-    kv.typing("b\t2\na\t1\n");
+    kv.withInput("b\t2\na\t1\n");
     assertThat(run(data, "mmap", "load", "-").code()).isZero();
     assertThat(run(data, "mmap", "scan").out()).isEqualTo("a\t1\nb\t2\n");
   }
 
   @Test
-  void aValueIsPiped() {
+  void putWithoutAValueArgumentReadsStandardInput() {
     Path data = directory.resolve("store");
     for (String value : List.of("a\tvalue", "two\nlines\n", "\n")) {
-      kv.typing(value + "\n");
+      kv.withInput(value + "\n");
       assertThat(run(data, "mmap", "put", "k").code()).isZero();
       assertThat(run(data, "mmap", "get", "k").out()).isEqualTo(value + "\n");
     }
-    kv.typing("");
+    kv.withInput("");
     Answer nothing = run(data, "mmap", "put", "k");
     assertThat(nothing.code()).isEqualTo(2);
     assertThat(nothing.err()).contains("missing value; use put KEY VALUE");
@@ -107,7 +107,7 @@ class CommandsTest {
   }
 
   @Test
-  void aMalformedLineStopsTheLoadAndKeepsWhatWasAcknowledged() throws IOException {
+  void loadStopsAtAMalformedLineAndReportsTheAcknowledgedCount() throws IOException {
     Path file = Files.writeString(directory.resolve("bad.tsv"), "a\t1\nbroken\n");
     Answer load = run(directory.resolve("store"), "mmap", "load", file);
     assertThat(load.code()).isEqualTo(2);
@@ -116,7 +116,7 @@ class CommandsTest {
   }
 
   @Test
-  void keyspacesAreApart() {
+  void sameKeyHasIndependentValuesInDifferentKeyspaces() {
     Path data = directory.resolve("store");
     run(data, "mmap", "put", "k", "one", "--keyspace", "first");
     run(data, "mmap", "put", "k", "two", "--keyspace", "second");
@@ -126,7 +126,7 @@ class CommandsTest {
   }
 
   @Test
-  void anotherEngineIsToldByName() {
+  void openingAStoreWithTheWrongEngineNamesTheRightOne() {
     Path data = directory.resolve("store");
     run(data, "rocks", "put", "k", "v");
     Answer wrong = run(data, "lmdb", "get", "k");
@@ -136,7 +136,7 @@ class CommandsTest {
   }
 
   @Test
-  void mistakesAreToldInOneLine() throws IOException {
+  void usageErrorsPrintOneMessageAndExitWithCode2() throws IOException {
     Path data = directory.resolve("none");
     Path file = Files.createFile(directory.resolve("file"));
     Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("gone"));
@@ -181,7 +181,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void aLinkToADiskThatIsNotMountedIsTold(String engine) throws IOException {
+  void danglingSymlinkIsReportedWithItsTarget(String engine) throws IOException {
     Path link = directory.resolve("link");
     Files.createSymbolicLink(link, directory.resolve("not-mounted"));
     for (Path data : List.of(link, link.resolve("store"))) {
@@ -195,7 +195,7 @@ class CommandsTest {
   }
 
   @Test
-  void aValueIsWhatWasTyped() throws IOException {
+  void putStoresTheValueArgumentWithoutExpansionOrUnquoting() throws IOException {
     Path data = directory.resolve("store");
     Path file = Files.writeString(directory.resolve("words"), "other words");
     for (String value : List.of("@" + file, "@@x", "'quoted'", "\"quoted\"", " a ", "${x}", "")) {
@@ -208,7 +208,7 @@ class CommandsTest {
   }
 
   @Test
-  void aDumpOfAnyValuesLoadsBack() throws IOException {
+  void dumpAndLoadPreserveATrailingCarriageReturn() throws IOException {
     Path data = directory.resolve("store");
     run(data, "mmap", "put", "a", "1\r");
     run(data, "mmap", "put", "b", "2");
@@ -221,7 +221,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void anEntryThatExpiresDoesSoWhereItIsLoaded(String engine) throws IOException {
+  void dumpAndLoadPreserveExpiryTimes(String engine) throws IOException {
     Path data = directory.resolve("store");
     run(data, engine, "put", "session", "Alice", "--ttl", "1h");
     run(data, engine, "put", "user", "Bob");
@@ -233,8 +233,8 @@ class CommandsTest {
         .endsWith("\"}\n{\"key\":\"user\",\"value\":\"Bob\"}\n");
     Path copy = directory.resolve("copy");
     assertThat(run(copy, engine, "load", file).err()).isEqualTo("acknowledged 2\n");
-    assertThat(moment(run(copy, engine, "ttl", "session", "-w", "json").out()))
-        .isEqualTo(moment(expiry));
+    assertThat(expiresField(run(copy, engine, "ttl", "session", "-w", "json").out()))
+        .isEqualTo(expiresField(expiry));
     assertThat(run(copy, engine, "ttl", "user").out()).isEqualTo("never\n");
 
     Path past = directory.resolve("past.json");
@@ -243,12 +243,12 @@ class CommandsTest {
     assertThat(run(copy, engine, "scan").out()).isEqualTo("user\tBob\n");
   }
 
-  private static String moment(String json) {
+  private static String expiresField(String json) {
     return json.replaceFirst(".*\"expires\":(\"[^\"]*\").*", "$1");
   }
 
   @Test
-  void aKeyspaceIsDroppedWithAllItHas() {
+  void keyspaceDropDeletesOnlyThatKeyspaceAndItsEntries() {
     Path data = directory.resolve("store");
     run(data, "mmap", "put", "k", "v", "--keyspace", "first");
     run(data, "mmap", "put", "k", "v", "--keyspace", "second");
@@ -263,7 +263,7 @@ class CommandsTest {
   }
 
   @Test
-  void damageHasAnExitCodeOfItsOwn() throws IOException {
+  void verifyExitsWithCode5OnACorruptValue() throws IOException {
     Path data = directory.resolve("store");
     Path file = Files.writeString(directory.resolve("some.tsv"), "k\t" + "v".repeat(5000) + "\n");
     run(data, "mmap", "load", file);

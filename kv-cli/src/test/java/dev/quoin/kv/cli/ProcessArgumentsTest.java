@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key is bytes: what the shell hands over is kept, or refused where it has to be text. */
+/** Arguments keep their exact bytes as keys and values, and must be valid text elsewhere. */
 class ProcessArgumentsTest {
   @TempDir Path directory;
 
   @Test
-  void anyBytesHaveATextOfTheirOwn() {
+  void arbitraryBytesRoundTripThroughLosslessText() {
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 2000; i++) {
       byte[] bytes = new byte[random.nextInt(12)];
@@ -39,7 +39,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void whatTheLocaleLosesIsReadFromTheSystem() {
+  void undecodableArgumentsAreRestoredFromTheRawCommandLine() {
     byte[] commandLine = commandLine("java", "put", "ü", "v");
     assertThat(restored(US_ASCII, commandLine, "put", "ü", "v")).containsExactly("put", "ü", "v");
     byte[] malformed = {'a', 0, (byte) 0xFF, 0, (byte) 0xEF, (byte) 0xBF, (byte) 0xBD, 0};
@@ -49,7 +49,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void whatCannotBeReadThereIsRefused() {
+  void undecodableArgumentIsRejectedWithoutTheRawCommandLine() {
     for (byte[] other : List.of(new byte[0], commandLine("java", "another", "program"))) {
       assertThatThrownBy(() -> restored(US_ASCII, other, "put", "ü"))
           .isInstanceOf(UsageException.class)
@@ -60,7 +60,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void namesHaveToBeText() {
+  void textOptionsRejectInvalidUtf8() {
     String word = LosslessText.of(new byte[] {'a', (byte) 0xFF});
     CommandLineFixture kv = new CommandLineFixture();
     for (String option : List.of("--data", "--keyspace", "--endpoints", "--engine")) {
@@ -70,10 +70,10 @@ class ProcessArgumentsTest {
     }
   }
 
-  /** In processes of their own, as the locale is decided when one starts. */
+  /** Uses child processes, because a JVM fixes its locale at startup. */
   @ParameterizedTest
   @ValueSource(strings = {"C", "C.UTF-8"})
-  void twoKeysAreTwo(String locale) throws Exception {
+  void nonAsciiKeyArgumentsKeepTheirBytesInAnyLocale(String locale) throws Exception {
     String data = directory.resolve("store").toString();
     run(locale, "put $'\\xc3\\xbc' one --data " + data);
     run(locale, "put $'\\xff' two --data " + data);
@@ -92,8 +92,8 @@ class ProcessArgumentsTest {
     ProcessBuilder builder = new ProcessBuilder("bash", "-c", "'" + java + "' " + words);
     builder.environment().putAll(Map.of("LC_ALL", locale));
     Process process = builder.redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
   private static String[] restored(Charset encoding, byte[] commandLine, String... words) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The verbs on a node, over each wire, beside the same verbs on a directory. */
+/** Compares commands on a node, over each transport, with the same commands on a local store. */
 class RemoteCommandsTest {
   @TempDir Path directory;
 
@@ -35,7 +35,7 @@ class RemoteCommandsTest {
     return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
   }
 
-  /** Runs what a user might, and returns what he sees: exit codes and answers. */
+  /** Runs a typical series of commands and returns their exit codes and output. */
   private List<String> session(Path file, Path expiring, Object... store) {
     List<String> seen = new ArrayList<>();
     for (String words :
@@ -69,7 +69,7 @@ class RemoteCommandsTest {
   }
 
   @Test
-  void theVerbsAnswerTheSameWhereverTheStoreIs() throws IOException {
+  void commandsPrintTheSameOutputLocallyAndOverEachTransport() throws IOException {
     Path file = directory.resolve("records.tsv");
     StringBuilder records = new StringBuilder();
     for (int i = 0; i < 3_000; i++) {
@@ -94,12 +94,12 @@ class RemoteCommandsTest {
           .contains("node: node-1");
     }
     assertThat(kv.run("count", "--data", directory.resolve("first")).out())
-        .as("what a node wrote can be read without it")
+        .as("entries in the directory of the stopped node")
         .isEqualTo("3002\n");
   }
 
   @Test
-  void whereNobodyListensItSaysSoSoon() throws IOException {
+  void refusedConnectionSuggestsStartingALocalCluster() throws IOException {
     Answer answer = kv.run("get", "a", "--endpoints", "localhost:" + FreePorts.next(1));
     assertThat(answer.code()).isEqualTo(3);
     assertThat(answer.err())

@@ -151,7 +151,7 @@ class ChartNodesTest {
   }
 
   @Test
-  void aNodeStartsWithTheBackupValues() throws Exception {
+  void podBecomesReadyWithHelmBackupValues() throws Exception {
     secrets.put("keys", Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"));
     Manifests chart =
         Manifests.render(

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the Helm chart renders, and what it refuses. */
+/** Tests the rendered manifests and the value validation of the Helm chart. */
 @Tag("campaign")
 class ChartTest {
   private static final String EVERYTHING =
@@ -62,7 +62,7 @@ class ChartTest {
   }
 
   @Test
-  void passesStrictLint() throws IOException {
+  void helmChartPassesStrictLint() throws IOException {
     LintResult lint = new Helm(Manifests.CHART).lint().strict().call();
     assertThat(lint.isFailed()).as("%s", lint.getMessages()).isFalse();
     assertThat(render("").container().getImage()).isEqualTo("quoin:" + Distribution.VERSION);
@@ -74,14 +74,14 @@ class ChartTest {
     "'{type: a, type: b}', duplicate",
     "'{type: 1}', coerce"
   })
-  void theReaderIsStrict(String spec, String message) {
+  void manifestParserRejectsUnknownFieldsDuplicatesAndWrongTypes(String spec, String message) {
     assertThatThrownBy(() -> Manifests.parse("{apiVersion: v1, kind: Service, spec: " + spec + "}"))
         .hasMessageContaining(message);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", EVERYTHING})
-  void theObjectsFitTogether(String values) throws IOException {
+  void renderedSelectorsPortsAndVolumesAreConsistent(String values) throws IOException {
     Manifests chart = render(values);
     var nodes = chart.nodes().getSpec();
     Map<String, String> labels = nodes.getTemplate().getMetadata().getLabels();
@@ -105,11 +105,11 @@ class ChartTest {
     assertThat(budget.getSelector().getMatchLabels()).isEqualTo(labels);
     assertThat(budget.getMaxUnavailable().getIntVal()).isEqualTo(1);
 
-    var apart = chart.pod().getAffinity().getPodAntiAffinity();
+    var antiAffinity = chart.pod().getAffinity().getPodAntiAffinity();
     var term =
         values.isEmpty()
-            ? apart.getRequiredDuringSchedulingIgnoredDuringExecution().get(0)
-            : apart
+            ? antiAffinity.getRequiredDuringSchedulingIgnoredDuringExecution().get(0)
+            : antiAffinity
                 .getPreferredDuringSchedulingIgnoredDuringExecution()
                 .get(0)
                 .getPodAffinityTerm();
@@ -127,7 +127,7 @@ class ChartTest {
   }
 
   @Test
-  void theFirstThreePodsAreTheFounders() throws IOException {
+  void firstThreePodsAreTheFoundingClusterMembers() throws IOException {
     String text = render("replicas: 5").get(ConfigMap.class, "db").getData().get("quoin.conf");
     var cluster = NodeConfig.parse(text, "quoin.conf", Map.of("POD_NAME", "db-4")).cluster();
     String domain = ".db-nodes.shop.svc.cluster.local:7500";
@@ -146,7 +146,7 @@ class ChartTest {
   }
 
   @Test
-  void maintenanceRunsNoNodeNoProbeAndNoJob() throws IOException {
+  void maintenanceModeRendersAShellWithoutProbeOrJob() throws IOException {
     Manifests chart = render(EVERYTHING + "maintenance: true");
     assertThat(chart.container().getCommand()).startsWith("sh");
     assertThat(chart.container().getLivenessProbe()).isNull();
@@ -176,7 +176,7 @@ class ChartTest {
 
   /** This is what {@code helm upgrade --reuse-values} does to values that a release lacks. */
   @Test
-  void newerValuesMayBeMissing() throws IOException {
+  void helmChartRendersDefaultsWhenNewerValuesAreMissing() throws IOException {
     Manifests chart =
         render(
             """
@@ -188,7 +188,7 @@ class ChartTest {
   }
 
   @Test
-  void onlyNodesMayReachThePeerPort() throws IOException {
+  void networkPolicyOpensThePeerPortOnlyToNodes() throws IOException {
     assertThat(render("").objects()).doesNotHaveAnyElementsOfTypes(NetworkPolicy.class);
     Manifests chart = render("networkPolicy: {enabled: true}");
     var policy = chart.get(NetworkPolicy.class, "db").getSpec();
@@ -212,7 +212,7 @@ class ChartTest {
   }
 
   @Test
-  void restrictedClientPortsStayOpenToTheUsersJob() throws IOException {
+  void restrictiveNetworkPolicyStillAdmitsTheUserSetupJob() throws IOException {
     Manifests chart =
         render(
             """
@@ -228,7 +228,7 @@ class ChartTest {
 
   @ParameterizedTest
   @CsvSource({"true, DoNotSchedule", "false, ScheduleAnyway"})
-  void aNodeGetsTheZoneOfItsMachine(boolean required, String action) throws IOException {
+  void podGetsItsZoneFromTheTopologyLabel(boolean required, String action) throws IOException {
     assertThat(render("").config()).doesNotContain("zone");
     Manifests chart = render("zones: {enabled: true, required: " + required + "}");
     assertThat(chart.config()).contains("\n  node.zone = ${POD_ZONE}\n");
@@ -241,7 +241,7 @@ class ChartTest {
   }
 
   @Test
-  void listedZonesAreFilesThatScalingCanExtend() throws IOException {
+  void perPodZoneListCanGrowWithoutRestartingPods() throws IOException {
     Manifests chart = render("zones: {enabled: true, byPod: [eu-1a, eu-1b, \"3\"]}");
     assertThat(chart.config()).doesNotContain("zone");
     assertThat(chart.get(ConfigMap.class, "db").getData())
@@ -260,7 +260,7 @@ class ChartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"configMap", "secret"})
-  void tokenKeysComeFromAMountedObject(String kind) throws IOException {
+  void jwksIsMountedFromAConfigMapOrSecret(String kind) throws IOException {
     Manifests chart = renderTokens("jwks: {" + kind + ": keys}");
     assertThat(tokens(chart).keys()).hasToString("/secrets/jwks/jwks.json");
     assertThat(chart.container().getVolumeMounts())
@@ -276,7 +276,7 @@ class ChartTest {
   }
 
   @Test
-  void tokenKeysComeFromAUrl() throws IOException {
+  void jwksUrlAndTokenValuesReachTheNodeConfiguration() throws IOException {
     var tokens =
         tokens(
             renderTokens(
@@ -294,7 +294,7 @@ class ChartTest {
   }
 
   @Test
-  void theSdkGetsNoKeysAndNoInstanceRoleByDefault() throws IOException {
+  void awsSdkGetsNoStaticKeysAndInstanceRoleIsOptIn() throws IOException {
     String values =
         "backup: {to: \"s3://bucket\", s3: {sdk: true, region: eu-west-1, instanceRole: %s}}";
     Map<String, EnvVar> variables = variables(render(values.formatted(false)));
@@ -346,7 +346,7 @@ class ChartTest {
         "security: {secret: s, tokens: {issuer: i, jwks: {secret: a, ca: /ca}}} | only to a URL",
         "security: {secret: s, tokens: {issuer: i, jwks: {url: \"http://login.example\"}}} | https://"
       })
-  void refusesValuesThatCannotWork(String values, String message) {
+  void helmChartRejectsInvalidValues(String values, String message) {
     assertThatThrownBy(() -> render(values)).hasMessageContaining(message);
   }
 }

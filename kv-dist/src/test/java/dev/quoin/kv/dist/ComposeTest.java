@@ -31,7 +31,7 @@ class ComposeTest {
   }
 
   @Test
-  void mountsExistAndPortsStayOnThisMachine() throws IOException {
+  void composeMountsExistAndPortsBindToLoopback() throws IOException {
     JsonNode compose = read("compose.yaml");
     assertThat(compose.get("services").size()).isEqualTo(5);
     for (JsonNode service : compose.get("services")) {
@@ -48,7 +48,7 @@ class ComposeTest {
   }
 
   @Test
-  void nodesFormAClusterThatPrometheusCanScrape(@TempDir Path directory) throws Exception {
+  void composeNodesFormAClusterThatPrometheusCanScrape(@TempDir Path directory) throws Exception {
     JsonNode services = read("compose.yaml").get("services");
     String config = Files.readString(Manifests.DEPLOY.resolve("compose/quoin.conf"));
     try (LocalContainers containers = new LocalContainers(directory)) {

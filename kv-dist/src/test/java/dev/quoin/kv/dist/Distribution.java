@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The archives as a user unpacks them, and processes that run them. */
+/** An unpacked distribution archive, and the processes that run it. */
 final class Distribution {
   static final String VERSION = System.getProperty("quoin.dist.version", "");
   static final Path ARCHIVES = Path.of(System.getProperty("quoin.dist.archives", "target"));
@@ -17,7 +17,7 @@ final class Distribution {
   private final Path home;
   private final Path cache;
 
-  /** What a process answered. */
+  /** The exit code and output of a process. */
   record Answer(int code, String out, String err) {}
 
   private Distribution(Path home, Path cache) {
@@ -25,7 +25,10 @@ final class Distribution {
     this.cache = cache;
   }
 
-  /** Unpacks it below a directory. It keeps no classes, which would go on when a test has ended. */
+  /**
+   * Unpacks the archive into a directory. Class data sharing is off, because its archive is written
+   * by a background process that could outlive the test.
+   */
   static Distribution unpack(Path directory) throws Exception {
     Distribution unpacked =
         new Distribution(directory.resolve("quoin-" + VERSION), Path.of("/dev/null"));
@@ -33,7 +36,7 @@ final class Distribution {
     return unpacked;
   }
 
-  /** Unpacks an archive over it. */
+  /** Unpacks an archive over the distribution. */
   void add(String archive) throws Exception {
     Path file = ARCHIVES.resolve(archive + ".tar.gz");
     Process tar =
@@ -49,22 +52,22 @@ final class Distribution {
     return home;
   }
 
-  /** Returns the same, that keeps classes in a directory. */
-  Distribution keeping(Path classes) {
+  /** Returns this distribution with its class data archive in the given directory. */
+  Distribution withClassCache(Path classes) {
     return new Distribution(home, classes);
   }
 
-  /** Runs {@code bin/kv} to its end. */
+  /** Runs {@code bin/kv} and waits for it to exit. */
   Answer run(Object... words) throws Exception {
-    return typing("", words);
+    return runWithInput("", words);
   }
 
-  /** Runs it with something on its standard input. */
-  Answer typing(String input, Object... words) throws Exception {
+  /** Runs {@code bin/kv} with the given standard input. */
+  Answer runWithInput(String input, Object... words) throws Exception {
     return run(home.resolve("bin/kv"), input, words);
   }
 
-  /** Runs it by another name. */
+  /** Runs any program with the given standard input. */
   Answer run(Path program, String input, Object... words) throws Exception {
     Path in = Files.writeString(Files.createTempFile(home.getParent(), "in", ""), input);
     Path out = Files.createTempFile(home.getParent(), "out", "");
@@ -78,7 +81,7 @@ final class Distribution {
             .start();
     try {
       if (!process.waitFor(60, TimeUnit.SECONDS)) {
-        throw new AssertionError(builder.command() + " still runs");
+        throw new AssertionError(builder.command() + " did not exit within 60 s");
       }
     } finally {
       process.destroyForcibly();
@@ -86,7 +89,7 @@ final class Distribution {
     return new Answer(process.exitValue(), Files.readString(out), Files.readString(err));
   }
 
-  /** Returns what starts it, with the Java that runs the tests and nothing else of this process. */
+  /** Returns a builder that uses this JVM's Java and none of its Quoin or Java variables. */
   ProcessBuilder builder(Path program, Object... words) {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     for (Object word : words) {

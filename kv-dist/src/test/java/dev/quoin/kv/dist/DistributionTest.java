@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody has who unpacks the archive, with a Java runtime and nothing else. */
+/** Tests the unpacked archive as a user with only a Java runtime would run it. */
 class DistributionTest {
   private static final long MAX_BYTES = 30_000_000;
 
@@ -37,20 +37,20 @@ class DistributionTest {
   }
 
   @Test
-  void entriesAreWrittenAndRead() throws Exception {
+  void launcherWritesAndReadsEntriesAlsoThroughASymlink() throws Exception {
     Path data = directory.resolve("store");
     assertThat(kv.run("put", "k", "a value", "--data", data)).isEqualTo(new Answer(0, "OK\n", ""));
     Path link = Files.createSymbolicLink(directory.resolve("kv"), kv.home().resolve("bin/kv"));
     assertThat(kv.run(link, "", "get", "k", "--data", data).out()).isEqualTo("a value\n");
     assertThat(kv.run("get", "other", "--data", data).code()).isEqualTo(1);
-    Answer piped = kv.typing("count\nget other\ncount\n", "shell", "--data", data);
+    Answer piped = kv.runWithInput("count\nget other\ncount\n", "shell", "--data", data);
     assertThat(piped.out()).isEqualTo("1\n");
     assertThat(piped.err()).startsWith("kv: key other not found\n").contains("line 2");
     assertThat(piped.code()).isEqualTo(1);
   }
 
   @Test
-  void aMistakeIsToldByItsName() throws Exception {
+  void launcherPrintsVersionHelpAndTypoSuggestions() throws Exception {
     Answer unknown = kv.run("gte", "k");
     assertThat(unknown.code()).isEqualTo(2);
     assertThat(unknown.err()).contains("unknown command: gte (did you mean get?)");
@@ -59,7 +59,7 @@ class DistributionTest {
   }
 
   @Test
-  void aNodeServesClientsOfAllWires() throws Exception {
+  void packagedNodeServesNativeGrpcAndHttpClients() throws Exception {
     Process node =
         kv.builder(kv.home().resolve("bin/kv"), "dev", "--nodes", 1, "--port", 0)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -86,7 +86,7 @@ class DistributionTest {
   }
 
   @Test
-  void nativeTlsIsAddedByAnArchiveOfItsOwn() throws Exception {
+  void tlsAddOnArchiveContainsTheNativeLibraries() throws Exception {
     Distribution other = Distribution.unpack(Files.createDirectory(directory.resolve("tls")));
     other.add("quoin-tls-" + Distribution.VERSION);
     try (ZipFile jar = new ZipFile(other.home().resolve("lib/quoin-tls.jar").toFile())) {
@@ -100,7 +100,7 @@ class DistributionTest {
   }
 
   @Test
-  void rocksDbIsAddedByAnArchiveOfItsOwn() throws Exception {
+  void rocksDbEngineWorksOnlyAfterItsAddOnArchiveIsUnpacked() throws Exception {
     Distribution other = Distribution.unpack(Files.createDirectory(directory.resolve("rocks")));
     Path data = directory.resolve("rocks-store");
     Answer without = other.run("put", "k", "v", "--data", data, "--engine", "rocks");
@@ -119,25 +119,26 @@ class DistributionTest {
   }
 
   @Test
-  void whatAStartLoadsIsKeptForTheNext() throws Exception {
+  void launcherCreatesAClassDataArchiveAndUsesItOnTheNextStart() throws Exception {
     Path cache = directory.resolve("cache");
-    // Java keeps no classes of a file whose path has spaces.
-    Distribution keeping =
-        Distribution.unpack(Files.createDirectory(directory.resolve("quick"))).keeping(cache);
-    Answer first = keeping.run("version");
-    while (!isKept(cache)) {
+    // Class data sharing does not work for a jar whose path contains spaces.
+    Distribution cached =
+        Distribution.unpack(Files.createDirectory(directory.resolve("quick")))
+            .withClassCache(cache);
+    Answer first = cached.run("version");
+    while (!hasClassArchive(cache)) {
       TimeUnit.MILLISECONDS.sleep(50);
     }
-    assertThat(keeping.run("version")).isEqualTo(first);
-    ProcessBuilder watched =
-        keeping.builder(keeping.home().resolve("bin/kv"), "version").redirectErrorStream(true);
-    watched.environment().put("KV_JAVA_OPTS", "-Xlog:class+load");
-    assertThat(Distribution.text(watched.start()).lines())
+    assertThat(cached.run("version")).isEqualTo(first);
+    ProcessBuilder logged =
+        cached.builder(cached.home().resolve("bin/kv"), "version").redirectErrorStream(true);
+    logged.environment().put("KV_JAVA_OPTS", "-Xlog:class+load");
+    assertThat(Distribution.text(logged.start()).lines())
         .anyMatch(line -> line.contains("dev.quoin.kv.cli.Main source: shared objects file"));
   }
 
   @Test
-  void aNodeHasJvmDefaultsThatGiveWayToTheUsersFlags() throws Exception {
+  void userJvmFlagsOverrideTheLauncherDefaults() throws Exception {
     assertThat(flagsOfANode("KV_JAVA_OPTS", ""))
         .containsKeys("MaxHeapSize", "MaxDirectMemorySize", "MaxNewSize");
     for (String variable : List.of("KV_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
@@ -165,7 +166,7 @@ class DistributionTest {
             Collectors.toMap(flag -> flag.group(1), flag -> flag.group(2), (first, last) -> last));
   }
 
-  private static boolean isKept(Path cache) throws IOException {
+  private static boolean hasClassArchive(Path cache) throws IOException {
     if (!Files.exists(cache)) {
       return false;
     }
@@ -175,7 +176,7 @@ class DistributionTest {
   }
 
   @Test
-  void itIsSmallAndHasWhatPackagersWant() throws Exception {
+  void distributionIsUnder30MbAndHasLicenseConfigAndManPage() throws Exception {
     try (Stream<Path> files = Files.walk(kv.home())) {
       long bytes = 0;
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -191,7 +192,7 @@ class DistributionTest {
   }
 
   @Test
-  void bashCompletesVerbsAndOptions() throws Exception {
+  void bashCompletesACommandName() throws Exception {
     Path completion = kv.home().resolve("share/bash-completion/completions/kv");
     Process bash =
         new ProcessBuilder(
@@ -205,7 +206,7 @@ class DistributionTest {
     assertThat(Distribution.text(bash)).isEqualTo("keyspace\n");
   }
 
-  /** Waits until a node can be used, and returns where its listeners are. */
+  /** Waits until the node is ready, and returns its endpoints by listener name. */
   private static Map<String, String> endpoints(BufferedReader out) throws IOException {
     Pattern listening = Pattern.compile(".* listens at (\\S+) \\((.*)\\)");
     Map<String, String> endpoints = new HashMap<>();

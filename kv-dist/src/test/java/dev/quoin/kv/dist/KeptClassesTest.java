@@ -12,11 +12,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What {@code bin/kv} remembers from one start to the next, with a Java that only says its flags.
- */
+/** Tests what {@code bin/kv} caches between starts, with a fake Java that prints its flags. */
 class KeptClassesTest {
-  private static final String JAVA =
+  private static final String FAKE_JAVA =
       """
       #!/bin/sh
       [ "$1" != -version ] || { echo "openjdk version \\"$(cat "$0.version")\\"" >&2; exit; }
@@ -27,8 +25,8 @@ class KeptClassesTest {
       done
       echo "$@"
       """;
-  private static final String KEPT = "-XX:SharedArchiveFile=";
-  private static final String OF_JAVA_24 = "--sun-misc-unsafe-memory-access=allow";
+  private static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=";
+  private static final String JAVA_24_FLAG = "--sun-misc-unsafe-memory-access=allow";
 
   @TempDir Path directory;
 
@@ -40,70 +38,70 @@ class KeptClassesTest {
     Path bin = Files.createDirectories(directory.resolve("quoin/bin"));
     Files.copy(Path.of("src/main/dist/bin/kv"), bin.resolve("kv"));
     jar = Files.createDirectories(directory.resolve("quoin/lib")).resolve("quoin.jar");
-    release("one");
+    installJar("one");
     java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-    Files.writeString(java, JAVA);
+    Files.writeString(java, FAKE_JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-    javaIs("17.0.1");
+    setJavaVersion("17.0.1");
   }
 
-  /** Puts a jar in its place as tar does: another file, of the date that all of them have. */
-  private void release(String content) throws IOException {
+  /** Replaces the jar as tar does: with a new inode and the same modification time. */
+  private void installJar(String content) throws IOException {
     Path unpacked = Files.writeString(jar.resolveSibling("unpacked"), content);
     Files.setLastModifiedTime(unpacked, FileTime.fromMillis(0));
     Files.deleteIfExists(jar);
     Files.move(unpacked, jar);
   }
 
-  private void javaIs(String version) throws IOException {
+  private void setJavaVersion(String version) throws IOException {
     Files.writeString(java.resolveSibling("java.version"), version);
   }
 
   @Test
-  void classesOfAnotherReleaseAreNotTaken() throws Exception {
-    assertThat(kv()).doesNotContain(KEPT);
-    awaitKept();
-    assertThat(kv()).contains(KEPT);
-    Path before = Files.createLink(directory.resolve("keeps its inode taken"), jar);
-    release("two");
+  void launcherIgnoresTheClassDataArchiveOfAnotherRelease() throws Exception {
+    assertThat(kv()).doesNotContain(ARCHIVE_FLAG);
+    awaitArchive();
+    assertThat(kv()).contains(ARCHIVE_FLAG);
+    Path before = Files.createLink(directory.resolve("prevents-inode-reuse"), jar);
+    installJar("two");
     assertThat(jar).hasSize(Files.size(before));
-    assertThat(kv("scan")).doesNotContain(KEPT);
+    assertThat(kv("scan")).doesNotContain(ARCHIVE_FLAG);
   }
 
   @Test
-  void theJavaBehindAShimIsAskedEachTime() throws Exception {
-    assertThat(kv()).doesNotContain(OF_JAVA_24);
-    awaitKept();
-    javaIs("25");
-    assertThat(kv()).contains(KEPT, OF_JAVA_24);
-    javaIs("17");
-    assertThat(kv()).contains(KEPT).doesNotContain(OF_JAVA_24);
+  void launcherQueriesTheJavaVersionEachTimeWithoutAReleaseFile() throws Exception {
+    assertThat(kv()).doesNotContain(JAVA_24_FLAG);
+    awaitArchive();
+    setJavaVersion("25");
+    assertThat(kv()).contains(ARCHIVE_FLAG, JAVA_24_FLAG);
+    setJavaVersion("17");
+    assertThat(kv()).contains(ARCHIVE_FLAG).doesNotContain(JAVA_24_FLAG);
   }
 
   @Test
-  void theVersionInAReleaseFileIsKept() throws Exception {
+  void launcherCachesTheJavaVersionFromTheJdkReleaseFile() throws Exception {
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
-    assertThat(kv()).contains(OF_JAVA_24);
-    awaitKept();
-    assertThat(kv()).contains(KEPT, OF_JAVA_24);
+    assertThat(kv()).contains(JAVA_24_FLAG);
+    awaitArchive();
+    assertThat(kv()).contains(ARCHIVE_FLAG, JAVA_24_FLAG);
   }
 
   @Test
-  void aFileThatWasCutOffIsMadeAgain() throws Exception {
+  void launcherIgnoresTheClassDataArchiveWhenItsStampIsTruncated() throws Exception {
     kv();
-    Path madeOf = awaitKept();
-    Files.writeString(madeOf, "");
-    assertThat(kv("scan")).contains("scan").doesNotContain(KEPT);
+    Path stamp = awaitArchive();
+    Files.writeString(stamp, "");
+    assertThat(kv("scan")).contains("scan").doesNotContain(ARCHIVE_FLAG);
   }
 
-  /** Runs a command that is short, after which classes are kept. */
+  /** Runs a short command, which triggers the creation of the class data archive. */
   private String kv() throws Exception {
     return kv("version");
   }
 
-  private String kv(String verb) throws Exception {
+  private String kv(String command) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder(directory.resolve("quoin/bin/kv").toString(), verb)
+        new ProcessBuilder(directory.resolve("quoin/bin/kv").toString(), command)
             .redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("KV_"));
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
@@ -114,12 +112,12 @@ class KeptClassesTest {
     return flags;
   }
 
-  /** Waits for what is made in the background, and returns the file that says of what. */
-  private Path awaitKept() throws Exception {
-    Path kept = Path.of(directory.resolve("cache") + directory.resolve("quoin").toString() + java);
-    while (!Files.exists(kept.resolve("made-of")) || Files.exists(kept.resolve("new"))) {
+  /** Waits for the class data archive, and returns the stamp file that identifies its inputs. */
+  private Path awaitArchive() throws Exception {
+    Path cache = Path.of(directory.resolve("cache") + directory.resolve("quoin").toString() + java);
+    while (!Files.exists(cache.resolve("made-of")) || Files.exists(cache.resolve("new"))) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
-    return kept.resolve("made-of");
+    return cache.resolve("made-of");
   }
 }

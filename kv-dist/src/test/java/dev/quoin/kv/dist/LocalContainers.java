@@ -84,7 +84,7 @@ final class LocalContainers implements AutoCloseable {
     return config;
   }
 
-  /** Returns the variables that the Dockerfile sets, which go before any configuration file. */
+  /** Returns the variables that the Dockerfile sets, which override any configuration file. */
   static Map<String, String> imageEnvironment() throws IOException {
     return Pattern.compile("\\b((?:QUOIN|KV)_\\w+)=(\\S+)")
         .matcher(Files.readString(Manifests.DEPLOY.resolve("Dockerfile")))

@@ -29,7 +29,7 @@ class ShippedFilesTest {
   }
 
   @Test
-  void systemdAndGroffAcceptTheirFilesWithoutWarnings() throws Exception {
+  void systemdUnitAndManPageValidateWithoutWarnings() throws Exception {
     // systemd also checks that the program exists.
     String unit =
         Files.readString(kv.home().resolve("share/systemd/quoin.service"))
@@ -42,7 +42,7 @@ class ShippedFilesTest {
   }
 
   @Test
-  void composeAcceptsItsFileWithoutWarnings() throws Exception {
+  void composeFileValidatesWithoutWarnings() throws Exception {
     Path file = Manifests.DEPLOY.resolve("compose.yaml").toAbsolutePath();
     assertThat(kv.run(Path.of("docker-compose"), "", "--file", file, "config", "--quiet"))
         .isEqualTo(SILENT);

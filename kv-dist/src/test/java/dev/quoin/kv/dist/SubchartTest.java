@@ -43,7 +43,7 @@ class SubchartTest {
   }
 
   @Test
-  void aSubchartLeavesTheReleaseNameToItsParent() throws IOException {
+  void subchartObjectNamesDoNotCollideWithTheParentRelease() throws IOException {
     Path parent = parent("");
     Files.writeString(
         parent.resolve("templates/settings.yaml"),
@@ -69,7 +69,7 @@ class SubchartTest {
   }
 
   @Test
-  void aliasesAreSeparateClusters() throws IOException {
+  void subchartAliasesRenderSeparateClusters() throws IOException {
     Manifests chart =
         Manifests.render(
             parent("carts", "User_Data", "off_duty"),
@@ -98,7 +98,7 @@ class SubchartTest {
   }
 
   @Test
-  void aSubchartWithNodesUnderTheReleaseNameMustKeepIt() throws IOException {
+  void subchartRequiresANameOverrideToKeepExistingNodes() throws IOException {
     Path parent = parent("");
     Manifests.copyChart(
         parent.resolve("charts/quoin"), "metadata: {labels: {app.kubernetes.io/name: quoin}}");

@@ -10,7 +10,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that asks who calls. */
+/** HTTP requests to a node with authentication enabled. */
 final class AuthenticationStepTest {
   private static final String ENTRY = "/v1/keyspaces/default/entries/a";
 
@@ -20,23 +20,24 @@ final class AuthenticationStepTest {
   }
 
   @Test
-  void eachRequestSaysWhoCalls(@TempDir Path directory) throws Exception {
+  void everyHttpRequestIsAuthenticatedExceptTheReadinessProbe(@TempDir Path directory)
+      throws Exception {
     String security =
         "}, quoin.security { enabled = true, administrator { name = root, password = \"pass:word\""
             + " }";
     try (WebNode node = WebNode.start(directory, security)) {
       String root = basic("root:pass:word");
       Awaits.until(
-          "the first user is there",
-          () -> node.ask("PUT", ENTRY, "x", "Authorization", root).statusCode() == 204);
+          "the administrator to exist",
+          () -> node.send("PUT", ENTRY, "x", "Authorization", root).statusCode() == 204);
       assertThat(node.get(ENTRY, "Authorization", root).statusCode()).isEqualTo(200);
 
-      // On the connection on which the administrator has just called.
-      HttpResponse<byte[]> nobody = node.get(ENTRY);
-      assertThat(nobody.statusCode()).isEqualTo(401);
-      assertThat(nobody.headers().firstValue("WWW-Authenticate").orElseThrow())
+      // Reuses the connection of the authenticated request.
+      HttpResponse<byte[]> anonymous = node.get(ENTRY);
+      assertThat(anonymous.statusCode()).isEqualTo(401);
+      assertThat(anonymous.headers().firstValue("WWW-Authenticate").orElseThrow())
           .startsWith("Basic realm=");
-      assertThat(WebNode.json(nobody).get("code").asText()).isEqualTo("UNAUTHENTICATED");
+      assertThat(WebNode.json(anonymous).get("code").asText()).isEqualTo("UNAUTHENTICATED");
       for (String wrong : new String[] {basic("root:word"), basic("root"), "Basic ?", "Bearer x"}) {
         assertThat(node.get(ENTRY, "Authorization", wrong).statusCode()).isEqualTo(401);
       }

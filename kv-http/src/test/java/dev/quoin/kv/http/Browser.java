@@ -26,29 +26,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * A real browser with one page, told what to do over Chromium's DevTools protocol. It has no
- * window, and finds no host but this machine.
+ * A headless Chromium with one page, controlled through the DevTools protocol. It resolves only
+ * local host names.
  */
 final class Browser implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome");
 
-  /** A name that the browser takes for this machine. */
+  /** A host name that the browser resolves to the loopback address. */
   static final String NAME = "quoin.example";
 
   private final Process process;
   private final WebSocket page;
-  private final Answers answers;
+  private final MessageListener listener;
   private final AtomicInteger calls = new AtomicInteger();
 
-  private Browser(Process process, WebSocket page, Answers answers) {
+  private Browser(Process process, WebSocket page, MessageListener listener) {
     this.process = process;
     this.page = page;
-    this.answers = answers;
+    this.listener = listener;
   }
 
-  /** Puts together what the browser says. */
-  private static final class Answers implements WebSocket.Listener {
+  /** Reassembles DevTools messages, completes pending calls and collects page errors. */
+  private static final class MessageListener implements WebSocket.Listener {
     final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
     final List<String> errors = new CopyOnWriteArrayList<>();
     private final StringBuilder message = new StringBuilder();
@@ -58,7 +58,7 @@ final class Browser implements AutoCloseable {
       message.append(part);
       if (last) {
         try {
-          take(WebNode.JSON.readTree(message.toString()));
+          handle(WebNode.JSON.readTree(message.toString()));
         } catch (IOException e) {
           errors.add(e.toString());
         }
@@ -68,29 +68,29 @@ final class Browser implements AutoCloseable {
       return null;
     }
 
-    private void take(JsonNode said) {
-      if (said.has("id")) {
-        waiting.remove(said.get("id").asInt()).complete(said);
+    private void handle(JsonNode json) {
+      if (json.has("id")) {
+        waiting.remove(json.get("id").asInt()).complete(json);
         return;
       }
-      JsonNode entry = said.at("/params/entry");
+      JsonNode entry = json.at("/params/entry");
       boolean isError =
-          switch (said.get("method").asText()) {
+          switch (json.get("method").asText()) {
             case "Runtime.exceptionThrown" -> true;
-            case "Runtime.consoleAPICalled" -> said.at("/params/type").asText().equals("error");
-            // That an answer was a refusal is no error of the page.
+            case "Runtime.consoleAPICalled" -> json.at("/params/type").asText().equals("error");
+            // An HTTP error response is not a page error.
             case "Log.entryAdded" ->
                 entry.get("level").asText().equals("error")
                     && !entry.get("source").asText().equals("network");
             default -> false;
           };
       if (isError) {
-        errors.add(said.toString());
+        errors.add(json.toString());
       }
     }
   }
 
-  /** Returns the browser that is installed. */
+  /** Returns the first Chromium or Chrome on the PATH. */
   static Optional<Path> find() {
     return Stream.of(System.getenv("PATH").split(File.pathSeparator))
         .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)))
@@ -99,7 +99,7 @@ final class Browser implements AutoCloseable {
   }
 
   /**
-   * Starts it.
+   * Starts the browser.
    *
    * @param profile an empty directory
    */
@@ -126,9 +126,9 @@ final class Browser implements AutoCloseable {
               .send(HttpRequest.newBuilder(pages).build(), HttpResponse.BodyHandlers.ofString())
               .body();
       URI page = URI.create(WebNode.JSON.readTree(found).at("/0/webSocketDebuggerUrl").asText());
-      Answers answers = new Answers();
-      WebSocket socket = client.newWebSocketBuilder().buildAsync(page, answers).join();
-      Browser browser = new Browser(process, socket, answers);
+      MessageListener listener = new MessageListener();
+      WebSocket socket = client.newWebSocketBuilder().buildAsync(page, listener).join();
+      Browser browser = new Browser(process, socket, listener);
       for (String domain : List.of("Page", "Runtime", "Log")) {
         browser.call(domain + ".enable", Map.of());
       }
@@ -139,34 +139,34 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Returns host and port of the protocol, which it says when it listens. */
+  /** Returns the DevTools host and port, which the browser prints at startup. */
   private static String address(BufferedReader output) throws IOException {
-    List<String> said = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     for (String line = output.readLine(); line != null; line = output.readLine()) {
-      said.add(line);
+      lines.add(line);
       if (line.startsWith("DevTools listening on ")) {
-        // What it says later is not read, and is too little to fill the pipe.
+        // Later output is not read, and is too small to fill the pipe.
         return URI.create(line.substring(line.indexOf("ws://"))).getAuthority();
       }
     }
-    throw new IOException("the browser has ended: " + said);
+    throw new IOException("the browser exited: " + lines);
   }
 
-  /** Tells it to do something, and returns the result. */
+  /** Calls a DevTools method and returns its result. */
   JsonNode call(String method, Map<String, ?> parameters) throws Exception {
     int id = calls.incrementAndGet();
     CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-    answers.waiting.put(id, answer);
+    listener.waiting.put(id, answer);
     page.sendText(
             WebNode.JSON.writeValueAsString(
                 Map.of("id", id, "method", method, "params", parameters)),
             true)
         .join();
-    JsonNode said = answer.get(20, TimeUnit.SECONDS);
-    if (said.has("error")) {
-      throw new IllegalArgumentException(method + ": " + said.get("error"));
+    JsonNode json = answer.get(20, TimeUnit.SECONDS);
+    if (json.has("error")) {
+      throw new IllegalArgumentException(method + ": " + json.get("error"));
     }
-    return said.get("result");
+    return json.get("result");
   }
 
   void open(String url) throws Exception {
@@ -175,31 +175,31 @@ final class Browser implements AutoCloseable {
 
   /** Returns the value of an expression in the page. */
   JsonNode eval(String script) throws Exception {
-    JsonNode said =
+    JsonNode json =
         call(
             "Runtime.evaluate",
             Map.of("expression", script, "returnByValue", true, "awaitPromise", true));
-    if (said.has("exceptionDetails")) {
-      throw new IllegalArgumentException(script + ": " + said.get("exceptionDetails"));
+    if (json.has("exceptionDetails")) {
+      throw new IllegalArgumentException(script + ": " + json.get("exceptionDetails"));
     }
-    return said.at("/result/value");
+    return json.at("/result/value");
   }
 
-  /** Returns the text that is seen of an element; empty if there is none. */
+  /** Returns the visible text of an element, or an empty string if it does not exist. */
   String text(String selector) throws Exception {
     return eval("(" + element(selector) + ")?.innerText ?? ''").asText();
   }
 
   void awaitText(String selector, String part) throws Exception {
-    Awaits.until(selector + " to say: " + part, () -> text(selector).contains(part));
+    Awaits.until(selector + " to contain: " + part, () -> text(selector).contains(part));
   }
 
   private static String element(String selector) throws Exception {
     return "document.querySelector(" + WebNode.JSON.writeValueAsString(selector) + ")";
   }
 
-  /** Clicks the button, link or label that says this. */
-  void choose(String text) throws Exception {
+  /** Clicks the button, link or label with this text. */
+  void click(String text) throws Exception {
     clickOn(
         "Array.from(document.querySelectorAll('button, a, label, summary'))"
             + ".find(each => each.checkVisibility() && each.innerText.trim() === "
@@ -207,17 +207,17 @@ final class Browser implements AutoCloseable {
             + ")");
   }
 
-  /** Clicks into a field and types over what is in it. */
+  /** Clicks a field and replaces its content. */
   void fill(String selector, String text) throws Exception {
     clickOn(element(selector));
     eval(element(selector) + ".select()");
     call("Input.insertText", Map.of("text", text));
   }
 
-  /** Clicks an element in its middle, once it is seen. */
+  /** Clicks the centre of an element once it is visible and enabled. */
   private void clickOn(String element) throws Exception {
     Awaits.until(
-        element + " to be there",
+        element + " to be clickable",
         () ->
             eval("(each => each?.checkVisibility() && !each.disabled)(" + element + ")")
                 .asBoolean());
@@ -239,7 +239,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Presses a key that is no letter. */
+  /** Presses a non-character key. */
   void press(String key, int code) throws Exception {
     for (String type : List.of("rawKeyDown", "keyUp")) {
       call(
@@ -248,7 +248,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Shows the page as on a screen of this size. */
+  /** Emulates a screen size and colour scheme. */
   void resize(int width, int height, boolean isDark) throws Exception {
     call(
         "Emulation.setDeviceMetricsOverride",
@@ -258,14 +258,14 @@ final class Browser implements AutoCloseable {
     call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
   }
 
-  void picture(Path file) throws Exception {
+  void screenshot(Path file) throws Exception {
     String data = call("Page.captureScreenshot", Map.of("format", "png")).get("data").asText();
     Files.write(file, Base64.getDecoder().decode(data));
   }
 
-  /** Returns what has gone wrong in the pages. */
+  /** Returns the script and console errors so far. */
   List<String> errors() {
-    return List.copyOf(answers.errors);
+    return List.copyOf(listener.errors);
   }
 
   @Override
@@ -276,7 +276,7 @@ final class Browser implements AutoCloseable {
     if (!process.waitFor(10, TimeUnit.SECONDS)) {
       process.destroyForcibly().waitFor();
     }
-    // They may still write to the profile, which is to be deleted.
+    // Child processes may still write to the profile directory, which the test deletes.
     all.forEach(each -> each.onExit().join());
   }
 }

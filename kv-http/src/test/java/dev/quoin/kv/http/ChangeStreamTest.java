@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A watch asks the node for as much as its reader takes, for as long as he is there. */
+/** An event stream polls the node only as fast and as long as its client reads. */
 final class ChangeStreamTest {
-  private static final ListenOptions ANYWHERE = ListenOptions.at(new Endpoint("localhost", 0));
+  private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("localhost", 0));
   private static final String TARGET = "/v1/keyspaces/a/changes";
   private static final int VALUE_BYTES = 1 << 20;
 
-  /** What the buffers of both sockets may hold. */
+  /** The number of values that may fit in the socket buffers. */
   private static final int MAX_AHEAD = 20;
 
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger polls = new AtomicInteger();
 
   private Response.Changes change(int valueBytes) {
-    int position = asked.incrementAndGet();
+    int position = polls.incrementAndGet();
     Response.Changed changed =
         new Response.Changed(
             position,
@@ -43,30 +43,30 @@ final class ChangeStreamTest {
   }
 
   @Test
-  void whatNobodyReadsIsNotAskedFor() throws Exception {
+  void eventStreamAppliesBackpressureForASlowReader() throws Exception {
     RequestHandler handler =
         (context, request, responder) -> responder.answer(change(VALUE_BYTES), true);
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler);
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler);
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
-      for (int heard = 1; heard <= 50; heard++) {
-        assertThat(reader.change().get("version").asText()).isEqualTo(heard + ".0");
-        assertThat(asked.get()).isBetween(heard, heard + MAX_AHEAD);
+      for (int received = 1; received <= 50; received++) {
+        assertThat(reader.change().get("version").asText()).isEqualTo(received + ".0");
+        assertThat(polls.get()).isBetween(received, received + MAX_AHEAD);
       }
     }
   }
 
   @Test
-  void aNodeThatCannotAnswerJustNowIsAskedAgain() throws Exception {
-    AtomicInteger questions = new AtomicInteger();
+  void eventStreamRetriesWhenTheNodeIsUnavailable() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
     RequestHandler handler =
         (context, request, responder) -> {
-          if (questions.incrementAndGet() == 2) {
+          if (attempts.incrementAndGet() == 2) {
             responder.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader"));
-          } else if (questions.get() <= 3) {
+          } else if (attempts.get() <= 3) {
             responder.answer(change(1), true);
           }
         };
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler);
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler);
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       reader.change();
       assertThat(reader.change().get("version").asText()).isEqualTo("2.0");
@@ -74,7 +74,7 @@ final class ChangeStreamTest {
   }
 
   @Test
-  void whoGoesAwayLeavesNothing() throws Exception {
+  void clientDisconnectClosesTheEventStreamAndStopsPolling() throws Exception {
     AtomicInteger waiting = new AtomicInteger();
     RequestHandler handler =
         (context, request, responder) -> {
@@ -84,13 +84,13 @@ final class ChangeStreamTest {
             waiting.incrementAndGet();
           }
         };
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler)) {
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler)) {
       try (EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
         reader.change();
-        Awaits.until("the node waits for a change", () -> waiting.get() == 1);
+        Awaits.until("the long poll", () -> waiting.get() == 1);
         assertThat(listener.connections()).isEqualTo(1);
       }
-      Awaits.until("the connection has ended", () -> listener.connections() == 0);
+      Awaits.until("the connection to close", () -> listener.connections() == 0);
       assertThat(waiting.get()).isEqualTo(1);
     }
   }

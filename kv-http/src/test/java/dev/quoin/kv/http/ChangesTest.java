@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What changes on a real node, as server-sent events. */
+/** Watches a real node through server-sent events. */
 final class ChangesTest {
   private static final String USERS = "/v1/keyspaces/users";
 
   @TempDir Path directory;
 
   @Test
-  void eachChangeIsAnEventFromWhichAnotherWatchGoesOn() throws Exception {
+  void eventStreamDeliversEachChangeAndResumesFromItsToken() throws Exception {
     try (WebNode node = WebNode.start(directory, "");
         EventReader reader =
             new EventReader(node.port(), USERS + "/changes?prefix=user:&previous=true")) {
@@ -27,10 +27,10 @@ final class ChangesTest {
       assertThat(reader.block()).hasSize(2).first().isEqualTo(":");
 
       String version =
-          node.ask("PUT", USERS + "/entries/user:1", "Alice").headers().firstValue("ETag").get();
-      node.ask("PUT", USERS + "/entries/other", "x");
-      node.ask("PUT", USERS + "/entries/user:1", "\u00ff");
-      node.ask("DELETE", USERS + "/entries/user:1", "");
+          node.send("PUT", USERS + "/entries/user:1", "Alice").headers().firstValue("ETag").get();
+      node.send("PUT", USERS + "/entries/other", "x");
+      node.send("PUT", USERS + "/entries/user:1", "\u00ff");
+      node.send("DELETE", USERS + "/entries/user:1", "");
       JsonNode first = reader.change();
       assertThat(first.get("key").asText()).isEqualTo("user:1");
       assertThat(first.get("value").asText()).isEqualTo("Alice");
@@ -56,10 +56,10 @@ final class ChangesTest {
   }
 
   @Test
-  void whatCannotBeginIsAProblem() throws Exception {
+  void invalidWatchRequestFailsWithAnHttpErrorStatus() throws Exception {
     String token;
     try (WebNode node = WebNode.start(directory, "")) {
-      node.ask("PUT", USERS + "/entries/a", "1");
+      node.send("PUT", USERS + "/entries/a", "1");
       try (EventReader reader = new EventReader(node.port(), USERS + "/changes")) {
         token = reader.block().get(1).substring("id: ".length());
       }
@@ -69,7 +69,7 @@ final class ChangesTest {
       assertThat(node.get(USERS + "/changes?token=*").statusCode()).isEqualTo(400);
       assertThat(node.get(USERS + "/changes?limit=1").statusCode()).isEqualTo(400);
       assertThat(node.get("/v1/keyspaces/-/changes").statusCode()).isEqualTo(400);
-      assertThat(node.ask("HEAD", USERS + "/changes", "").headers().firstValue("Content-Type"))
+      assertThat(node.send("HEAD", USERS + "/changes", "").headers().firstValue("Content-Type"))
           .contains("text/event-stream");
     }
     try (WebNode node = WebNode.start(directory, "")) {
@@ -80,13 +80,13 @@ final class ChangesTest {
   }
 
   @Test
-  void whatEndsItIsTheLastEvent() throws Exception {
+  void droppingTheKeyspaceEndsTheStreamWithAnErrorEvent() throws Exception {
     try (WebNode node = WebNode.start(directory, "");
         EventReader reader = new EventReader(node.port(), USERS + "/changes")) {
       reader.block();
-      node.ask("PUT", USERS + "/entries/a", "1");
+      node.send("PUT", USERS + "/entries/a", "1");
       reader.change();
-      node.ask("DELETE", USERS, "");
+      node.send("DELETE", USERS, "");
       var last = reader.block();
       while (!last.get(0).startsWith("event")) {
         last = reader.block();
@@ -98,7 +98,7 @@ final class ChangesTest {
   }
 
   @Test
-  void aNodeThatStopsEndsIt() throws Exception {
+  void nodeShutdownClosesTheEventStream() throws Exception {
     WebNode node = WebNode.start(directory, "");
     try (EventReader reader = new EventReader(node.port(), USERS + "/changes")) {
       reader.block();

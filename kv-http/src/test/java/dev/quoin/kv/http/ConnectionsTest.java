@@ -12,9 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What HTTP/1.1 asks of connections, said byte by byte. */
+/** Tests HTTP/1.1 connection handling on raw sockets. */
 final class ConnectionsTest {
-  private static final String A = "/v1/keyspaces/default/entries/a HTTP/1.1\r\nHost: localhost\r\n";
+  private static final String TARGET_AND_HOST =
+      "/v1/keyspaces/default/entries/a HTTP/1.1\r\nHost: localhost\r\n";
 
   private static WebNode node;
 
@@ -28,115 +29,133 @@ final class ConnectionsTest {
     node.close();
   }
 
-  /** Reads until the text that was heard so far ends in a certain way. */
-  private static String hear(InputStream in, String end) throws Exception {
-    StringBuilder heard = new StringBuilder();
-    while (!heard.toString().endsWith(end)) {
+  /** Reads until the received text ends with {@code end}. */
+  private static String readUntil(InputStream in, String end) throws Exception {
+    StringBuilder received = new StringBuilder();
+    while (!received.toString().endsWith(end)) {
       int next = in.read();
-      assertThat(next).as("the end came after: %s", heard).isNotNegative();
-      heard.append((char) next);
+      assertThat(next).as("end of stream after: %s", received).isNotNegative();
+      received.append((char) next);
     }
-    return heard.toString();
+    return received.toString();
   }
 
   @Test
-  void requestsOfAPipelineAreAnsweredInTheirOrder() throws Exception {
+  void pipelinedRequestsAreAnsweredInOrder() throws Exception {
     StringBuilder pipeline = new StringBuilder();
     for (int i = 0; i < 50; i++) {
-      pipeline.append("PUT ").append(A).append("Content-Length: 2\r\n\r\n").append(10 + i);
-      pipeline.append("GET ").append(A).append("\r\n");
+      pipeline
+          .append("PUT ")
+          .append(TARGET_AND_HOST)
+          .append("Content-Length: 2\r\n\r\n")
+          .append(10 + i);
+      pipeline.append("GET ").append(TARGET_AND_HOST).append("\r\n");
     }
-    String heard = node.say(pipeline.toString());
+    String received = node.sendRaw(pipeline.toString());
     int from = 0;
     for (int i = 0; i < 50; i++) {
-      from = heard.indexOf("\r\n\r\n" + (10 + i), from);
+      from = received.indexOf("\r\n\r\n" + (10 + i), from);
       assertThat(from).as("answer %s", i).isPositive();
     }
   }
 
   @Test
-  void aBodyMayComeInChunks() throws Exception {
+  void putAcceptsAChunkedBody() throws Exception {
     String chunks = "3\r\nabc\r\n1;x=y\r\nd\r\n0\r\nTrailer: x\r\n\r\n";
-    String heard =
-        node.say("PUT " + A + "Transfer-Encoding: chunked\r\n\r\n" + chunks + "GET " + A + "\r\n");
-    assertThat(heard).startsWith("HTTP/1.1 204 No Content\r\n").endsWith("\r\n\r\nabcd");
+    String received =
+        node.sendRaw(
+            "PUT "
+                + TARGET_AND_HOST
+                + "Transfer-Encoding: chunked\r\n\r\n"
+                + chunks
+                + "GET "
+                + TARGET_AND_HOST
+                + "\r\n");
+    assertThat(received).startsWith("HTTP/1.1 204 No Content\r\n").endsWith("\r\n\r\nabcd");
   }
 
   @Test
-  void whoAsksWhetherToGoOnIsTold() throws Exception {
+  void expectContinueGets100OrAnEarly413() throws Exception {
     try (Socket socket = node.connect()) {
       OutputStream out = socket.getOutputStream();
-      String head = "PUT " + A + "Expect: 100-continue\r\nContent-Length: ";
+      String head = "PUT " + TARGET_AND_HOST + "Expect: 100-continue\r\nContent-Length: ";
       out.write((head + "1\r\n\r\n").getBytes(ISO_8859_1));
-      hear(socket.getInputStream(), "HTTP/1.1 100 Continue\r\n\r\n");
+      readUntil(socket.getInputStream(), "HTTP/1.1 100 Continue\r\n\r\n");
       out.write('x');
-      assertThat(hear(socket.getInputStream(), "\r\n\r\n")).startsWith("HTTP/1.1 204 ");
+      assertThat(readUntil(socket.getInputStream(), "\r\n\r\n")).startsWith("HTTP/1.1 204 ");
       out.write((head + "1000000\r\n\r\n").getBytes(ISO_8859_1));
-      assertThat(hear(socket.getInputStream(), "}\n")).startsWith("HTTP/1.1 413 ");
+      assertThat(readUntil(socket.getInputStream(), "}\n")).startsWith("HTTP/1.1 413 ");
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
   }
 
   @Test
-  void aConnectionGoesOnUnlessItIsToEnd() throws Exception {
-    node.ask("PUT", "/v1/keyspaces/default/entries/a", "x");
+  void keepAliveFollowsTheHttpVersionAndConnectionHeader() throws Exception {
+    node.send("PUT", "/v1/keyspaces/default/entries/a", "x");
     try (Socket socket = node.connect()) {
       InputStream in = socket.getInputStream();
-      socket.getOutputStream().write(("HEAD " + A + "\r\n").getBytes(ISO_8859_1));
-      assertThat(hear(in, "\r\n\r\n")).contains("\r\nContent-Length: 1\r\n");
+      socket.getOutputStream().write(("HEAD " + TARGET_AND_HOST + "\r\n").getBytes(ISO_8859_1));
+      assertThat(readUntil(in, "\r\n\r\n")).contains("\r\nContent-Length: 1\r\n");
       socket.getOutputStream().write("GET /livez HTTP/1.0\r\n\r\n".getBytes(ISO_8859_1));
-      assertThat(hear(in, "alive\n")).contains("\r\nConnection: close\r\n");
+      assertThat(readUntil(in, "alive\n")).contains("\r\nConnection: close\r\n");
       assertThat(in.read()).isEqualTo(-1);
     }
     try (Socket socket = node.connect()) {
       InputStream in = socket.getInputStream();
       String old = "GET /livez HTTP/1.0\r\nConnection: keep-alive\r\n\r\n";
       socket.getOutputStream().write(old.getBytes(ISO_8859_1));
-      assertThat(hear(in, "alive\n")).contains("\r\nConnection: keep-alive\r\n");
+      assertThat(readUntil(in, "alive\n")).contains("\r\nConnection: keep-alive\r\n");
       socket
           .getOutputStream()
-          .write(("GET " + A + "Connection: close\r\n\r\n").getBytes(ISO_8859_1));
-      assertThat(hear(in, "\r\n\r\nx")).contains("\r\nConnection: close\r\n");
+          .write(("GET " + TARGET_AND_HOST + "Connection: close\r\n\r\n").getBytes(ISO_8859_1));
+      assertThat(readUntil(in, "\r\n\r\nx")).contains("\r\nConnection: close\r\n");
       assertThat(in.read()).isEqualTo(-1);
     }
   }
 
   @Test
-  void whatIsTooLongIsRefused() throws Exception {
+  void oversizedUriHeadersAndBodyAreRejected() throws Exception {
     String long9 = "x".repeat(9 << 10);
-    assertThat(node.say("GET /" + long9 + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414 ");
-    assertThat(node.say("GET " + A + "A: " + long9 + "\r\nB: " + long9 + "\r\n\r\n"))
+    assertThat(node.sendRaw("GET /" + long9 + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414 ");
+    assertThat(
+            node.sendRaw("GET " + TARGET_AND_HOST + "A: " + long9 + "\r\nB: " + long9 + "\r\n\r\n"))
         .startsWith("HTTP/1.1 431 ");
-    assertThat(node.say("PUT " + A + "Content-Length: 70000\r\n\r\nx"))
+    assertThat(node.sendRaw("PUT " + TARGET_AND_HOST + "Content-Length: 70000\r\n\r\nx"))
         .startsWith("HTTP/1.1 413 ")
         .contains("65536");
     String chunk = "1\r\nx\r\n".repeat(20_000);
-    assertThat(node.say("PUT " + A + "Transfer-Encoding: chunked\r\n\r\n" + chunk))
+    assertThat(
+            node.sendRaw("PUT " + TARGET_AND_HOST + "Transfer-Encoding: chunked\r\n\r\n" + chunk))
         .startsWith("HTTP/1.1 413 ");
   }
 
   @Test
-  void whatCouldMeanTwoThingsIsRefused() throws Exception {
+  void ambiguousOrMalformedRequestGets400() throws Exception {
     assertThat(
-            node.say(
-                "PUT " + A + "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"))
+            node.sendRaw(
+                "PUT "
+                    + TARGET_AND_HOST
+                    + "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"))
         .startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("PUT " + A + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy"))
+    assertThat(
+            node.sendRaw(
+                "PUT " + TARGET_AND_HOST + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy"))
         .startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("GET " + A + "Host: localhost\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("GET /livez HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("hello\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("GET livez HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+    assertThat(node.sendRaw("GET " + TARGET_AND_HOST + "Host: localhost\r\n\r\n"))
         .startsWith("HTTP/1.1 400 ");
-    assertThat(node.say("GET http://localhost/livez HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+    assertThat(node.sendRaw("GET /livez HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+    assertThat(node.sendRaw("hello\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+    assertThat(node.sendRaw("GET livez HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+        .startsWith("HTTP/1.1 400 ");
+    assertThat(node.sendRaw("GET http://localhost/livez HTTP/1.1\r\nHost: localhost\r\n\r\n"))
         .startsWith("HTTP/1.1 200 ");
   }
 
   @Test
-  void whoTakesTooLongToAskIsTold() throws Exception {
+  void incompleteRequestTimesOutWith408() throws Exception {
     try (Socket socket = node.connect()) {
-      socket.getOutputStream().write(("PUT " + A).getBytes(ISO_8859_1));
-      assertThat(hear(socket.getInputStream(), "}\n"))
+      socket.getOutputStream().write(("PUT " + TARGET_AND_HOST).getBytes(ISO_8859_1));
+      assertThat(readUntil(socket.getInputStream(), "}\n"))
           .startsWith("HTTP/1.1 408 ")
           .contains("DEADLINE_EXCEEDED");
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -144,7 +163,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void strangersAreToldWhatIsSpokenHere() throws Exception {
-    assertThat(node.say("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("this port expects http");
+  void http2PrefaceGetsAWrongProtocolMessage() throws Exception {
+    assertThat(node.sendRaw("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("this port expects http");
   }
 }

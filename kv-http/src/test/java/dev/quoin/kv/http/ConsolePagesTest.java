@@ -17,16 +17,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the console is served, and what it is told. */
+/** Tests the static files of the web console and the JSON that it fetches. */
 final class ConsolePagesTest {
-  /** What a page, a script or a style names of the others. */
+  /** Matches a reference from one console file to another. */
   private static final Pattern REFERENCE =
       Pattern.compile("(?:src|href)=\"([^\"#/][^\"]*)\"|from '\\./([^']+)'");
 
   @TempDir Path directory;
 
   @Test
-  void allOfItIsOfThisNodeAndUnderAStrictPolicy() throws Exception {
+  void consoleAssetsAreLocalAndHaveAStrictContentSecurityPolicy() throws Exception {
     try (WebNode node = WebNode.start(directory, "")) {
       Deque<String> open = new ArrayDeque<>(List.of("/console"));
       Set<String> seen = new HashSet<>(open);
@@ -55,7 +55,7 @@ final class ConsolePagesTest {
   }
 
   @Test
-  void browsersFindItAndKeepIt() throws Exception {
+  void rootRedirectsToTheConsoleWhichSupportsEtagCaching() throws Exception {
     try (WebNode node = WebNode.start(directory, "")) {
       assertThat(node.get("/", "Accept", "text/html,*/*").headers().firstValue("Location"))
           .contains("console");
@@ -67,7 +67,7 @@ final class ConsolePagesTest {
   }
 
   @Test
-  void aClusterIsToldAsJson() throws Exception {
+  void clusterEndpointReportsTrafficLagAndUnreachableNodes() throws Exception {
     String cluster =
         "}, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {"
             + " founders { n1 = \"localhost:%s\", n2 = \"localhost:%s\" }, shards = 2, heartbeat = 50 ms";
@@ -76,23 +76,25 @@ final class ConsolePagesTest {
       String second = ports.replace("name = n1", "name = n2");
       try (WebNode unused = WebNode.start(directory.resolve("2"), second)) {
         String entry = "/v1/keyspaces/default/entries/%FF";
-        Awaits.until("it serves", () -> first.ask("PUT", entry, "x").statusCode() == 204);
         Awaits.until(
-            "traffic of both to be told",
+            "the cluster to accept a write",
+            () -> first.send("PUT", entry, "x").statusCode() == 204);
+        Awaits.until(
+            "traffic metrics of both nodes",
             () -> {
-              JsonNode told = WebNode.json(first.get("/v1/cluster"));
-              return told.at("/nodes/1/traffic/writesPerSecond").isNumber()
-                  && told.at("/traffic/0/p99Seconds").isNumber();
+              JsonNode status = WebNode.json(first.get("/v1/cluster"));
+              return status.at("/nodes/1/traffic/writesPerSecond").isNumber()
+                  && status.at("/traffic/0/p99Seconds").isNumber();
             });
-        JsonNode told = WebNode.json(first.get("/v1/cluster"));
-        assertThat(told.at("/answeredBy").asText()).isEqualTo("n1");
-        assertThat(told.at("/nodes/1/answers").asBoolean()).isTrue();
-        assertThat(told.at("/groups/1/replicas/0/lag").isNumber()).isTrue();
-        assertThat(told.at("/slowest").findValuesAsText("base64")).contains("/w==");
+        JsonNode status = WebNode.json(first.get("/v1/cluster"));
+        assertThat(status.at("/answeredBy").asText()).isEqualTo("n1");
+        assertThat(status.at("/nodes/1/answers").asBoolean()).isTrue();
+        assertThat(status.at("/groups/1/replicas/0/lag").isNumber()).isTrue();
+        assertThat(status.at("/slowest").findValuesAsText("base64")).contains("/w==");
       }
-      JsonNode away = WebNode.json(first.get("/v1/cluster")).at("/nodes/1");
-      assertThat(away.get("answers").asBoolean()).isFalse();
-      assertThat(away.get("failure").asText()).isNotEmpty();
+      JsonNode stopped = WebNode.json(first.get("/v1/cluster")).at("/nodes/1");
+      assertThat(stopped.get("answers").asBoolean()).isFalse();
+      assertThat(stopped.get("failure").asText()).isNotEmpty();
     }
   }
 }

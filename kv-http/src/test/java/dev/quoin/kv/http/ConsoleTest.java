@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The console, as somebody sees it who opens it in his browser. */
+/** Tests the web console in a real browser. */
 @Tag("campaign")
 final class ConsoleTest {
   private static final String ENTRIES = "/v1/keyspaces/default/entries/";
@@ -43,7 +43,7 @@ final class ConsoleTest {
           founders.n1 = "localhost:%s", shards = 2, heartbeat = 50 ms
         """;
     node = WebNode.start(directory, cluster.formatted(Browser.NAME, FreePorts.next(1)));
-    Awaits.until("the cluster serves", () -> put("first", "1") == 204);
+    Awaits.until("the cluster to accept a write", () -> put("first", "1") == 204);
   }
 
   @AfterAll
@@ -57,7 +57,7 @@ final class ConsoleTest {
   }
 
   private static int put(String key, String value) throws Exception {
-    return node.ask("PUT", ENTRIES + key, value).statusCode();
+    return node.send("PUT", ENTRIES + key, value).statusCode();
   }
 
   private static String value(String key) throws Exception {
@@ -70,17 +70,17 @@ final class ConsoleTest {
   }
 
   @BeforeEach
-  void onADesk() throws Exception {
+  void useDesktopScreen() throws Exception {
     browser.resize(1440, 900, false);
   }
 
   @AfterEach
-  void nothingHasGoneWrong() {
+  void assertNoPageErrors() {
     assertThat(browser.errors()).isEmpty();
   }
 
   @Test
-  void itShowsTheClusterAndWhatIsAskedOfIt() throws Exception {
+  void consoleShowsNodesShardsTrafficAndAlarms() throws Exception {
     open("localhost", "");
     browser.awaitText("#nodes", "n1");
     browser.awaitText("#nodes", "up");
@@ -94,8 +94,8 @@ final class ConsoleTest {
   }
 
   @Test
-  void itShowsAQuotaAndWarnsWhenItIsReached() throws Exception {
-    node.ask("PUT", "/v1/keyspaces/small/entries/key", "value");
+  void consoleShowsAQuotaAndWarnsWhenItIsReached() throws Exception {
+    node.send("PUT", "/v1/keyspaces/small/entries/key", "value");
     node.change(new CatalogCommand.SetQuota("small", 4));
     open("localhost", "");
     browser.awaitText("#notes", "keyspace small uses 8");
@@ -105,12 +105,12 @@ final class ConsoleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"localhost", "127.0.0.1", Browser.NAME})
-  void anEntryIsMadeWhateverTheNodeIsCalled(String host) throws Exception {
+  void consoleCreatesAnEntryAndEscapesHtmlOnAnyAllowedHost(String host) throws Exception {
     open(host, "#keys");
-    browser.choose("New entry");
+    browser.click("New entry");
     browser.fill("[name=key]", "made at " + host);
     browser.fill("textarea", "<img src=x onerror=alert(1)>");
-    browser.choose("Save");
+    browser.click("Save");
     browser.awaitText("#entries", "made at " + host);
     browser.awaitText("#entries", "<img src=x onerror=alert(1)>");
     assertThat(browser.eval("document.querySelectorAll('main img').length").asInt()).isZero();
@@ -118,41 +118,41 @@ final class ConsoleTest {
   }
 
   @Test
-  void nobodyWritesOverWhatHeHasNotSeen() throws Exception {
+  void consoleAsksBeforeOverwritingAConcurrentChange() throws Exception {
     put("shared", "one");
     open("localhost", "#keys/default/shared");
     Awaits.until(
         () -> browser.eval("document.querySelector('textarea')?.value").asText().equals("one"));
     put("shared", "two");
     browser.fill("textarea", "three");
-    browser.choose("Save");
+    browser.click("Save");
     browser.awaitText("#entry .message", "Another client has changed this entry");
     assertThat(value("shared")).isEqualTo("two");
-    browser.choose("Overwrite");
+    browser.click("Overwrite");
     browser.awaitText("#entry .message", "Saved");
     assertThat(value("shared")).isEqualTo("three");
 
-    browser.choose("Delete");
-    browser.choose("Cancel");
+    browser.click("Delete");
+    browser.click("Cancel");
     assertThat(value("shared")).isEqualTo("three");
   }
 
   @Test
-  void anEntryExpiresBeforeOnesEyes() throws Exception {
+  void consoleShowsAnEntryExpiringWithoutAReload() throws Exception {
     put("short", "x");
     open("localhost", "#keys/default/short");
     browser.awaitText("#entries", "short");
     browser.fill("[name=ttl]", "2s");
-    browser.choose("Save");
+    browser.click("Save");
     browser.awaitText("#entry .left", "expires in");
     browser.awaitText("#entry .message", "has expired");
-    Awaits.until("it to leave the list", () -> !browser.text("#entries").contains("short"));
+    Awaits.until("the entry to leave the list", () -> !browser.text("#entries").contains("short"));
   }
 
   @Test
-  void bytesThatAreNoTextSurvive() throws Exception {
+  void consoleEditsBinaryValuesAsHexAndKeepsTheExpiry() throws Exception {
     byte[] bytes = {(byte) 0xFF, 0, '\r', '\n', 'a'};
-    node.ask("PUT", ENTRIES + "%FE?ttl=1h", bytes);
+    node.send("PUT", ENTRIES + "%FE?ttl=1h", bytes);
     open("localhost", "#keys/default/%FE");
     browser.awaitText("#entry h2", "\\xfe");
     Awaits.until(
@@ -162,7 +162,7 @@ final class ConsoleTest {
                 .asText()
                 .equals("ff 00 0d 0a 61"));
     browser.fill("textarea", "ff 00 0d 0a 62");
-    browser.choose("Save");
+    browser.click("Save");
     browser.awaitText("#entry .message", "Saved");
     var saved = node.get(ENTRIES + "%FE");
     assertThat(saved.body()).containsExactly(0xFF, 0, '\r', '\n', 'b');
@@ -171,7 +171,7 @@ final class ConsoleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "#keys", "#keys/default/first"})
-  void itFitsAPhone(String view) throws Exception {
+  void consoleFitsAPhoneScreenWithoutHorizontalScrolling(String view) throws Exception {
     browser.resize(360, 740, true);
     open("localhost", view);
     browser.awaitText(view.isEmpty() ? "#nodes" : "#keys-view", view.isEmpty() ? "n1" : "first");
@@ -179,7 +179,7 @@ final class ConsoleTest {
   }
 
   @Test
-  void theKeyboardIsEnough() throws Exception {
+  void consoleHasALogicalTabOrderWithVisibleFocus() throws Exception {
     open("localhost", "#keys");
     browser.awaitText("#entries", "first");
     List<String> order = new ArrayList<>();
@@ -195,36 +195,36 @@ final class ConsoleTest {
   }
 
   @Test
-  void whoIsAskedSignsIn(@TempDir Path directory) throws Exception {
+  void consoleSignsInAndOutWhenAuthenticationIsEnabled(@TempDir Path directory) throws Exception {
     String security =
         "}, quoin.security { enabled = true, administrator { name = root, password = secret }";
-    try (WebNode guarded = WebNode.start(directory, security)) {
+    try (WebNode secured = WebNode.start(directory, security)) {
       String root = "Basic " + Base64.getEncoder().encodeToString("root:secret".getBytes(UTF_8));
       Awaits.until(
-          "the first user is there",
-          () -> guarded.get("/v1/keyspaces", "Authorization", root).statusCode() == 200);
-      browser.open("http://localhost:" + guarded.port() + "/console");
+          "the administrator to exist",
+          () -> secured.get("/v1/keyspaces", "Authorization", root).statusCode() == 200);
+      browser.open("http://localhost:" + secured.port() + "/console");
       browser.fill("[name=name]", "root");
       browser.fill("[name=password]", "wrong");
-      browser.choose("Sign in");
+      browser.click("Sign in");
       browser.awaitText("#sign-in-view .message", "wrong user name or password for 'root'");
       browser.fill("[name=password]", "secret");
-      browser.choose("Sign in");
+      browser.click("Sign in");
       browser.awaitText("#nodes", "up");
-      browser.choose("Sign out");
+      browser.click("Sign out");
       browser.awaitText("#sign-in-view", "Password");
     }
   }
 
   @Test
-  void itSaysThatTheNodeIsAwayAndGoesOnWhenItIsBack(@TempDir Path directory) throws Exception {
-    String there = "endpoint = \"localhost:%s\"".formatted(FreePorts.next(1));
-    try (WebNode first = WebNode.start(directory, there)) {
+  void consoleReportsANodeOutageAndReconnects(@TempDir Path directory) throws Exception {
+    String endpoint = "endpoint = \"localhost:%s\"".formatted(FreePorts.next(1));
+    try (WebNode first = WebNode.start(directory, endpoint)) {
       browser.open("http://localhost:" + first.port() + "/console");
       browser.awaitText("#summary", "Standalone node");
     }
     browser.awaitText("#link", "is not responding");
-    try (WebNode second = WebNode.start(directory, there)) {
+    try (WebNode second = WebNode.start(directory, endpoint)) {
       browser.awaitText("#link", "connected");
       assertThat(second.get("/livez").statusCode()).isEqualTo(200);
     }

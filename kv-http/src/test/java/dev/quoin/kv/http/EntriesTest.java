@@ -41,10 +41,10 @@ final class EntriesTest {
   }
 
   @Test
-  void aValueIsWrittenReadAndRemoved() throws Exception {
+  void putGetHeadAndDeleteWorkOnABinaryValue() throws Exception {
     String alice = ENTRIES + "/alice";
     byte[] value = {0, 1, (byte) 0xFF, '\r', '\n'};
-    HttpResponse<byte[]> put = node.ask("PUT", alice, value);
+    HttpResponse<byte[]> put = node.send("PUT", alice, value);
     assertThat(put.statusCode()).isEqualTo(204);
 
     HttpResponse<byte[]> got = node.get(alice);
@@ -54,38 +54,38 @@ final class EntriesTest {
     assertThat(tag(got)).isEqualTo(tag(put));
     assertThat(got.headers().firstValue("Quoin-Expires")).isEmpty();
 
-    HttpResponse<byte[]> head = node.ask("HEAD", alice, "");
+    HttpResponse<byte[]> head = node.send("HEAD", alice, "");
     assertThat(head.body()).isEmpty();
     assertThat(head.headers().firstValue("Content-Length")).contains("5");
 
-    assertThat(node.ask("DELETE", alice, "").statusCode()).isEqualTo(204);
-    assertThat(node.ask("DELETE", alice, "").statusCode()).isEqualTo(404);
+    assertThat(node.send("DELETE", alice, "").statusCode()).isEqualTo(204);
+    assertThat(node.send("DELETE", alice, "").statusCode()).isEqualTo(404);
     assertThat(WebNode.json(node.get(alice)).get("code").asText()).isEqualTo("NOT_FOUND");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a%2Fb", "%FF%00", "%C3%BC", "a+b", "a%20b", "%25", "~;=,:@", "%3F"})
-  void aKeyIsAnyBytes(String key) throws Exception {
-    assertThat(node.ask("PUT", ENTRIES + "/" + key, key).statusCode()).isEqualTo(204);
+  void percentEncodedKeyMayContainAnyBytes(String key) throws Exception {
+    assertThat(node.send("PUT", ENTRIES + "/" + key, key).statusCode()).isEqualTo(204);
     assertThat(node.get(ENTRIES + "/" + key).body()).isEqualTo(key.getBytes(UTF_8));
   }
 
   @Test
-  void bytesThatAreNotEncodedAreTakenAsTheyAre() throws Exception {
-    node.ask("PUT", ENTRIES + "/%C3%B6", "raw");
-    assertThat(node.say("GET " + ENTRIES + "/\u00C3\u00B6 HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+  void unencodedUtf8PathAddressesTheSameKeyAsItsEncodedForm() throws Exception {
+    node.send("PUT", ENTRIES + "/%C3%B6", "raw");
+    assertThat(node.sendRaw("GET " + ENTRIES + "/\u00C3\u00B6 HTTP/1.1\r\nHost: localhost\r\n\r\n"))
         .endsWith("raw");
   }
 
   @Test
-  void conditionsAreKept() throws Exception {
+  void ifMatchAndIfNoneMatchMakeRequestsConditional() throws Exception {
     String bob = ENTRIES + "/bob";
-    HttpResponse<byte[]> first = node.ask("PUT", bob, "1", "If-None-Match", "*");
+    HttpResponse<byte[]> first = node.send("PUT", bob, "1", "If-None-Match", "*");
     assertThat(first.statusCode()).isEqualTo(201);
-    assertThat(node.ask("PUT", bob, "2", "If-None-Match", "*").statusCode()).isEqualTo(412);
-    HttpResponse<byte[]> second = node.ask("PUT", bob, "2", "If-Match", tag(first));
+    assertThat(node.send("PUT", bob, "2", "If-None-Match", "*").statusCode()).isEqualTo(412);
+    HttpResponse<byte[]> second = node.send("PUT", bob, "2", "If-Match", tag(first));
     assertThat(second.statusCode()).isEqualTo(204);
-    HttpResponse<byte[]> late = node.ask("PUT", bob, "3", "If-Match", tag(first));
+    HttpResponse<byte[]> late = node.send("PUT", bob, "3", "If-Match", tag(first));
     assertThat(late.statusCode()).isEqualTo(412);
     JsonNode problem = WebNode.json(late);
     assertThat(problem.get("code").asText()).isEqualTo("CONDITION_FAILED");
@@ -98,9 +98,9 @@ final class EntriesTest {
     assertThat(node.get(bob, "If-Match", tag(first)).statusCode()).isEqualTo(412);
     assertThat(node.get(bob, "If-Match", tag(second)).statusCode()).isEqualTo(200);
 
-    assertThat(node.ask("DELETE", bob, "", "If-Match", tag(first)).statusCode()).isEqualTo(412);
-    assertThat(node.ask("DELETE", bob, "", "If-Match", tag(second)).statusCode()).isEqualTo(204);
-    assertThat(node.ask("PUT", bob, "4", "If-Match", tag(second)).statusCode()).isEqualTo(412);
+    assertThat(node.send("DELETE", bob, "", "If-Match", tag(first)).statusCode()).isEqualTo(412);
+    assertThat(node.send("DELETE", bob, "", "If-Match", tag(second)).statusCode()).isEqualTo(204);
+    assertThat(node.send("PUT", bob, "4", "If-Match", tag(second)).statusCode()).isEqualTo(412);
   }
 
   @ParameterizedTest
@@ -109,33 +109,34 @@ final class EntriesTest {
       value = {
         "If-Match|5.0|400",
         "If-Match|*|412",
-        "If-Match|\"of somebody else\"|412",
+        "If-Match|\"not a version\"|412",
         "If-Match|\"99999999999999999999.0\"|412",
         "If-None-Match|\"5.0\"|400",
         "Content-Encoding|gzip|415",
         "Content-Range|bytes 0-1/2|400"
       })
-  void whatAPutCannotKeepIsRefused(String header, String value, int status) throws Exception {
-    HttpResponse<byte[]> refused = node.ask("PUT", ENTRIES + "/never", "x", header, value);
+  void putWithAnUnsupportedOrUnmetHeaderWritesNothing(String header, String value, int status)
+      throws Exception {
+    HttpResponse<byte[]> refused = node.send("PUT", ENTRIES + "/never", "x", header, value);
     assertThat(refused.statusCode()).isEqualTo(status);
     assertThat(refused.headers().firstValue("Content-Type")).contains("application/problem+json");
     assertThat(node.get(ENTRIES + "/never").statusCode()).isEqualTo(404);
   }
 
   @Test
-  void anEntryExpires() throws Exception {
+  void ttlParameterSetsKeepsAndClearsTheExpiry() throws Exception {
     Instant before = Instant.now();
-    node.ask("PUT", ENTRIES + "/session?ttl=1h", "x");
+    node.send("PUT", ENTRIES + "/session?ttl=1h", "x");
     String expires =
         node.get(ENTRIES + "/session").headers().firstValue("Quoin-Expires").orElseThrow();
     assertThat(Instant.parse(expires))
         .isBetween(before.plusSeconds(3_599), Instant.now().plusSeconds(3_601));
-    node.ask("PUT", ENTRIES + "/session?ttl=keep", "y");
+    node.send("PUT", ENTRIES + "/session?ttl=keep", "y");
     assertThat(node.get(ENTRIES + "/session").headers().firstValue("Quoin-Expires"))
         .contains(expires);
-    node.ask("PUT", ENTRIES + "/session?ttl=never", "x");
+    node.send("PUT", ENTRIES + "/session?ttl=never", "x");
     assertThat(node.get(ENTRIES + "/session").headers().firstValue("Quoin-Expires")).isEmpty();
-    node.ask("PUT", ENTRIES + "/session?ttl=1ms", "x");
+    node.send("PUT", ENTRIES + "/session?ttl=1ms", "x");
     Awaits.until(() -> node.get(ENTRIES + "/session").statusCode() == 404);
   }
 
@@ -156,26 +157,27 @@ final class EntriesTest {
         "?reverse=perhaps | (expected: true or false)",
         "?timeout=%FF | (expected: UTF-8)"
       })
-  void whatMakesNoSenseIsRefused(String target, String error) throws Exception {
-    String answer = node.say("GET " + ENTRIES + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  void invalidQueryParameterOrPercentEncodingGets400(String target, String error) throws Exception {
+    String answer =
+        node.sendRaw("GET " + ENTRIES + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
     assertThat(answer).startsWith("HTTP/1.1 400 Bad Request\r\n").contains(error);
   }
 
   @Test
-  void aReadMayAskForItsConsistencyAndTime() throws Exception {
-    node.ask("PUT", ENTRIES + "/carol", "1");
+  void getAcceptsConsistencyAndTimeoutParameters() throws Exception {
+    node.send("PUT", ENTRIES + "/carol", "1");
     assertThat(node.get(ENTRIES + "/carol?consistency=eventual&timeout=5s").statusCode())
         .isEqualTo(200);
   }
 
   @Test
-  void pagesLeadThroughAllEntriesBothWays() throws Exception {
+  void paginationReturnsAllEntriesForwardsAndInReverse() throws Exception {
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      node.ask("PUT", "/v1/keyspaces/pages/entries/k" + i, "v" + i);
+      node.send("PUT", "/v1/keyspaces/pages/entries/k" + i, "v" + i);
       keys.add("k" + i);
     }
-    node.ask("PUT", "/v1/keyspaces/pages/entries/%FF%FE", new byte[] {(byte) 0xFF});
+    node.send("PUT", "/v1/keyspaces/pages/entries/%FF%FE", new byte[] {(byte) 0xFF});
     String all = "/v1/keyspaces/pages/entries?limit=3&prefix=k";
     assertThat(walk(all)).isEqualTo(keys);
     assertThat(walk("/v1/keyspaces/pages/entries?limit=4&from=k3&to=k8&consistency=linearizable"))
@@ -207,20 +209,20 @@ final class EntriesTest {
   }
 
   @Test
-  void aBatchIsWrittenWhole() throws Exception {
-    node.ask("PUT", ENTRIES + "/old", "x");
+  void batchAppliesAllWritesAndRequiresAJsonContentType() throws Exception {
+    node.send("PUT", ENTRIES + "/old", "x");
     String batch =
         """
         {"writes":[{"put":{"key":"new","value":{"base64":"/w=="}}},{"delete":{"key":"old"}}]}\
         """;
     String path = "/v1/keyspaces/default/batch";
-    assertThat(node.ask("POST", path, batch, JSON).statusCode()).isEqualTo(204);
+    assertThat(node.send("POST", path, batch, JSON).statusCode()).isEqualTo(204);
     assertThat(node.get(ENTRIES + "/new").body()).containsExactly(0xFF);
     assertThat(node.get(ENTRIES + "/old").statusCode()).isEqualTo(404);
-    assertThat(node.ask("POST", path, "{\"writes\":[]}", JSON).statusCode()).isEqualTo(204);
-    assertThat(node.ask("POST", path, batch, "Content-Type", "text/plain").statusCode())
+    assertThat(node.send("POST", path, "{\"writes\":[]}", JSON).statusCode()).isEqualTo(204);
+    assertThat(node.send("POST", path, batch, "Content-Type", "text/plain").statusCode())
         .isEqualTo(415);
-    assertThat(node.ask("POST", path, batch).statusCode()).isEqualTo(415);
+    assertThat(node.send("POST", path, batch).statusCode()).isEqualTo(415);
   }
 
   @ParameterizedTest
@@ -234,54 +236,54 @@ final class EntriesTest {
         "{\"writes\":[{\"put\":{\"key\":\"half\",\"value\":\"\u00FF\"}}]}",
         "{\"writes\":[{\"put\":{\"key\":\"half\",\"value\":\"x\"}}]}{}"
       })
-  void aBatchThatMakesNoSenseWritesNothing(String batch) throws Exception {
-    assertThat(node.ask("POST", "/v1/keyspaces/default/batch", batch, JSON).statusCode())
+  void malformedBatchGets400AndWritesNothing(String batch) throws Exception {
+    assertThat(node.send("POST", "/v1/keyspaces/default/batch", batch, JSON).statusCode())
         .isEqualTo(400);
     assertThat(node.get(ENTRIES + "/half").statusCode()).isEqualTo(404);
   }
 
   @Test
-  void keyspacesAreMadeAndDropped() throws Exception {
+  void putCreatesAndDeleteDropsAKeyspace() throws Exception {
     String shop = "/v1/keyspaces/shop";
-    assertThat(node.ask("PUT", shop + "?route=single", "").statusCode()).isEqualTo(201);
-    assertThat(node.ask("PUT", shop, "").statusCode()).isEqualTo(409);
+    assertThat(node.send("PUT", shop + "?route=single", "").statusCode()).isEqualTo(201);
+    assertThat(node.send("PUT", shop, "").statusCode()).isEqualTo(409);
     assertThat(node.get("/v1/keyspaces").body()).asString(UTF_8).contains("\"shop\"");
-    assertThat(node.ask("DELETE", shop, "").statusCode()).isEqualTo(204);
-    assertThat(node.ask("DELETE", shop, "").statusCode()).isEqualTo(404);
-    assertThat(node.ask("PUT", shop + "?route=any", "").statusCode()).isEqualTo(400);
-    assertThat(node.ask("PUT", "/v1/keyspaces/%FF", "").statusCode()).isEqualTo(400);
+    assertThat(node.send("DELETE", shop, "").statusCode()).isEqualTo(204);
+    assertThat(node.send("DELETE", shop, "").statusCode()).isEqualTo(404);
+    assertThat(node.send("PUT", shop + "?route=any", "").statusCode()).isEqualTo(400);
+    assertThat(node.send("PUT", "/v1/keyspaces/%FF", "").statusCode()).isEqualTo(400);
   }
 
   @Test
-  void otherPathsAndMethodsAreTold() throws Exception {
+  void unknownPathGets404AndWrongMethodGets405() throws Exception {
     assertThat(node.get("/v1/keyspaces/default/entries/a/b").statusCode()).isEqualTo(404);
     assertThat(node.get("/").statusCode()).isEqualTo(404);
-    HttpResponse<byte[]> post = node.ask("POST", ENTRIES + "/a", "x");
+    HttpResponse<byte[]> post = node.send("POST", ENTRIES + "/a", "x");
     assertThat(post.statusCode()).isEqualTo(405);
     assertThat(post.headers().firstValue("Allow")).contains("DELETE, GET, HEAD, PUT");
   }
 
   @Test
-  void aValueThatIsTooLongForTheStoreIsRefused() throws Exception {
-    HttpResponse<byte[]> refused = node.ask("PUT", ENTRIES + "/long", new byte[2 << 20]);
+  void valueAboveTheStoreLimitGets413() throws Exception {
+    HttpResponse<byte[]> refused = node.send("PUT", ENTRIES + "/long", new byte[2 << 20]);
     assertThat(refused.statusCode()).isEqualTo(413);
     assertThat(WebNode.json(refused).get("code").asText()).isEqualTo("TOO_LARGE");
   }
 
   @Test
-  void ifMatchTakesAStarOrAList() throws Exception {
+  void ifMatchAcceptsAWildcardOrAListOfEtags() throws Exception {
     String entry = ENTRIES + "/listed";
-    node.ask("PUT", entry, "1");
-    HttpResponse<byte[]> second = node.ask("PUT", entry, "2", "If-Match", "*");
+    node.send("PUT", entry, "1");
+    HttpResponse<byte[]> second = node.send("PUT", entry, "2", "If-Match", "*");
     assertThat(second.statusCode()).isEqualTo(204);
     String weak = "\"0.1\", W/" + tag(second);
-    assertThat(node.ask("PUT", entry, "3", "If-Match", weak).statusCode()).isEqualTo(412);
+    assertThat(node.send("PUT", entry, "3", "If-Match", weak).statusCode()).isEqualTo(412);
     String list = "\"0.1\", \"a,b\", " + tag(second);
     assertThat(node.get(entry, "If-Match", list).body()).asString().isEqualTo("2");
-    assertThat(node.ask("PUT", entry, "3", "If-Match", list).statusCode()).isEqualTo(204);
-    assertThat(node.ask("DELETE", entry, "", "If-Match", list).statusCode()).isEqualTo(412);
-    assertThat(node.ask("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(204);
-    assertThat(node.ask("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(412);
+    assertThat(node.send("PUT", entry, "3", "If-Match", list).statusCode()).isEqualTo(204);
+    assertThat(node.send("DELETE", entry, "", "If-Match", list).statusCode()).isEqualTo(412);
+    assertThat(node.send("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(204);
+    assertThat(node.send("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(412);
     assertThat(node.get(entry, "If-Match", "*").statusCode()).isEqualTo(412);
   }
 }

@@ -10,13 +10,13 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Somebody who reads server-sent events, on a connection of his own. */
+/** Reads server-sent events on its own connection. */
 final class EventReader implements AutoCloseable {
   private final Socket socket;
   private final BufferedReader in;
   private final List<String> head;
 
-  /** Asks, with further lines of the head, and reads the head of the answer. */
+  /** Sends a GET with the given header lines, and reads the response head. */
   EventReader(int port, String target, String... headers) throws IOException {
     socket = new Socket("localhost", port);
     socket.setSoTimeout(20_000);
@@ -51,11 +51,11 @@ final class EventReader implements AutoCloseable {
       event = block();
     }
     if (event.size() != 2) {
-      throw new AssertionError("an event of other lines: " + event);
+      throw new AssertionError("expected an id line and a data line: " + event);
     }
     JsonNode change = WebNode.JSON.readTree(event.get(1).substring("data: ".length()));
     if (!event.get(0).equals("id: " + change.get("token").asText())) {
-      throw new AssertionError("another id than the token: " + event);
+      throw new AssertionError("the event id differs from the token: " + event);
     }
     return change;
   }

@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is nearly HTTP is answered or cut off, and nobody else notices. */
+/** Sends corrupted HTTP requests to a node while a healthy client keeps working. */
 final class FuzzTest {
   private static final String HOST = " HTTP/1.1\r\nHost: localhost\r\n";
   private static final String ENTRY = "/v1/keyspaces/default/entries/k%2F1";
@@ -68,7 +68,8 @@ final class FuzzTest {
   }
 
   @Test
-  void nobodyIsHarmedByWhoSpeaksBadly(@TempDir Path directory) throws Exception {
+  void malformedHttpCausesNoInternalErrorAndAffectsNoOtherClient(@TempDir Path directory)
+      throws Exception {
     Random random = new Random(Seeds.next("malformed HTTP"));
     try (WebNode node = WebNode.start(directory, "max-frame = 64 KiB")) {
       for (int i = 0; i < Seeds.rounds(500); i++) {
@@ -79,20 +80,20 @@ final class FuzzTest {
           out.write(input, 0, cut);
           out.write(input, cut, input.length - cut);
           socket.shutdownOutput();
-          String heard = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
-          assertThat(heard).as("%s", new String(input, ISO_8859_1)).doesNotContain("INTERNAL");
+          String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+          assertThat(response).as("%s", new String(input, ISO_8859_1)).doesNotContain("INTERNAL");
           assertThat(
-                  heard.isEmpty()
-                      || heard.startsWith("HTTP/1.1 ")
-                      || heard.contains("this port expects"))
-              .as("%s", heard)
+                  response.isEmpty()
+                      || response.startsWith("HTTP/1.1 ")
+                      || response.contains("this port expects"))
+              .as("%s", response)
               .isTrue();
         } catch (SocketException e) {
-          // The node had nothing more to say, and was still being spoken to.
+          // The node closed the connection before it had read all input.
         }
         if (i % 50 == 0) {
           String value = "v" + i;
-          assertThat(node.ask("PUT", "/v1/keyspaces/healthy/entries/a", value).statusCode())
+          assertThat(node.send("PUT", "/v1/keyspaces/healthy/entries/a", value).statusCode())
               .isEqualTo(204);
           assertThat(node.get("/v1/keyspaces/healthy/entries/a").body())
               .isEqualTo(value.getBytes(ISO_8859_1));

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The description has every route with every parameter, and no other. */
+/** Checks the OpenAPI document against the routes of the server. */
 final class OpenApiTest {
   private final JsonNode document = read();
 
@@ -32,7 +32,7 @@ final class OpenApiTest {
     return node.has("$ref") ? document.at(node.get("$ref").asText().substring(1)) : node;
   }
 
-  /** Returns the names of the parameters of an operation that are in the query. */
+  /** Returns the names of an operation's query parameters. */
   private Set<String> parameters(JsonNode operation) {
     Set<String> names = new TreeSet<>();
     for (JsonNode each : operation.path("parameters")) {
@@ -45,7 +45,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void swaggerParsesItWithoutWarnings() {
+  void swaggerParsesTheOpenApiDocumentWithoutWarnings() {
     var parsed =
         new OpenAPIV3Parser().readContents(document.toString(), List.of(), new ParseOptions());
     assertThat(parsed.getMessages()).isEmpty();
@@ -53,7 +53,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void itSaysWhatThereIs() {
+  void openApiDocumentListsExactlyTheRoutesAndTheirParameters() {
     Map<String, Set<String>> described = new TreeMap<>();
     for (var path : document.get("paths").properties()) {
       for (var operation : path.getValue().properties()) {
@@ -72,14 +72,14 @@ final class OpenApiTest {
   }
 
   @Test
-  void itsReferencesLeadSomewhere() {
-    List<String> lost = new ArrayList<>();
+  void everyOpenApiReferenceResolves() {
+    List<String> unresolved = new ArrayList<>();
     for (JsonNode reference : document.findValues("$ref")) {
       if (document.at(reference.asText().substring(1)).isMissingNode()) {
-        lost.add(reference.asText());
+        unresolved.add(reference.asText());
       }
     }
-    assertThat(lost).isEmpty();
+    assertThat(unresolved).isEmpty();
     assertThat(document.get("openapi").asText()).startsWith("3.1.");
   }
 }

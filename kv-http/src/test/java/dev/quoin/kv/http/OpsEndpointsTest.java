@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a node says of itself, and what becomes of its failures. */
+/** Tests health and metrics endpoints, error mapping, draining and settings. */
 final class OpsEndpointsTest {
-  private static final ListenOptions ANYWHERE = ListenOptions.at(new Endpoint("localhost", 0));
+  private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("localhost", 0));
   private static final RequestHandler SILENT = (context, request, responder) -> {};
 
   private final HttpClient client = HttpClient.newHttpClient();
@@ -38,12 +38,12 @@ final class OpsEndpointsTest {
     return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  private record Told(boolean isReady, String metrics) implements NodeProbe {}
+  private record FakeProbe(boolean isReady, String metrics) implements NodeProbe {}
 
   @Test
-  void readinessAndMetricsAreThoseOfTheNode() throws Exception {
-    Told busy = new Told(false, "quoin_requests 5\n");
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, SILENT, busy)) {
+  void readinessAndMetricsEndpointsReflectTheNodeState() throws Exception {
+    FakeProbe busy = new FakeProbe(false, "quoin_requests 5\n");
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, SILENT, busy)) {
       assertThat(get(listener, "/livez").statusCode()).isEqualTo(200);
       HttpResponse<String> ready = get(listener, "/readyz");
       assertThat(ready.statusCode()).isEqualTo(503);
@@ -53,7 +53,7 @@ final class OpsEndpointsTest {
       assertThat(metrics.headers().firstValue("Content-Type"))
           .contains("text/plain; version=0.0.4; charset=utf-8");
     }
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, SILENT)) {
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, SILENT)) {
       assertThat(get(listener, "/readyz").body()).isEqualTo("ready\n");
       assertThat(get(listener, "/metrics").body()).isEmpty();
     }
@@ -68,32 +68,32 @@ final class OpsEndpointsTest {
     "NO_SPACE, 507",
     "DAMAGED, 500"
   })
-  void eachFailureHasItsStatus(ErrorCode code, int status) throws Exception {
+  void errorCodesMapToHttpStatuses(ErrorCode code, int status) throws Exception {
     KvException failure = new KvException(code, Outcome.IN_DOUBT, "why");
     RequestHandler handler = (context, request, responder) -> responder.fail(failure);
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler)) {
-      HttpResponse<String> told = get(listener, "/v1/keyspaces");
-      assertThat(told.statusCode()).isEqualTo(status);
-      assertThat(told.body()).contains("\"code\":\"" + code + "\",\"outcome\":\"IN_DOUBT\"");
-      assertThat(told.headers().firstValue("Retry-After")).isEmpty();
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler)) {
+      HttpResponse<String> response = get(listener, "/v1/keyspaces");
+      assertThat(response.statusCode()).isEqualTo(status);
+      assertThat(response.body()).contains("\"code\":\"" + code + "\",\"outcome\":\"IN_DOUBT\"");
+      assertThat(response.headers().firstValue("Retry-After")).isEmpty();
     }
   }
 
   @Test
-  void anAnswerToSomethingElseIsAFailure() throws Exception {
+  void unexpectedResponseTypeFromTheHandlerGets500() throws Exception {
     RequestHandler handler =
         (context, request, responder) -> responder.answer(Response.Done.INSTANCE, true);
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler)) {
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler)) {
       assertThat(get(listener, "/v1/keyspaces").statusCode()).isEqualTo(500);
     }
   }
 
   @Test
-  void aDrainingNodeAnswersWhatItHasAndCloses() throws Exception {
+  void drainingListenerCompletesInFlightRequests() throws Exception {
     var waiting = new CompletableFuture<Responder>();
     RequestHandler handler = (context, request, responder) -> waiting.complete(responder);
-    try (Listener listener = HttpTransport.server().listen(ANYWHERE, handler)) {
-      var told =
+    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler)) {
+      var response =
           client.sendAsync(
               HttpRequest.newBuilder(URI.create("http://" + listener.endpoint() + "/v1/keyspaces"))
                   .build(),
@@ -101,13 +101,13 @@ final class OpsEndpointsTest {
       var responder = waiting.get();
       var drained = CompletableFuture.supplyAsync(() -> listener.drain(Duration.ofSeconds(20)));
       responder.answer(new Response.Names(List.of("a")), true);
-      assertThat(told.get().body()).isEqualTo("{\"keyspaces\":[\"a\"]}\n");
+      assertThat(response.get().body()).isEqualTo("{\"keyspaces\":[\"a\"]}\n");
       assertThat(drained.get()).isTrue();
     }
   }
 
   @Test
-  void settingsAreChecked() {
+  void httpTransportRejectsUnknownAndInvalidSettings() {
     HttpServerTransportFactory factory = new HttpServerTransportFactory();
     Map<String, String> all =
         Map.of(

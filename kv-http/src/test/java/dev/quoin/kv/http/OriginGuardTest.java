@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pages from elsewhere do nothing here, and those of the node itself what they like. */
+/** The server rejects requests from pages of other origins, and accepts those of its own pages. */
 final class OriginGuardTest {
   private static WebNode node;
 
@@ -49,11 +49,11 @@ final class OriginGuardTest {
     "POST, localhost:1, http://evil.example, 403",
     "OPTIONS, localhost:1, http://evil.example, 403"
   })
-  void onlyItsOwnPagesAreServed(String method, String host, String origin, int status)
+  void foreignOriginOrUnknownHostGets403(String method, String host, String origin, int status)
       throws Exception {
     String head = method + " /v1/keyspaces/default/entries/a HTTP/1.1\r\nHost: " + host + "\r\n";
     String from = origin == null ? "" : "Origin: " + origin + "\r\n";
-    String answer = node.say(head + from + "Content-Length: 1\r\n\r\nx");
+    String answer = node.sendRaw(head + from + "Content-Length: 1\r\n\r\nx");
     assertThat(answer)
         .startsWith("HTTP/1.1 " + status + " ")
         .doesNotContainIgnoringCase("Access-Control-Allow");
@@ -61,15 +61,15 @@ final class OriginGuardTest {
 
   @ParameterizedTest
   @CsvSource({"cross-site, 403", "same-site, 403", "same-origin, 204", "none, 204"})
-  void aWriteWithoutItsOriginIsKnownByItsSite(String site, int status) throws Exception {
+  void writeWithoutAnOriginHeaderIsCheckedBySecFetchSite(String site, int status) throws Exception {
     assertThat(
-            node.ask("PUT", "/v1/keyspaces/default/entries/a", "x", "Sec-Fetch-Site", site)
+            node.send("PUT", "/v1/keyspaces/default/entries/a", "x", "Sec-Fetch-Site", site)
                 .statusCode())
         .isEqualTo(status);
   }
 
   @Test
-  void aProgramOnAnotherMachineMayUseAnyNameButAPageMayNot() {
+  void publicListenerAcceptsAnUnknownHostOnlyFromNonBrowsers() {
     OriginGuard remote = new OriginGuard(false, "0.0.0.0", Set.of());
     HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
     request.headers().set("Host", "db.example").set("Accept-Language", "*");

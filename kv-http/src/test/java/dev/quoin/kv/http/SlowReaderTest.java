@@ -18,16 +18,18 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Who asks for much and reads little has the node wait with the rest. */
+/**
+ * A client that pipelines many requests and reads slowly must not make the server buffer them all.
+ */
 final class SlowReaderTest {
-  private static final int ASKED = 100;
+  private static final int REQUESTS = 100;
   private static final int VALUE_BYTES = 1 << 20;
 
-  /** What the buffers of both sockets may hold. */
+  /** The number of values that may fit in the socket buffers. */
   private static final int MAX_AHEAD = 20;
 
   @Test
-  void answersThatNobodyReadsAreNotMade() throws Exception {
+  void pipelinedRequestsAreThrottledForASlowReader() throws Exception {
     Bytes value = Bytes.copyOf(new byte[VALUE_BYTES]);
     AtomicInteger read = new AtomicInteger();
     RequestHandler handler =
@@ -40,16 +42,16 @@ final class SlowReaderTest {
             responder.answer(new Response.Lifetime(true, 0), true);
           }
         };
-    ListenOptions anywhere = ListenOptions.at(new Endpoint("localhost", 0));
-    try (Listener listener = HttpTransport.server().listen(anywhere, handler);
+    ListenOptions anyPort = ListenOptions.at(new Endpoint("localhost", 0));
+    try (Listener listener = HttpTransport.server().listen(anyPort, handler);
         Socket socket = new Socket("localhost", listener.endpoint().port())) {
       String get = "GET /v1/keyspaces/a/entries/b HTTP/1.1\r\nHost: localhost\r\n\r\n";
-      socket.getOutputStream().write(get.repeat(ASKED).getBytes(US_ASCII));
+      socket.getOutputStream().write(get.repeat(REQUESTS).getBytes(US_ASCII));
       InputStream in = new BufferedInputStream(socket.getInputStream());
-      for (int heard = 1; heard <= ASKED; heard++) {
+      for (int received = 1; received <= REQUESTS; received++) {
         skipHead(in);
         in.skipNBytes(VALUE_BYTES);
-        assertThat(read.get()).isBetween(heard, heard + MAX_AHEAD);
+        assertThat(read.get()).isBetween(received, received + MAX_AHEAD);
       }
     }
   }

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node is asked for by a transaction in JSON, and what becomes of its answer. */
+/** Tests the mapping between JSON transactions and store requests and responses. */
 final class TransactionsTest {
   private static final Version VERSION = new Version(17, 0);
 
-  private final BlockingQueue<Request> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
   private Response next = Response.Done.INSTANCE;
 
   private final Listener listener =
@@ -46,7 +46,7 @@ final class TransactionsTest {
           .listen(
               ListenOptions.at(new Endpoint("localhost", 0)),
               (context, request, responder) -> {
-                asked.add(request);
+                requests.add(request);
                 if (next instanceof Response.Failed failed) {
                   responder.fail(failed.toException());
                 } else {
@@ -77,7 +77,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void everyPartArrivesAndIsAnswered() throws Exception {
+  void jsonTransactionMapsEveryConditionOperationAndResult() throws Exception {
     Entry sum = new Entry(utf8("n"), utf8("-5"), VERSION);
     next =
         transacted(
@@ -105,7 +105,7 @@ final class TransactionsTest {
             "{\"succeeded\":true,\"results\":[{\"key\":\"x\"},{\"key\":{\"base64\":\"/w==\"}},"
                 + "{\"key\":\"n\",\"number\":-5},{\"key\":\"x\",\"value\":\"1\",\"version\":\"17.0\"},null]}\n");
     Request sumOf = new Request.Get("default", utf8("n"), ReadOptions.DEFAULT);
-    assertThat(asked)
+    assertThat(requests)
         .containsExactly(
             new Request.Transact(
                 List.of(
@@ -127,7 +127,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void whatWasDoneOtherwiseIsAnAnswerToo() throws Exception {
+  void failedConditionGets200WithTheResultsOfTheElseBranch() throws Exception {
     next = transacted(0, Response.Found.NOTHING);
     HttpResponse<String> answer =
         post("{\"if\":[{\"key\":\"a\",\"absent\":true}],\"else\":[{\"get\":{\"key\":\"a\"}}]}");
@@ -136,13 +136,13 @@ final class TransactionsTest {
   }
 
   @Test
-  void nothingIsDoneAtOnce() throws Exception {
+  void emptyTransactionSucceedsWithoutReachingTheStore() throws Exception {
     assertThat(post("{}").body()).isEqualTo("{\"succeeded\":true,\"results\":[]}\n");
-    assertThat(asked).isEmpty();
+    assertThat(requests).isEmpty();
   }
 
   @Test
-  void aConflictIsToldAsOne() throws Exception {
+  void transactionConflictGets409() throws Exception {
     next = Response.Failed.of(KvException.notApplied(ErrorCode.CONFLICT, "others were faster"));
     HttpResponse<String> answer = post("{\"then\":[{\"delete\":{\"key\":\"a\"}}]}");
     assertThat(answer.statusCode()).isEqualTo(409);
@@ -173,7 +173,7 @@ final class TransactionsTest {
         "{\"if\":[{\"key\":\"a\",\"version\":\"first\"}]}",
         "{\"if\":[{\"key\":\"a\",\"version\":\"99999999999999999999.0\"}]}"
       })
-  void whatMakesNoSenseIsRefusedAndNotAskedFor(String body) throws Exception {
+  void malformedTransactionGets400WithoutReachingTheStore(String body) throws Exception {
     HttpResponse<String> answer = post(body);
     assertThat(answer.statusCode()).isEqualTo(400);
     assertThat(answer.body())
@@ -185,6 +185,6 @@ final class TransactionsTest {
             "missing field",
             "; the format is",
             "; use the version");
-    assertThat(asked).isEmpty();
+    assertThat(requests).isEmpty();
   }
 }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** A real node that speaks HTTP, and somebody who asks it. */
+/** A real node with an HTTP listener, and a client for it. */
 final class WebNode implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -29,7 +29,7 @@ final class WebNode implements AutoCloseable {
     this.node = node;
   }
 
-  /** Starts a node with its data in a directory and further settings of its listener. */
+  /** Starts a node. The settings are inserted into the block of its listener. */
   static WebNode start(Path directory, String settings) {
     String config =
         """
@@ -44,8 +44,8 @@ final class WebNode implements AutoCloseable {
     return node.endpoints().get("web").port();
   }
 
-  /** Asks, with headers as names and values in turn. */
-  HttpResponse<byte[]> ask(String method, String target, byte[] body, String... headers)
+  /** Sends a request. Header names and values alternate. */
+  HttpResponse<byte[]> send(String method, String target, byte[] body, String... headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://localhost:" + port() + target))
@@ -56,22 +56,22 @@ final class WebNode implements AutoCloseable {
     return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
   }
 
-  HttpResponse<byte[]> ask(String method, String target, String body, String... headers)
+  HttpResponse<byte[]> send(String method, String target, String body, String... headers)
       throws IOException, InterruptedException {
-    return ask(method, target, body.getBytes(ISO_8859_1), headers);
+    return send(method, target, body.getBytes(ISO_8859_1), headers);
   }
 
   HttpResponse<byte[]> get(String target, String... headers)
       throws IOException, InterruptedException {
-    return ask("GET", target, "", headers);
+    return send("GET", target, "", headers);
   }
 
   static JsonNode json(HttpResponse<byte[]> response) throws IOException {
     return JSON.readTree(response.body());
   }
 
-  /** Says bytes on a connection of their own, and no more; returns all that is heard. */
-  String say(String text) throws IOException {
+  /** Sends raw bytes on a new connection, half-closes it and returns the whole response. */
+  String sendRaw(String text) throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(text.getBytes(ISO_8859_1));
       socket.shutdownOutput();

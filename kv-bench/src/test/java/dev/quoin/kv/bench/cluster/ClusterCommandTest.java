@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command with real nodes, and with a real etcd where there is one. */
+/** Runs the cluster benchmark on real nodes, and on etcd if it is installed. */
 class ClusterCommandTest {
 
   @TempDir Path directory;
@@ -44,7 +44,7 @@ class ClusterCommandTest {
 
   @Test
   @Tag("campaign")
-  void measuresNodesItStartsAndLeavesNothingBehind() throws Exception {
+  void clusterBenchmarkReportsEveryWorkloadAndDeletesItsData() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     int code = shortRun(data, "--json=" + json);
@@ -68,7 +68,7 @@ class ClusterCommandTest {
 
   @Test
   @Tag("campaign")
-  void etcdGetsTheSameLoad() throws Exception {
+  void clusterBenchmarkRunsTheSameWorkloadsOnEtcd() throws Exception {
     assumeTrue(
         new ProcessBuilder("sh", "-c", "command -v etcd").start().waitFor() == 0,
         "etcd is not on the PATH");
@@ -102,7 +102,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
+  void clusterBenchmarkRejectsInvalidOptions() {
     assertThat(execute("--workloads=sleep")).isEqualTo(2);
     assertThat(err.toString())
         .contains("--workloads: sleep (expected: all or some of writes, offered, single, reads)");

@@ -45,21 +45,21 @@ class ScenariosTest {
   }
 
   @Test
-  void transactionsAreComparedWithPuts() {
+  void transactionBenchmarkReportsRatioToPlainPuts() {
     assertThat(run(new TransactionsCommand()))
         .containsPattern("one-shard transaction / put +\\d\\S*x")
         .containsPattern("increment one key: slowest client / mean +\\d\\S*x");
   }
 
   @Test
-  void anEventualPoolIsComparedWithAStrictOne() {
+  void eventualConsistencyBenchmarkReportsRatiosToStrongConsistency() {
     assertThat(run(new EventualCommand()))
         .containsPattern("fast writes / strict writes +\\d\\S*x")
         .containsPattern("local reads / linearizable reads +\\d\\S*x");
   }
 
   @Test
-  void backupAndRestoreAreMeasured() {
+  void backupBenchmarkReportsBackupOverheadAndRestoreTime() {
     assertThat(run(new BackupCommand(), "--keys=200", "--writes=100"))
         .containsPattern("with / without a backup +\\d\\S*x")
         .containsPattern("keys changed +wrote \\d")

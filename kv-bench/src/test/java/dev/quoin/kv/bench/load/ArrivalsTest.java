@@ -16,17 +16,17 @@ class ArrivalsTest {
   }
 
   @Test
-  void theSameSeedHasTheSameArrivals() {
+  void arrivalTimesAreDeterminedByTheSeed() {
     assertThat(first(1000, 5_000, 7)).isEqualTo(first(1000, 5_000, 7)).isSorted();
     assertThat(first(1000, 5_000, 7)).isNotEqualTo(first(1000, 5_000, 8));
   }
 
   @Test
-  void thereAreAsManyAsWereAskedForAndTheirPausesAreRandom() {
+  void arrivalsMatchTheRequestedRateWithExponentialGaps() {
     int count = 100_000;
     long[] due = first(count, 50_000, 7);
     assertThat(due[count - 1] / 1e9).isCloseTo(2.0, within(0.04));
-    // Of exponential pauses a share of 1/e is longer than the mean.
+    // In an exponential distribution, 1/e of the gaps are longer than the mean.
     int longer = 0;
     for (int i = 1; i < count; i++) {
       longer += due[i] - due[i - 1] > 20_000 ? 1 : 0;

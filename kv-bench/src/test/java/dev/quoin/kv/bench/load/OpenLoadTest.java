@@ -21,11 +21,11 @@ class OpenLoadTest {
   }
 
   @Test
-  void latenciesAreFromWhenARequestWasDueAndByWhatBecameOfIt() {
+  void latencyIsMeasuredFromScheduledTimeAndRecordedByOutcome() {
     OpenLoad load = load(start);
     load.due(start, start);
     clock.pass(300 * MICRO);
-    // Made 200 µs after it was due.
+    // Sent 200 µs after it was due.
     load.due(start + 100 * MICRO, clock.nanos());
     load.due(clock.nanos(), clock.nanos());
     assertThat(load.inFlight()).isEqualTo(3);
@@ -45,7 +45,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void anyOtherFailureIsNeitherAcceptedNorRefused() throws Exception {
+  void failedRequestsCountAsNeitherAcceptedNorRefused() throws Exception {
     OpenLoad load = load(start);
     for (int i = 0; i < 3; i++) {
       load.due(start, start);
@@ -61,7 +61,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void whatIsTooManyAtOnceIsDroppedAndTold() {
+  void requestsBeyondTheInFlightLimitAreDroppedAndCounted() {
     OpenLoad load = load(start);
     for (int i = 0; i < LIMIT + 5; i++) {
       load.due(start, start);
@@ -77,7 +77,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void whatIsDueBeforeTheBeginningIsMadeAndNotCounted() {
+  void warmUpRequestsAreSentButNotCounted() {
     OpenLoad load = load(start + 1_000 * MICRO);
     load.due(start, start);
     load.missed(start);

@@ -16,12 +16,12 @@ class PacerTest {
   private final List<Long> late = new ArrayList<>();
   private final List<Long> missed = new ArrayList<>();
 
-  /** Takes its time for each request; at the tenth it takes much more. */
-  private final class Slow implements Pacer.Target {
+  /** Advances the clock on each request, by a separate amount on the tenth. */
+  private final class SlowTarget implements Pacer.Target {
     private final long nanos;
     private final long tenthNanos;
 
-    Slow(long nanos, long tenthNanos) {
+    SlowTarget(long nanos, long tenthNanos) {
       this.nanos = nanos;
       this.tenthNanos = tenthNanos;
     }
@@ -56,16 +56,16 @@ class PacerTest {
   }
 
   @Test
-  void requestsAreMadeWhenTheyAreDue() {
-    run(1_000, SECOND, new Slow(0, 0));
+  void pacerSendsEachRequestAtItsScheduledTime() {
+    run(1_000, SECOND, new SlowTarget(0, 0));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late).containsOnly(0L);
     assertThat(missed).isEmpty();
   }
 
   @Test
-  void whatWasHeldUpIsMadeUpForAtOnceAndKeepsItsTime() {
-    run(1_000, SECOND, new Slow(0, 50 * MILLI));
+  void pacerCatchesUpAfterAStallAndKeepsScheduledTimes() {
+    run(1_000, SECOND, new SlowTarget(0, 50 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late.get(10)).isBetween(45 * MILLI, 50 * MILLI);
     assertThat(late.stream().filter(nanos -> nanos > 0).count()).isBetween(30L, 70L);
@@ -73,8 +73,8 @@ class PacerTest {
   }
 
   @Test
-  void whatIsFarTooLateIsMissedAndTold() {
-    run(1_000, SECOND, new Slow(0, 300 * MILLI));
+  void pacerReportsRequestsBeyondTheMaximumDelayAsMissed() {
+    run(1_000, SECOND, new SlowTarget(0, 300 * MILLI));
     assertThat(missed).hasSizeBetween(150, 250);
     assertThat(late).allMatch(nanos -> nanos <= Pacer.MAX_DELAY_NANOS);
     due.addAll(missed);
@@ -84,14 +84,14 @@ class PacerTest {
   @Test
   void aPacerWithoutALimitSendsEveryOverdueRequest() {
     new Pacer(clock, clock::pass, Long.MAX_VALUE)
-        .run(new Arrivals(1_000, 3), start, start + SECOND, new Slow(0, 300 * MILLI));
+        .run(new Arrivals(1_000, 3), start, start + SECOND, new SlowTarget(0, 300 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late.get(10)).isGreaterThan(Pacer.MAX_DELAY_NANOS);
   }
 
   @Test
-  void whoIsTooSlowEndsAllTheSame() {
-    run(10_000, SECOND, new Slow(MILLI, MILLI));
+  void pacerFinishesOnTimeWhenTheTargetCannotKeepUp() {
+    run(10_000, SECOND, new SlowTarget(MILLI, MILLI));
     assertThat(due).hasSizeBetween(1_000, 1_200);
     assertThat(due.size() + missed.size()).isEqualTo(schedule(10_000, SECOND).size());
     assertThat(clock.nanos() - start).isBetween(SECOND, SECOND + Pacer.MAX_DELAY_NANOS + MILLI);

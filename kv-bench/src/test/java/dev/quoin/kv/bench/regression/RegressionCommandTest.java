@@ -41,7 +41,7 @@ class RegressionCommandTest {
   }
 
   @Test
-  void aLossCountsOnlyBeyondNoiseAndTolerance() {
+  void slowdownIsFlaggedOnlyBeyondNoiseAndTolerance() {
     Rates steady = rates(89, 90, 91, 90);
     assertThat(steady.ratio()).isCloseTo(0.9, within(0.001));
     assertThat(steady.noise()).isCloseTo(1.0145, within(0.001));
@@ -54,7 +54,7 @@ class RegressionCommandTest {
 
   @Test
   @Tag("campaign")
-  void theReleasedBuildNeverFallsBackOnCurrentClasses() throws IOException {
+  void releasedBuildClassPathExcludesCurrentClasses() throws IOException {
     List<URL> path = new ArrayList<>();
     for (String part :
         Build.released(ReleaseJars.of(RELEASE)).classPath().split(File.pathSeparator, -1)) {
@@ -71,7 +71,7 @@ class RegressionCommandTest {
   /** Timing decides the verdicts, so this checks only that the exit code agrees with them. */
   @Test
   @Tag("campaign")
-  void aQuickRunToleratesNoLoss() throws IOException {
+  void quickRegressionRunUsesZeroToleranceAndFailsOnASlowdown() throws IOException {
     int code =
         execute(
             "--released=" + ReleaseJars.of(RELEASE),
@@ -87,7 +87,7 @@ class RegressionCommandTest {
 
   @Test
   @Tag("campaign")
-  void aNodeOfEachBuildServesEveryLoad() throws IOException {
+  void regressionRunMeasuresEveryWorkloadOnReleasedAndCurrentNodes() throws IOException {
     Schedule schedule = new Schedule(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
     assertThat(
             schedule.run(
@@ -100,7 +100,7 @@ class RegressionCommandTest {
   }
 
   @Test
-  void mistakesAreNamed() {
+  void regressionBenchmarkNamesTheInvalidOptionInItsError() {
     assertThat(execute("--released=" + directory.resolve("none"))).isEqualTo(2);
     assertThat(execute("--released=" + directory, "--forks=0")).isEqualTo(2);
     assertThat(execute("--released=" + directory)).isEqualTo(3);
@@ -109,7 +109,7 @@ class RegressionCommandTest {
   }
 
   @Test
-  void oneStallDoesNotHideALoss() {
+  void singleOutlierNeitherHidesNorCausesASlowdownVerdict() {
     assertThat(rates(50, 50, 50, 50, 50, 120).isSlower(0.35)).isTrue();
     assertThat(rates(50, 50, 50, 50, 50, 1).isSlower(0.35)).isTrue();
     assertThat(rates(99, 101, 100, 102, 98, 1).isSlower(0.35)).isFalse();

@@ -67,7 +67,7 @@ class ReportTest {
   }
 
   @Test
-  void aRatioNeedsBothResults() {
+  void ratioIsOmittedWhenEitherMeasurementIsMissing() {
     rate("mmap", Rows.PUT, 300_000);
     rate("rocks", Rows.PUT, 100_000);
     rate("mvstore", Rows.GET, 1);
@@ -76,7 +76,7 @@ class ReportTest {
   }
 
   @Test
-  void theBestOrderedPeerCounts() {
+  void ratioUsesTheFastestOrderedPeerAsItsBaseline() {
     rate("mmap", Rows.GET, 120);
     rate("mvstore", Rows.GET, 90);
     rate("rocksdb-raw", Rows.GET, 100);
@@ -89,7 +89,7 @@ class ReportTest {
   }
 
   @Test
-  void ratiosToTheRawLibraryOneWriterAndAnIdleStore() {
+  void reportComparesWithRawLibrarySingleWriterAndIdleStore() {
     rate("rocks", Rows.MISS, 84);
     rate("rocksdb-raw", Rows.MISS, 100);
     rate("mmap", Rows.DURABLE_1, 10);
@@ -105,7 +105,7 @@ class ReportTest {
   }
 
   @Test
-  void mediansAreOfEachFigureAndKeepProblems() {
+  void mediansAreComputedPerMetricAndKeepErrorMessages() {
     for (double rate : new double[] {5, 1, 3}) {
       rate("mmap", Rows.GET, rate);
     }
@@ -124,7 +124,7 @@ class ReportTest {
   }
 
   @Test
-  void aMeasurementSurvivesBeingJson() throws Exception {
+  void measurementRoundTripsThroughOneLineOfJson() throws Exception {
     Measurement measured =
         new Measurement(
             "lmdb",
@@ -144,7 +144,7 @@ class ReportTest {
   }
 
   @Test
-  void theJsonReportParses() throws Exception {
+  void jsonReportIsWellFormedAndHasAllSections() throws Exception {
     rate("mmap", Rows.PUT, 5);
     Ratio ratio = Ratio.ofRates("a / b", 8, 4);
     StringWriter text = new StringWriter();
@@ -174,7 +174,7 @@ class ReportTest {
   }
 
   @Test
-  void theTextReportShowsRowsFloorsProblemsAndRatios() {
+  void textReportShowsResultsBaselinesErrorsAndRatios() {
     rate("mmap", Rows.PUT, 50_000);
     rate(Floors.NAME, Rows.PWRITE, 100_000);
     rows.add(
@@ -201,7 +201,7 @@ class ReportTest {
   }
 
   @Test
-  void theChartIsXmlWithABarForEachRate() throws Exception {
+  void svgChartIsWellFormedAndHasOneBarPerRate() throws Exception {
     rate("mmap", Rows.PUT, 50_000);
     rate("mvstore", Rows.PUT, 10_000);
     rate("mmap", Rows.GET, 1);
@@ -215,7 +215,7 @@ class ReportTest {
   }
 
   @Test
-  void figuresHaveThreeDigits() {
+  void numbersAreFormattedWithThreeSignificantDigits() {
     assertThat(Numbers.count(1_234_567)).isEqualTo("1.23M");
     assertThat(Numbers.count(999_600)).isEqualTo("1.00M");
     assertThat(Numbers.count(123_456)).isEqualTo("123K");

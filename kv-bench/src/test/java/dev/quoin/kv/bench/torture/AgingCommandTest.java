@@ -21,7 +21,7 @@ final class AgingCommandTest {
 
   @Test
   @Tag("campaign")
-  void reportsEveryRoundAndTheReopenTime() {
+  void agingRunReportsItsLastRoundAndTheReopenTime() {
     int code =
         torture(
             "--aging --workloads queue,expiring-queue --keys 3000 --live 100 --writers 2 --unchanging-mib 1 --pause-millis 0 --kill-after 10 --heap 64m");
@@ -44,7 +44,7 @@ final class AgingCommandTest {
     "--aging --workloads stack, stack",
     "--aging --engine paper, paper"
   })
-  void rejectsInvalidOptions(String arguments, String message) {
+  void agingRunRejectsInvalidOptions(String arguments, String message) {
     assertThat(torture(arguments)).isEqualTo(2);
     assertThat(output.toString()).contains(message);
   }

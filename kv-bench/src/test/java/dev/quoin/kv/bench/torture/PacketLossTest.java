@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class PacketLossTest {
   @Test
-  void aClusterSurvivesEachKindOfDrop(@TempDir Path directory) throws Exception {
+  void clusterHasNoConsistencyViolationUnderPacketLoss(@TempDir Path directory) throws Exception {
     String probe =
         String.join(" ", Namespaces.isolated())
             + " sh -c 'ip link add br0 type bridge && nft add table ip t && nsenter --version'";
@@ -36,9 +36,9 @@ final class PacketLossTest {
             directory.toString()));
     Process torture = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
-      String said = new String(torture.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(torture.waitFor()).as(said).isZero();
-      assertThat(said)
+      String output = new String(torture.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(torture.waitFor()).as(output).isZero();
+      assertThat(output)
           .containsPattern("flapping \\(n\\d\\): [1-9]\\d* checked calls")
           .contains("no violation");
     } finally {

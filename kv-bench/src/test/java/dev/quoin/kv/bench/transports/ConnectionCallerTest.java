@@ -32,7 +32,7 @@ class ConnectionCallerTest {
   private final FakeConnection one = new FakeConnection();
   private final FakeConnection other = new FakeConnection();
 
-  /** Keeps its calls until the test answers them. */
+  /** Queues calls until the test answers them. */
   private static final class FakeConnection implements Connection {
     final Deque<AnswerListener> calls = new ArrayDeque<>();
 
@@ -84,7 +84,7 @@ class ConnectionCallerTest {
   }
 
   @Test
-  void connectionsAreCalledInTurnAndAnswersAreLookedAt() {
+  void callerUsesConnectionsRoundRobinAndClassifiesResponses() {
     ConnectionCaller caller =
         new ConnectionCaller(new Requests(payload, Operation.GET), List.of(one, other), clock);
     long start = clock.nanos();
@@ -109,7 +109,7 @@ class ConnectionCallerTest {
   }
 
   @Test
-  void everyOperationHasItsRequest() {
+  void eachOperationBuildsItsRequestAndChecksTheResponseType() {
     for (Operation operation : List.of(Operation.GET, Operation.SET, Operation.BATCH)) {
       Requests requests = new Requests(payload, operation);
       assertThat(requests.request(3).isWrite()).isEqualTo(operation != Operation.GET);

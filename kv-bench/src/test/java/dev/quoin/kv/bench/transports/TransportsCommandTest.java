@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command with real servers in processes of their own. */
+/** Runs the transport benchmark against real servers in child processes. */
 class TransportsCommandTest {
   @TempDir Path directory;
 
@@ -31,7 +31,7 @@ class TransportsCommandTest {
 
   @Test
   @Tag("campaign")
-  void comparesAllProtocolsAndReportsTheRatios() throws Exception {
+  void transportBenchmarkReportsAllProtocolsAndTheirRatios() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     int code =
@@ -66,7 +66,7 @@ class TransportsCommandTest {
 
   @Test
   @Tag("campaign")
-  void overloadsServersAndTellsWhatBecameOfIt() throws Exception {
+  void overloadBenchmarkReportsAcceptedAndRefusedRequests() throws Exception {
     Path json = directory.resolve("out.json");
     int code =
         execute(
@@ -114,7 +114,7 @@ class TransportsCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
+  void transportBenchmarkRejectsInvalidOptions() {
     assertThat(execute("--wires=carrier-pigeon")).isEqualTo(2);
     assertThat(err.toString())
         .contains("--wires: carrier-pigeon (expected: all or some of native, resp, json, grpc)");

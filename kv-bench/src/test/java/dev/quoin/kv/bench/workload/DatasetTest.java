@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DatasetTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 7, 100, 1000, 65_536, 100_003})
-  void aPermutationReachesEveryNumberOnce(long bound) {
+  void permutationYieldsEveryNumberExactlyOnce(long bound) {
     Permutation permutation = new Permutation(bound, 42);
     BitSet seen = new BitSet();
     for (long i = 0; i < bound; i++) {
@@ -24,18 +24,18 @@ class DatasetTest {
   }
 
   @Test
-  void aPermutationShuffles() {
+  void permutationRarelyKeepsNeighboursTogether() {
     Permutation permutation = new Permutation(100_000, 1);
     int neighbours = 0;
     for (long i = 1; i < 100_000; i++) {
       neighbours += Math.abs(permutation.at(i) - permutation.at(i - 1)) < 10 ? 1 : 0;
     }
-    // By chance 1 in 5000 is this near.
+    // In a random order, 1 pair in 5000 is this close.
     assertThat(neighbours).isLessThan(100);
   }
 
   @Test
-  void keysAreInTheOrderOfOrdinalsWithMissesBetween() {
+  void generatedKeysSortByOrdinalWithMissingKeysInBetween() {
     Dataset data = new Dataset(1000, 16, 100, 1);
     for (long i = 0; i < 1000; i++) {
       byte[] key = data.key(i);
@@ -47,7 +47,7 @@ class DatasetTest {
   }
 
   @Test
-  void aValueIsCheckedAtBothEndsAndWhole() {
+  void valueCheckDetectsWrongKeyWrongLengthAndCorruptBytes() {
     Dataset data = new Dataset(10, 16, 100, 1);
     byte[] value = data.value(3, 2);
     data.check(3, value, 0, 100);

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class PhaseTest {
-  /** Marks what was run, and makes garbage only while it prepares. */
+  /** Records which operations ran, and allocates only in {@code prepare}. */
   private static Phase.Operations marking(BitSet run, long[] index, Object[] kept) {
     return new Phase.Operations() {
       @Override
@@ -41,7 +41,7 @@ class PhaseTest {
   }
 
   @Test
-  void whatIsMadeBeforehandIsNotCounted() throws Exception {
+  void allocationMetricExcludesPreparation() throws Exception {
     Phase.Result result =
         new Phase(1, 64, Long.MAX_VALUE / 4)
             .run(10_000, t -> marking(new BitSet(), new long[64], new Object[64]));
@@ -49,7 +49,7 @@ class PhaseTest {
   }
 
   @Test
-  void garbageOfOperationsIsCountedWithAndWithoutTheValue() throws Exception {
+  void allocationIsReportedWithAndWithoutTheValueSize() throws Exception {
     Object[] kept = new Object[1];
     Phase.Result result =
         new Phase(1, 64, Long.MAX_VALUE / 4)
@@ -71,7 +71,7 @@ class PhaseTest {
   }
 
   @Test
-  void latenciesAndRatesAreOfTheOperationsAlone() throws Exception {
+  void latencyAndRateExcludePreparationTime() throws Exception {
     Phase.Result result =
         new Phase(1, 4, Long.MAX_VALUE / 4)
             .run(
@@ -93,7 +93,7 @@ class PhaseTest {
   }
 
   @Test
-  void aFailureOfAnyThreadEndsThePhase() {
+  void exceptionInOneThreadAbortsTheBenchmarkPhase() {
     for (int threads : new int[] {1, 4}) {
       assertThatThrownBy(
               () ->

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every contender through every workload, on few keys; a run checks every value that it reads. */
+/** Runs every store through every workload with few keys. A run checks each value it reads. */
 @Tag("campaign")
 class StoreRunTest {
   private static final int KEYS = 120;
@@ -40,7 +40,7 @@ class StoreRunTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void everyContenderRunsEveryWorkload(ContenderKind kind) throws Exception {
+  void everyBenchmarkedStoreRunsEveryWorkload(ContenderKind kind) throws Exception {
     List<Measurement> rows = new ArrayList<>();
     new StoreRun(kind, plan(kind.name(), Durability.BUFFERED), directory, step -> {}, rows::add)
         .run();
@@ -64,7 +64,7 @@ class StoreRunTest {
     Set<String> workloads = new HashSet<>();
     rows.forEach(row -> assertThat(workloads.add(row.workload())).as(row.workload()).isTrue());
     if (!workloads.contains(Rows.GET_COMPACTING)) {
-      // So little data may be compacted before anybody has read.
+      // With so little data, compaction may finish before the first read.
       expected.remove(Rows.GET_COMPACTING);
     }
     assertThat(workloads).isEqualTo(expected);
@@ -75,7 +75,7 @@ class StoreRunTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void everyContenderReadsBackWhatWasPutAfterReopening(ContenderKind kind) throws Exception {
+  void everyBenchmarkedStoreKeepsItsDataAfterReopening(ContenderKind kind) throws Exception {
     Dataset data = new Dataset(KEYS, 16, 200, 3);
     Permutation order = data.shuffled(1);
     for (Durability durability : kind.durabilities().keySet()) {
@@ -142,7 +142,7 @@ class StoreRunTest {
   }
 
   @Test
-  void aStoreThatLosesAValueIsToldByName() throws Exception {
+  void lostValueIsReportedWithTheWorkloadThatFoundIt() throws Exception {
     ContenderKind lmdb = kinds().filter(kind -> kind.name().equals("lmdb-raw")).findFirst().get();
     ContenderKind forgetful =
         new ContenderKind(
@@ -151,7 +151,7 @@ class StoreRunTest {
             true,
             lmdb.durabilities(),
             "",
-            setup -> new Forgetful(lmdb.opener().open(setup)));
+            setup -> new LossyStore(lmdb.opener().open(setup)));
     List<Measurement> rows = new ArrayList<>();
     new StoreRun(
             forgetful, plan("forgetful", Durability.BUFFERED), directory, step -> {}, rows::add)
@@ -167,7 +167,7 @@ class StoreRunTest {
   }
 
   @Test
-  void aDurabilityThatCannotBeGivenIsNotRun() throws Exception {
+  void unsupportedDurabilityIsReportedInsteadOfMeasured() throws Exception {
     ContenderKind chronicle =
         kinds().filter(kind -> kind.name().equals("chronicle")).findFirst().get();
     List<Measurement> rows = new ArrayList<>();
@@ -179,7 +179,7 @@ class StoreRunTest {
   }
 
   @Test
-  void floorsAreMeasured() throws Exception {
+  void everyHardwareBaselineReportsAPositiveRate() throws Exception {
     List<Measurement> rows = new ArrayList<>();
     new Floors(plan(Floors.NAME, Durability.BUFFERED), directory, step -> {}, rows::add).run();
     assertThat(rows)
@@ -189,14 +189,14 @@ class StoreRunTest {
   }
 
   @Test
-  void aPlanSurvivesBeingArguments() {
+  void runPlanRoundTripsThroughCommandLineArguments() {
     RunPlan plan = plan("mmap", Durability.SYNC);
     assertThat(RunPlan.of(plan.arguments())).isEqualTo(plan);
     assertThatThrownBy(() -> RunPlan.of(List.of("keys=1"))).hasMessageContaining("contender");
   }
 
-  /** Loses the value of the last key. */
-  private record Forgetful(Contender inner) implements Contender {
+  /** Returns no value for keys that end in 42. */
+  private record LossyStore(Contender inner) implements Contender {
     @Override
     public void put(Object key, Object value) throws IOException {
       inner.put(key, value);

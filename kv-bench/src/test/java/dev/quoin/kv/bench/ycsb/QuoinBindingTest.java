@@ -47,12 +47,12 @@ class QuoinBindingTest {
     binding.insert("t", "k", field("first", "1"));
     List<CompletableFuture<?>> threads = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      QuoinBinding its = open();
+      QuoinBinding writer = open();
       threads.add(
           CompletableFuture.runAsync(
               () ->
                   IntStream.range(0, 200)
-                      .forEach(i -> its.update("t", "k", field(name + i, "v")))));
+                      .forEach(i -> writer.update("t", "k", field(name + i, "v")))));
     }
     threads.forEach(CompletableFuture::join);
     Map<String, ByteIterator> record = new HashMap<>();
@@ -77,7 +77,7 @@ class QuoinBindingTest {
   }
 
   @Test
-  void itAsksWhereTheStoreIs() {
+  void ycsbBindingFailsToInitializeWithoutAStoreLocation() {
     assertThatThrownBy(new QuoinBinding()::init)
         .hasMessageContaining("exactly one of quoin.endpoints");
   }

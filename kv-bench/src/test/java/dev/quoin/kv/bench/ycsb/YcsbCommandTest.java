@@ -13,16 +13,16 @@ import picocli.CommandLine;
 
 class YcsbCommandTest {
   @TempDir Path data;
-  private final StringWriter said = new StringWriter();
+  private final StringWriter output = new StringWriter();
 
   private int execute(String... arguments) {
-    PrintWriter out = new PrintWriter(said, true);
+    PrintWriter out = new PrintWriter(output, true);
     return new CommandLine(new YcsbCommand()).setOut(out).setErr(out).execute(arguments);
   }
 
   @Test
   @Tag("campaign")
-  void reportsTheStoreThatWorksAndNamesTheOneThatDoesNot() {
+  void ycsbRunReportsResultsOfOneStoreWhenAnotherFails() {
     int code =
         execute(
             "--stores=mmap",
@@ -37,8 +37,8 @@ class YcsbCommandTest {
             "-p",
             "dataintegrity=true",
             "--data=" + data);
-    assertThat(code).as("%s", said).isEqualTo(3);
-    assertThat(said.toString())
+    assertThat(code).as("%s", output).isEqualTo(3);
+    assertThat(output.toString())
         .containsPattern("A +mmap +verify +\\d")
         .containsPattern("E +mmap +scan +\\d")
         .containsPattern("QuoinBinding, workload load and later: .*exactly one of quoin.endpoints")
@@ -47,8 +47,8 @@ class YcsbCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
-    for (String mistake :
+  void ycsbBenchmarkRejectsInvalidOptions() {
+    for (String invalid :
         List.of(
             "--stores=paper",
             "--workloads=g",
@@ -57,7 +57,7 @@ class YcsbCommandTest {
             "-p=db=x",
             "--stores=,",
             "-p=quoin.engine=rocks")) {
-      assertThat(execute(mistake)).as(mistake).isEqualTo(2);
+      assertThat(execute(invalid)).as(invalid).isEqualTo(2);
     }
   }
 }

@@ -69,7 +69,7 @@ class ClusterStatusTest {
     return out.toString(UTF_8);
   }
 
-  private void allWell() {
+  private void reportAllHealthy() {
     answers.put(
         "n1",
         Optional.of(
@@ -88,8 +88,8 @@ class ClusterStatusTest {
   }
 
   @Test
-  void aClusterThatIsWellHasNoAlarms() throws IOException {
-    allWell();
+  void statusOfAHealthyClusterHasNoAlarms() throws IOException {
+    reportAllHealthy();
     ClusterStatus status = ClusterStatus.of(map(), answers);
     assertThat(status.isReady()).isTrue();
     assertThat(status.alarms()).isEmpty();
@@ -107,10 +107,10 @@ class ClusterStatusTest {
   }
 
   @Test
-  void whatIsWrongIsTold() throws IOException {
-    allWell();
+  void statusRaisesAlarmsForDownNodeMissingLeaderAndMissingReplica() throws IOException {
+    reportAllHealthy();
     answers.put("n2", Optional.empty());
-    // Its leader is gone, and it has not been taken note of everywhere.
+    // The leader of group 2 is down, and no new one has been elected yet.
     answers.put("n1", Optional.of(List.of(replica(1, Role.LEADER, "n1", 2, 100))));
     answers.put(
         "n3",
@@ -131,8 +131,8 @@ class ClusterStatusTest {
   }
 
   @Test
-  void showsJoiningAndDrainingNodesMovesAndWarnings() throws IOException {
-    allWell();
+  void statusShowsJoiningAndDrainingNodesMovesAndWarnings() throws IOException {
+    reportAllHealthy();
     views.states().putAll(Map.of("n3", "draining", "n4", "joining"));
     views.moves().put("2", "n3 to n4");
     views.warnings().add("the clock of n2 is 5 s ahead");

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A bit of a value turns over on the disk: whatever the engine, the value is refused and never
- * handed out. {@code -Dquoin.tck.rounds=1000} makes a campaign of it.
+ * Flips one bit of a value on disk. Every engine must fail the read instead of returning the value.
+ * Set {@code -Dquoin.tck.rounds=1000} for a long run.
  */
 class FlippedValueTest {
   private static final int ENTRIES = 300;
@@ -41,7 +41,7 @@ class FlippedValueTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void noDamagedValueIsHandedOut(String engine) throws IOException {
+  void getFailsAsDamagedWhenAValueHasAFlippedBit(String engine) throws IOException {
     SplittableRandom random = new SplittableRandom(Seeds.next("flipped values of " + engine));
     try (Kv kv = open(engine)) {
       for (int i = 0; i < ENTRIES; i++) {
@@ -52,19 +52,19 @@ class FlippedValueTest {
     for (int round = 0; round < rounds; round++) {
       int entry = random.nextInt(ENTRIES);
       int bit = random.nextInt(VALUE_BYTES * Byte.SIZE);
-      Map<Path, byte[]> whole = turnOver(entry, bit);
-      assertThat(isRefused(engine, entry))
-          .as("entry %d, bit %d of its value turned over in %s", entry, bit, whole.keySet())
+      Map<Path, byte[]> originals = flipBit(entry, bit);
+      assertThat(readFailsAsDamaged(engine, entry))
+          .as("entry %d, bit %d of its value flipped in %s", entry, bit, originals.keySet())
           .isTrue();
-      for (Map.Entry<Path, byte[]> file : whole.entrySet()) {
+      for (Map.Entry<Path, byte[]> file : originals.entrySet()) {
         Files.write(file.getKey(), file.getValue());
       }
     }
-    assertThat(isRefused(engine, 0)).as("what is whole again").isFalse();
+    assertThat(readFailsAsDamaged(engine, 0)).as("after the files are restored").isFalse();
   }
 
-  /** Returns whether a value is refused; one that is handed out is the right one. */
-  private boolean isRefused(String engine, int entry) {
+  /** Returns whether the read fails as damaged. A read that succeeds must be correct. */
+  private boolean readFailsAsDamaged(String engine, int entry) {
     try (Kv kv = open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
       Bytes found = keyspace.get(utf8("key-" + entry)).map(Entry::value).orElse(null);
@@ -87,7 +87,7 @@ class FlippedValueTest {
         factory.open(directory, Platform.system(), StorageListener.NONE, Map.of()));
   }
 
-  /** Returns a value that begins with a name found nowhere else. */
+  /** Returns a value that starts with a unique marker. */
   private static Bytes value(int entry) {
     byte[] value = new byte[VALUE_BYTES];
     new java.util.Random(entry).nextBytes(value);
@@ -100,28 +100,26 @@ class FlippedValueTest {
     return "<value %08d>".formatted(entry).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /**
-   * Damages a value wherever it lies, old copies included, and returns those files as they were.
-   */
-  private Map<Path, byte[]> turnOver(int entry, int bit) throws IOException {
+  /** Flips a bit in every copy of a value, and returns the original content of those files. */
+  private Map<Path, byte[]> flipBit(int entry, int bit) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(directory)) {
       files = all.filter(Files::isRegularFile).toList();
     }
     String name = new String(name(entry), StandardCharsets.US_ASCII);
-    Map<Path, byte[]> whole = new HashMap<>();
+    Map<Path, byte[]> originals = new HashMap<>();
     for (Path file : files) {
       byte[] content = Files.readAllBytes(file);
       String text = new String(content, StandardCharsets.ISO_8859_1);
       byte[] damaged = content.clone();
       for (int at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
         damaged[at + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-        whole.put(file, content);
+        originals.put(file, content);
       }
-      if (whole.containsKey(file)) {
+      if (originals.containsKey(file)) {
         Files.write(file, damaged);
       }
     }
-    return whole;
+    return originals;
   }
 }

@@ -67,7 +67,7 @@ class RandomDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void noSyncedEntryIsSilentlyWrongOrMissing(Fault fault) throws IOException {
+  void randomFileDamageNeverSilentlyChangesOrLosesASyncedEntry(Fault fault) throws IOException {
     long first = Seeds.next("damage by " + fault);
     for (int i = 0; i < Seeds.rounds(fault == Fault.ONE_BYTE ? 30 : 5); i++) {
       Round round = new Round(fault, first + i);
@@ -242,7 +242,7 @@ class RandomDamageTest {
           file.write(
               ByteBuffer.wrap(new byte[] {(byte) (content[at] ^ random.nextInt(1, 256))}), at);
         } else {
-          // Zeros up to the very end of an open log cannot be told from writes that never happened.
+          // Zeros up to the very end of an open log look like writes that never happened.
           int limit = closed ? content.length : Math.max(0, used - 40);
           int from = Math.min(at / SECTOR * SECTOR, limit);
           file.write(
@@ -259,7 +259,7 @@ class RandomDamageTest {
         return;
       }
       warned = false;
-      rightOrDamaged(
+      assertCorrectOrDamaged(
           () -> {
             try (EmbeddedKv kv =
                 open(MmapEngine.open(options(HOME).readOnly(readOnly).listener(this).build()))) {
@@ -272,19 +272,23 @@ class RandomDamageTest {
 
     private void read(Keyspace keyspace, NavigableMap<Bytes, Entry> entries) {
       List<Entry> all = List.copyOf(entries.values());
-      rightOrDamaged(() -> assertThat(keyspace.scan(Scan.all()).entries()).isEqualTo(all));
-      rightOrDamaged(() -> assertThat(keyspace.count(KeyRange.all())).isEqualTo(all.size()));
+      assertCorrectOrDamaged(() -> assertThat(keyspace.scan(Scan.all()).entries()).isEqualTo(all));
+      assertCorrectOrDamaged(
+          () -> assertThat(keyspace.count(KeyRange.all())).isEqualTo(all.size()));
       for (int i = 0; i < KEYS; i++) {
         Bytes key = key(keyspace.name(), i);
         Entry entry = entries.get(key);
-        rightOrDamaged(() -> assertThat(keyspace.get(key).orElse(null)).isEqualTo(entry));
-        rightOrDamaged(() -> assertThat(keyspace.getAll(List.of(key)).get(key)).isEqualTo(entry));
+        assertCorrectOrDamaged(() -> assertThat(keyspace.get(key).orElse(null)).isEqualTo(entry));
+        assertCorrectOrDamaged(
+            () -> assertThat(keyspace.getAll(List.of(key)).get(key)).isEqualTo(entry));
         Scan up = Scan.range(new KeyRange(key, null)).keysOnly();
         Scan down = Scan.range(new KeyRange(null, key)).reversed();
-        rightOrDamaged(() -> assertThat(first(keyspace, up)).isEqualTo(entries.ceilingKey(key)));
-        rightOrDamaged(() -> assertThat(first(keyspace, down)).isEqualTo(entries.lowerKey(key)));
+        assertCorrectOrDamaged(
+            () -> assertThat(first(keyspace, up)).isEqualTo(entries.ceilingKey(key)));
+        assertCorrectOrDamaged(
+            () -> assertThat(first(keyspace, down)).isEqualTo(entries.lowerKey(key)));
         Bytes to = key.concat(utf8("~"));
-        rightOrDamaged(
+        assertCorrectOrDamaged(
             () ->
                 assertThat(keyspace.count(KeyRange.of(key, to)))
                     .isEqualTo(entries.subMap(key, to).size()));
@@ -303,7 +307,7 @@ class RandomDamageTest {
       return !closed && fault == Fault.TRUNCATED_FILE;
     }
 
-    private void rightOrDamaged(Runnable check) {
+    private void assertCorrectOrDamaged(Runnable check) {
       try {
         check.run();
       } catch (KvException e) {

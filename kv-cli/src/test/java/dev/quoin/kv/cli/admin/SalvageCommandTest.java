@@ -113,7 +113,7 @@ class SalvageCommandTest {
     load("mmap");
     damage("content-110");
     damage("content-111");
-    Answer answer = kv.typing("verify\n").run("shell", "--data", data);
+    Answer answer = kv.withInput("verify\n").run("shell", "--data", data);
     assertThat(answer.code()).isEqualTo(5);
     assertThat(answer.err()).contains("key order110", "key order111");
   }
@@ -147,7 +147,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void withoutAManifestEntriesAreSavedUnderANewName() throws IOException {
+  void salvageWithoutAManifestSavesEntriesUnderANewKeyspaceName() throws IOException {
     load("mmap");
     Files.delete(data.resolve("MANIFEST"));
     assertThat(salvage(saved).out()).contains("lost: keyspace default", "keyspace salvaged-2");
@@ -179,7 +179,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void everyLostKeyThatIsKnownIsPrinted() throws IOException {
+  void salvagePrintsTheKeysLostWithAMissingSegment() throws IOException {
     put("default", 100, 300);
     Files.delete(data.resolve(SegmentFiles.name(2)));
     assertThat(salvage(saved).out())
@@ -188,7 +188,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void withoutManifestAndMetadataTablesAreRecognizedByTheirContent() throws IOException {
+  void salvageRecognizesTablesByContentWithoutManifestOrMetadata() throws IOException {
     put("default", 100, 200);
     try (MmapEngine engine = MmapEngine.open(MmapOptions.at(data))) {
       engine.put(
@@ -206,7 +206,7 @@ class SalvageCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anOutdatedManifestHidesNoNewerSegmentOrTable(boolean newTable) throws IOException {
+  void salvageFindsSegmentsAndTablesNewerThanAStaleManifest(boolean newTable) throws IOException {
     put("default", 0, 1);
     byte[] outdated = Files.readAllBytes(data.resolve("MANIFEST"));
     int entries = newTable ? 5 : 200;
@@ -277,7 +277,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void unsuitableDirectoriesAreRejected() throws IOException {
+  void salvageRejectsUnsuitableSourceAndTargetDirectories() throws IOException {
     assertFails(salvage(saved), 2, "no store");
     load("mmap");
     assertFails(salvage(directory), 2, "not empty");
@@ -298,7 +298,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void aFullDiskLeavesTheTargetEmpty() throws IOException {
+  void salvageOntoAFullDiskLeavesTheTargetEmpty() throws IOException {
     load("mmap");
     FileStore full =
         new ForwardingFiles(Platform.system().files()) {
@@ -320,7 +320,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void anInterruptedSalvageNeverLooksLikeAWholeStore() {
+  void powerLossDuringSalvageNeverLeavesAnIncompleteStore() {
     CrashableFiles source = new CrashableFiles();
     try (EmbeddedKv store = open(source, data)) {
       store.keyspace("a").put(utf8("k"), utf8("v"));

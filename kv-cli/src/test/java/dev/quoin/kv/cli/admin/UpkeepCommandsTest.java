@@ -51,7 +51,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void aClusterOfFiveIsSplitMaintainedAndRepaired() throws Exception {
+  void clusterSplitsShardsAndReplacesReplicasOfAStoppedNode() throws Exception {
     try (LocalNodes nodes = start(5, Map.of("QUOIN_CLUSTER_REPAIR_DELAY", "5s"))) {
       succeed("put a 1");
       assertThat(succeed("status")).contains("kv pool split default");
@@ -84,7 +84,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void aShardIsRecoveredOnlyWithoutAMajorityAndAfterConfirmation() throws Exception {
+  void shardRecoveryRequiresALostMajorityAndConfirmation() throws Exception {
     try (LocalNodes nodes = start(5, Map.of())) {
       for (int i = 0; i < 20; i++) {
         succeed("put key-" + i + " v");
@@ -121,7 +121,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void badArgumentsChangeNothing() throws Exception {
+  void adminCommandsRejectInvalidArgumentsAndCreateNoPool() throws Exception {
     try (LocalNodes nodes = start(1, Map.of())) {
       assertThat(fail("pool split absent")).contains("does not exist");
       assertThat(fail("pool split default --cancel")).contains("is not being split");
@@ -139,7 +139,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void aQuotaIsSetOverGrpcInAnyUnit() throws Exception {
+  void keyspaceQuotaAcceptsSizeUnitsOverGrpc() throws Exception {
     try (LocalNodes nodes = start(1, Map.of())) {
       endpoints =
           nodes.client.admin().map().nodes().get("n1").endpoints().get("grpc")
@@ -156,7 +156,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void compactingAStandaloneNodeFreesItsDisk() throws Exception {
+  void compactRemovesDeletedValuesFromTheDiskOfAStandaloneNode() throws Exception {
     String config =
         "quoin.store { settings.segment-bytes = 4194304, data = \"%s\" }\nquoin.listeners.main.endpoint = \"localhost:0\""
             .formatted(directory);

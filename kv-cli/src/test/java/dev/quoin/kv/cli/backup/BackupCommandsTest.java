@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands for backups, on stores and single nodes. */
+/** Backup and restore commands on local stores and standalone nodes. */
 final class BackupCommandsTest {
   @TempDir Path directory;
 
@@ -41,7 +41,7 @@ final class BackupCommandsTest {
 
   @ParameterizedTest
   @CsvSource({"mmap,rocks", "rocks,lmdb", "lmdb,mmap"})
-  void aStoreIsRestoredOntoAnyEngine(String from, String to) {
+  void backupOfOneEngineRestoresOntoAnother(String from, String to) {
     run(0, "put a 1 --data ~/store --engine " + from);
     run(0, "backup create --data ~/store --to ~/b");
     run(0, "put a 2 --data ~/store");
@@ -56,7 +56,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void ratesAndDaysAcceptUnits() throws IOException {
+  void rateAndRetentionOptionsAcceptUnits() throws IOException {
     run(0, "put a 1 --data ~/store");
     String create = "backup create --data ~/store --to ~/b --rate ";
     run(0, create + "1");
@@ -80,7 +80,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void damageIsNamedAndMistakesChangeNothing() throws IOException {
+  void backupCommandsReportMisuseAndCorruptFiles() throws IOException {
     run(0, "put a 1 --data ~/store");
     assertThat(run(1, "backup list --to ~/b")).contains("no backup");
     assertThat(run(2, "backup create --data ~/store --to ~/store/b")).contains("inside the store");
@@ -107,7 +107,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aSingleNodeIsBackedUpByHandAndByItself() throws Exception {
+  void standaloneNodeRestoresFromManualAndAutomaticBackups() throws Exception {
     String text = LocalNodes.standaloneConfig(directory + "/node", directory + "/own");
     try (Node node = Node.start(NodeConfig.parse(text, "test", Map.of()))) {
       String at = " --endpoints " + node.endpoints().get("main");
@@ -128,7 +128,7 @@ final class BackupCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "daily", "0 25 * * *", "0 0 3 * * *", "0 0 30 2 *"})
-  void aScheduleThatNeverComesIsRejected(String cron) {
+  void invalidOrImpossibleCronScheduleIsRejected(String cron) {
     assertThatThrownBy(
             () -> NodeConfig.parse("quoin {}", "test", Map.of("QUOIN_BACKUP_SCHEDULE", cron)))
         .isInstanceOf(KvException.class)
@@ -144,7 +144,7 @@ final class BackupCommandsTest {
     "0 3 * * SUN-THU, 2026-01-04T03:00:00Z",
     "0 3 * * sun-fri, 2026-01-02T03:00:00Z"
   })
-  void schedulesAreReadAsCronReadsThem(String cron, Instant next) {
+  void cronMacrosAndDayNamesGiveTheNextRunTime(String cron, Instant next) {
     String text = "quoin.backup { to = backups, trial-restore = \"%s\" }".formatted(cron);
     Instant thursdayNoon = Instant.parse("2026-01-01T12:00:00Z");
     assertThat(NodeConfig.parse(text, "test", Map.of()).backup().nextTrial().apply(thursdayNoon))

@@ -53,12 +53,13 @@ final class ClusterBackupTest {
 
   private final CommandLineFixture kv = new CommandLineFixture();
 
-  private Path place() {
+  private Path backupDirectory() {
     return directory.resolve("backups");
   }
 
   private Map<String, String> scheduled() {
-    return Map.of("QUOIN_BACKUP_TO", place().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "200ms");
+    return Map.of(
+        "QUOIN_BACKUP_TO", backupDirectory().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "200ms");
   }
 
   private Answer succeed(Object... arguments) {
@@ -86,8 +87,7 @@ final class ClusterBackupTest {
 
   @Test
   @Tag("campaign")
-  void aHundredMomentsAreExactThoughClocksDifferThePoolIsSplitAndTheArchivingNodeStops()
-      throws Exception {
+  void pointInTimeRestoreIsExactDespiteClockSkewSplitsAndFailover() throws Exception {
     List<Change> history = new ArrayList<>();
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 200, scheduled());
         Watch watch = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE).watch(KeyRange.all())) {
@@ -109,7 +109,7 @@ final class ClusterBackupTest {
                           Platform.system().scheduler()::execute))
               .toList();
       Awaits.until(() -> transfers.get() > 200);
-      succeed("backup", "create", "--to", place(), "--endpoints", nodes.endpoints());
+      succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
       succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
       succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
       nodes.stop(nodes.awaitAfter("backup_archived_until", Instant.now()));
@@ -126,7 +126,7 @@ final class ClusterBackupTest {
       }
     }
     Random random = new Random(4);
-    try (Backups backups = Backups.open(place());
+    try (Backups backups = Backups.open(backupDirectory());
         Kv scratch =
             EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("scratch"))))) {
       assertThat(backups.windows()).hasSize(1);
@@ -148,14 +148,14 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void aDroppedKeyspaceAndThenTheWholeClusterComeBack() throws Exception {
+  void pointInTimeRestoreRecoversADroppedKeyspaceAndAWholeCluster() throws Exception {
     Instant before;
     Map<String, String> users;
     Entry first;
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 0, scheduled())) {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
       fillEventualPool(nodes.client);
-      succeed("backup", "create", "--to", place(), "--endpoints", nodes.endpoints());
+      succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
       users = fillUsers(nodes.client);
       first = nodes.client.keyspace("users").get(utf8("0")).orElseThrow();
       succeed("pool", "split", "second", "--endpoints", nodes.endpoints());
@@ -172,7 +172,7 @@ final class ClusterBackupTest {
               kv.run(
                       "restore",
                       "--from",
-                      place(),
+                      backupDirectory(),
                       "--keyspace",
                       "users",
                       "--endpoints",
@@ -182,7 +182,7 @@ final class ClusterBackupTest {
       succeed(
           "restore",
           "--from",
-          place(),
+          backupDirectory(),
           "--at",
           before,
           "--keyspace",
@@ -199,7 +199,7 @@ final class ClusterBackupTest {
             succeed(
                     "restore",
                     "--from",
-                    place(),
+                    backupDirectory(),
                     "--at",
                     before,
                     "--data",
@@ -229,7 +229,7 @@ final class ClusterBackupTest {
       Files.move(directory.resolve("new/n2"), directory.resolve("lost"));
       nodes.start(1);
       Awaits.until(
-          "a new disk to take a restored shard over",
+          "the node with the empty disk to replicate a restored shard",
           () ->
               nodes.client.admin().replicas().get("n2").orElse(List.of()).stream()
                   .anyMatch(
@@ -238,7 +238,7 @@ final class ClusterBackupTest {
                               && replica.role() == ReplicaStatus.Role.FOLLOWER
                               && replica.appliedIndex() > first.version().index()));
     }
-    succeed("backup", "verify", "--to", place());
+    succeed("backup", "verify", "--to", backupDirectory());
   }
 
   private static void fillEventualPool(KvClient client) {
@@ -260,7 +260,7 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void aClusterIsFoundedAnewFromTheDisksThatAreLeft() throws Exception {
+  void recoverBuildsANewClusterFromSurvivingDataDirectories() throws Exception {
     Path old = directory.resolve("old");
     Path fresh = directory.resolve("new");
     Map<String, String> users;
@@ -278,12 +278,12 @@ final class ClusterBackupTest {
     assertThat(kv.run("recover", "--from", old, "--data", fresh).err())
         .contains("does not hold the data of a cluster member");
     Answer declined =
-        kv.typing("no\n").run("recover", "--from", old.resolve("n1"), "--data", fresh);
+        kv.withInput("no\n").run("recover", "--from", old.resolve("n1"), "--data", fresh);
     assertThat(declined.code()).isOne();
     assertThat(declined.out()).contains("1 of 3", "writes after 20", "(yes/no)");
     assertThat(fresh).doesNotExist();
 
-    kv.typing("yes\r\n");
+    kv.withInput("yes\r\n");
     assertThat(
             succeed(
                     "recover",
@@ -305,13 +305,13 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void aTrialRestoreFindsDamageOnSchedule() throws Exception {
+  void scheduledTrialRestoreReportsACorruptBackup() throws Exception {
     Map<String, String> settings = new HashMap<>(scheduled());
     settings.put("QUOIN_BACKUP_TRIAL_RESTORE", "* * * * *");
     settings.put("QUOIN_BACKUP_TRIAL_DIRECTORY", directory.resolve("trials").toString());
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 1, 0, settings)) {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
-      Path copy = Platform.system().files().list(place().resolve("backups")).get(0);
+      Path copy = Platform.system().files().list(backupDirectory().resolve("backups")).get(0);
       Files.writeString(copy, "rubbish");
       nodes.aheadMillis.set(60_000);
       Awaits.until(
@@ -326,9 +326,9 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void aRestoreRightAfterADropWaitsForTheArchive() throws Exception {
+  void restoreRightAfterAKeyspaceDropWaitsForLogArchiving() throws Exception {
     Map<String, String> slow =
-        Map.of("QUOIN_BACKUP_TO", place().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "3s");
+        Map.of("QUOIN_BACKUP_TO", backupDirectory().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "3s");
     try (LocalNodes nodes = new LocalNodes(directory.resolve("nodes"), 1, 0, slow)) {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
       Keyspace users = nodes.client.keyspace("users");
@@ -342,7 +342,7 @@ final class ClusterBackupTest {
           kv.run(
                   "restore",
                   "--from",
-                  place(),
+                  backupDirectory(),
                   "--keyspace",
                   "users",
                   "--endpoints",
@@ -353,7 +353,7 @@ final class ClusterBackupTest {
       succeed(
           "restore",
           "--from",
-          place(),
+          backupDirectory(),
           "--keyspace",
           "users",
           "--at",

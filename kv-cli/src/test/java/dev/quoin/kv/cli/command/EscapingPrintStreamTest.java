@@ -13,25 +13,25 @@ class EscapingPrintStreamTest {
   private final EscapingPrintStream screen = new EscapingPrintStream(shown, true);
 
   @Test
-  void textIsShownAsItIs() {
+  void printableTextIsNotEscaped() {
     String text = "Zürich\t☃ 😀 \u00a0\n";
     screen.print(text);
     assertThat(shown.toString(UTF_8)).isEqualTo(text);
   }
 
   @Test
-  void controlCharactersAreShownAsText() {
+  void controlCharactersArePrintedAsHexEscapes() {
     screen.print("a\u001b[31mb\rc\u0000\u007f");
     assertThat(shown.toString(UTF_8)).isEqualTo("a\\x1b[31mb\\x0dc\\x00\\x7f");
     shown.reset();
-    // The same as one character of eight bits, as text and as a bare byte.
+    // The 8-bit form of ESC [, first as a character and then as a raw byte.
     screen.print("\u009b");
     screen.write(0x9B);
     assertThat(shown.toString(ISO_8859_1)).isEqualTo("\u00c2\\x9b\\x9b");
   }
 
   @Test
-  void onlyTheCommandItselfChangesColours() {
+  void alarmIsColouredButEscapeSequencesInItsTextAreEscaped() {
     Terminal terminal =
         new Terminal(InputStream.nullInputStream(), screen, screen, false, /* outHasColor= */ true);
     terminal.alarm("\u001b[0m!");

@@ -14,10 +14,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import org.junit.jupiter.api.Test;
 
-/** What people are told, and scripts: one line that says what to do, and an exit code. */
+/** Each failure gives users one line of advice, and scripts an exit code. */
 class FailuresTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private final Terminal watched =
+  private final Terminal terminal =
       new Terminal(
           InputStream.nullInputStream(),
           new PrintStream(new ByteArrayOutputStream(), true, UTF_8),
@@ -25,50 +25,50 @@ class FailuresTest {
           true,
           true);
 
-  private void assertTold(Throwable failure, int code, String... parts) {
+  private void assertReported(Throwable failure, int code, String... parts) {
     err.reset();
-    assertThat(Failures.report(failure, watched)).isEqualTo(code);
+    assertThat(Failures.report(failure, terminal)).isEqualTo(code);
     assertThat(err.toString(UTF_8)).startsWith("kv: ").endsWith("\n").contains(parts);
     assertThat(err.toString(UTF_8).lines()).hasSize(1);
   }
 
-  private static KvException refusal(ErrorCode code) {
-    return KvException.notApplied(code, "what was found");
+  private static KvException notApplied(ErrorCode code) {
+    return KvException.notApplied(code, "the detail");
   }
 
   @Test
-  void eachFailureSaysWhatToDo() {
-    assertTold(refusal(ErrorCode.NO_SPACE), 3, "free some space");
-    assertTold(refusal(ErrorCode.DEADLINE_EXCEEDED), 3, "a longer --timeout");
-    assertTold(refusal(ErrorCode.SESSION_EXPIRED), 3, "run the command again");
-    assertTold(refusal(ErrorCode.DAMAGED), 5, "restore the data");
-    assertTold(refusal(ErrorCode.IO_ERROR), 3, "check the disk");
-    assertTold(refusal(ErrorCode.UNAVAILABLE), 3, "what was found\n");
-    assertTold(
-        KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody there", new ConnectException()),
+  void eachFailurePrintsOneLineOfAdviceAndHasAnExitCode() {
+    assertReported(notApplied(ErrorCode.NO_SPACE), 3, "free some space");
+    assertReported(notApplied(ErrorCode.DEADLINE_EXCEEDED), 3, "a longer --timeout");
+    assertReported(notApplied(ErrorCode.SESSION_EXPIRED), 3, "run the command again");
+    assertReported(notApplied(ErrorCode.DAMAGED), 5, "restore the data");
+    assertReported(notApplied(ErrorCode.IO_ERROR), 3, "check the disk");
+    assertReported(notApplied(ErrorCode.UNAVAILABLE), 3, "the detail\n");
+    assertReported(
+        KvException.notApplied(ErrorCode.UNAVAILABLE, "no listener", new ConnectException()),
         3,
         "start a local cluster with 'kv dev'");
-    assertTold(
+    assertReported(
         KvException.inDoubt(ErrorCode.UNAVAILABLE, "gone", new IOException()),
         4,
         "check before retrying");
-    assertTold(new AccessDeniedException("f"), 3, "cannot access f", "permissions");
-    assertTold(new FileSystemException("f", null, "odd"), 3, "f: odd");
-    assertTold(new IOException("broken\npipe"), 3, "broken pipe", "check the disk");
-    assertTold(new OutOfMemoryError(), 3, "KV_JAVA_OPTS=-Xmx4g");
-    assertTold(new UnsatisfiedLinkError("no x"), 3, "no x", "-Djava.io.tmpdir=DIR");
-    assertTold(new IllegalStateException("odd"), 3, "KV_STACKTRACE=1");
-    assertTold(new UsageException("--x: 1 (expected: 2)"), 2, "--x: 1 (expected: 2)\n");
+    assertReported(new AccessDeniedException("f"), 3, "cannot access f", "permissions");
+    assertReported(new FileSystemException("f", null, "odd"), 3, "f: odd");
+    assertReported(new IOException("broken\npipe"), 3, "broken pipe", "check the disk");
+    assertReported(new OutOfMemoryError(), 3, "KV_JAVA_OPTS=-Xmx4g");
+    assertReported(new UnsatisfiedLinkError("no x"), 3, "no x", "-Djava.io.tmpdir=DIR");
+    assertReported(new IllegalStateException("odd"), 3, "KV_STACKTRACE=1");
+    assertReported(new UsageException("--x: 1 (expected: 2)"), 2, "--x: 1 (expected: 2)\n");
   }
 
   @Test
-  void longWorkAndHintsAreShownWhereErrorsGo() {
-    Progress progress = new Progress(watched, "acknowledged", 200);
+  void progressAndHintsArePrintedToStandardError() {
+    Progress progress = new Progress(terminal, "acknowledged", 200);
     progress.at(50, 100);
     progress.end(100);
     assertThat(err.toString(UTF_8)).contains("100 %", "acknowledged 100");
     err.reset();
-    HintPrinter hints = new HintPrinter(watched);
+    HintPrinter hints = new HintPrinter(terminal);
     hints.hint("something odd");
     hints.tailCut("log", 7);
     hints.indexMemoryLow(1_500, 2_000);

@@ -9,7 +9,7 @@ class SuggestionsTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   @Test
-  void aSlipOfTheFingerIsUnderstood() {
+  void misspelledCommandOrOptionGetsASuggestion() {
     assertThat(kv.run("gte", "k").err()).contains("unknown command: gte (did you mean get?)");
     assertThat(kv.run("ststus").err()).contains("(did you mean status?)");
     assertThat(kv.run("keyspace", "lst").err()).contains("(did you mean list?)");
@@ -18,7 +18,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void nothingIsGuessed() {
+  void unknownCommandWithoutACloseMatchGetsNoSuggestion() {
     assertThat(kv.run("nonsense").err()).doesNotContain("did you mean");
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CountCommandTest {
   @Test
-  void countsMoreKeysThanOneTimeoutAllows(@TempDir Path data) {
+  void countCommandCompletesWhenASingleCountCallWouldTimeOut(@TempDir Path data) {
     Thread caller = Thread.currentThread();
     AtomicLong now = new AtomicLong();
     // Each deadline check takes a millisecond.

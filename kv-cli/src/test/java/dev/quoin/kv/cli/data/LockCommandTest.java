@@ -30,9 +30,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that run while a lock is held on a node. */
+/** Tests {@code kv lock}, which runs a command while it holds a lock. */
 class LockCommandTest {
-  private static final Duration TIME = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir Path directory;
 
@@ -68,13 +68,13 @@ class LockCommandTest {
   }
 
   private boolean isFree() {
-    try (Lease lease = client.lease(TIME)) {
+    try (Lease lease = client.lease(TIMEOUT)) {
       return lease.lock("billing").tryLock().isPresent();
     }
   }
 
   @Test
-  void theCommandHasTheTokenAndTheLastWord() throws IOException {
+  void lockPassesAFencingTokenAndReturnsTheChildExitCode() throws IOException {
     Path seen = directory.resolve("seen");
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen + "; exit 9").code()).isEqualTo(9);
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen).code()).isZero();
@@ -86,10 +86,10 @@ class LockCommandTest {
   }
 
   @Test
-  void whoDoesNotGetItRunsNothing() {
+  void lockTimeoutDoesNotRunTheCommand() {
     Path seen = directory.resolve("seen");
-    try (Lease lease = client.lease(TIME);
-        Hold hold = lease.lock("billing").lock(TIME)) {
+    try (Lease lease = client.lease(TIMEOUT);
+        Hold hold = lease.lock("billing").lock(TIMEOUT)) {
       Answer late = lock("--wait 100ms", "touch " + seen);
       assertThat(hold.isValid()).isTrue();
       assertThat(late.code()).isEqualTo(3);
@@ -99,7 +99,7 @@ class LockCommandTest {
   }
 
   @Test
-  void aCommandThatCannotBeRunLetsGo() {
+  void lockIsReleasedWhenTheCommandCannotStart() {
     Answer none = kv.run("lock", "billing", "--endpoints", endpoint, "--", "no-such-program");
     assertThat(none.code()).isEqualTo(2);
     assertThat(none.err()).contains("no-such-program");
@@ -107,7 +107,7 @@ class LockCommandTest {
   }
 
   @Test
-  void aCommandWhoseLockIsLostIsStopped() throws Exception {
+  void losingTheLockStopsTheCommand() throws Exception {
     Path seen = directory.resolve("seen");
     CompletableFuture<Answer> answer =
         CompletableFuture.supplyAsync(
@@ -119,7 +119,7 @@ class LockCommandTest {
   }
 
   @Test
-  void aSignalStopsTheCommandAndLetsGo() throws Exception {
+  void sigtermStopsTheCommandAndReleasesTheLock() throws Exception {
     Path seen = directory.resolve("seen");
     Path ended = directory.resolve("ended");
     String script =
@@ -140,16 +140,17 @@ class LockCommandTest {
   }
 
   @Test
-  void aSignalEndsTheWaitingToo() throws Exception {
-    try (Lease lease = client.lease(TIME);
-        Hold hold = lease.lock("billing").lock(TIME)) {
+  void sigtermWhileWaitingForALockLeavesTheQueue() throws Exception {
+    try (Lease lease = client.lease(TIMEOUT);
+        Hold hold = lease.lock("billing").lock(TIMEOUT)) {
       Process process =
           new ProcessBuilder(
                   NodeProcess.command("lock", "billing", "--endpoints", endpoint, "--", "true"))
               .redirectError(Redirect.DISCARD)
               .start();
       KeyRange queue = KeyRange.prefix(utf8("lock:{billing}/"));
-      Awaits.until("it to wait", () -> client.keyspace("locks").count(queue) == 2);
+      Awaits.until(
+          "the process to queue for the lock", () -> client.keyspace("locks").count(queue) == 2);
       process.destroy();
       assertThat(process.waitFor()).isEqualTo(143);
       assertThat(client.keyspace("locks").count(queue)).isOne();

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction from a file or a pipe. */
+/** Tests {@code kv txn}, which reads a transaction from a file or a pipe. */
 class TxnCommandTest {
-  private static final String ONCE =
+  private static final String CREATE_IF_ABSENT =
       """
       {"if":[{"key":"é","absent":true}],
        "then":[{"put":{"key":"é","value":"1"}},{"increment":{"key":"é","delta":4}}],
@@ -41,8 +41,8 @@ class TxnCommandTest {
   }
 
   @Test
-  void aComparisonDecidesWhatIsDoneAndTheExitCode() throws IOException {
-    Path file = file(ONCE, UTF_8);
+  void transactionConditionSelectsTheBranchAndTheExitCode() throws IOException {
+    Path file = file(CREATE_IF_ABSENT, UTF_8);
     Answer first = run("txn", file);
     assertThat(first.out())
         .isEqualTo(
@@ -59,29 +59,29 @@ class TxnCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void aFileMayBeSavedAsOnWindows(String charset) throws IOException {
-    Path file = file('\uFEFF' + ONCE.replace("\n", "\r\n"), Charset.forName(charset));
+  void transactionFileMayHaveBomCrlfAndUtf16(String charset) throws IOException {
+    Path file = file('\uFEFF' + CREATE_IF_ABSENT.replace("\n", "\r\n"), Charset.forName(charset));
     assertThat(run("txn", file).code()).isZero();
     assertThat(run("get", "é").out()).isEqualTo("5\n");
   }
 
   @Test
-  void aPipeDoesAsWell() {
-    kv.typing(ONCE);
+  void transactionIsReadFromStandardInput() {
+    kv.withInput(CREATE_IF_ABSENT);
     assertThat(run("txn").code()).isZero();
-    kv.typing(ONCE);
+    kv.withInput(CREATE_IF_ABSENT);
     assertThat(run("txn", "-").code()).isEqualTo(1);
   }
 
   @Test
-  void whatNamesNoKeyspaceIsInTheOneOfTheCommand() throws IOException {
-    run("txn", file(ONCE, UTF_8), "--keyspace", "other");
+  void transactionDefaultsToTheKeyspaceOfTheCommandLine() throws IOException {
+    run("txn", file(CREATE_IF_ABSENT, UTF_8), "--keyspace", "other");
     assertThat(run("get", "é").code()).isEqualTo(1);
     assertThat(run("get", "é", "--keyspace", "other").out()).isEqualTo("5\n");
   }
 
   @Test
-  void whatMakesNoSenseIsToldWithItsFileAndMakesNoStore() throws IOException {
+  void invalidTransactionFileIsReportedAndCreatesNoStore() throws IOException {
     Answer refused = run("txn", file("{\"then\":[{\"drop\":{}}]}", UTF_8));
     assertThat(refused.code()).isEqualTo(2);
     assertThat(refused.err())

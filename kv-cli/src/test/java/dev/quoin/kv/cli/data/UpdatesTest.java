@@ -10,14 +10,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries that expire, and values that are changed where they are. */
+/** Tests {@code kv ttl}, {@code kv incr} and {@code kv append}. */
 class UpdatesTest {
   @TempDir Path directory;
 
   private final CommandLineFixture kv = new CommandLineFixture();
 
   @Test
-  void anEntryLivesAsLongAsItIsTold() {
+  void ttlCommandReadsChangesAndRemovesAnExpiry() {
     run("put", "k", "v", "--ttl", "5m");
     assertThat(Integer.parseInt(run("ttl", "k").out().strip())).isBetween(200, 300);
     assertThat(run("ttl", "k", "-w", "json").out()).contains("\"seconds\":", "\"expires\":\"20");
@@ -32,7 +32,7 @@ class UpdatesTest {
   }
 
   @Test
-  void aTimeIsInSecondsUnlessItHasAUnit() {
+  void ttlOptionAcceptsOnlyPositiveDurationsWithKnownUnitsOrNever() {
     for (String time : List.of("0s", "5 months", "-1s", "soon", "5M", "P5M", "-PT5M")) {
       Answer answer = run("put", "k", "v", "--ttl=" + time);
       assertThat(answer.code()).as(time).isEqualTo(2);
@@ -44,7 +44,7 @@ class UpdatesTest {
   }
 
   @Test
-  void valuesAreChangedInOneStep() {
+  void incrPrintsTheNewValueAndAppendPrintsTheNewLength() {
     assertThat(run("incr", "visits").out()).isEqualTo("1\n");
     assertThat(run("incr", "visits", "--by", "41", "-w", "json").out())
         .isEqualTo("{\"value\":42}\n");

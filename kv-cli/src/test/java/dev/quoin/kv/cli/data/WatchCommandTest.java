@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code kv watch} prints of a real node. */
+/** Tests the output of {@code kv watch} on a real node. */
 @Timeout(120)
 class WatchCommandTest {
   @TempDir Path directory;
@@ -57,8 +57,8 @@ class WatchCommandTest {
     return all.toArray();
   }
 
-  /** Returns from where a watch goes on that begins now. */
-  private static String now(Node node) {
+  /** Returns a token that resumes a watch from the current position. */
+  private static String currentToken(Node node) {
     try (Kv client =
             KvClient.builder()
                 .transport(NettyTransport.client())
@@ -70,9 +70,9 @@ class WatchCommandTest {
   }
 
   @Test
-  void eachChangeIsALine() {
+  void watchPrintsOneLinePerChangeInEveryOutputFormat() {
     try (Node node = node()) {
-      String token = now(node);
+      String token = currentToken(node);
       kv.run(words(node, "put", "user:1", "Alice"));
       kv.run(words(node, "put", "other", "x"));
       kv.run(words(node, "put", "user:1", ""));
@@ -100,12 +100,12 @@ class WatchCommandTest {
   }
 
   @Test
-  void aLineIsThereBeforeTheNextChange() throws Exception {
+  void watchFlushesEachChangeBeforeTheNextArrives() throws Exception {
     try (Node node = node();
         PipedOutputStream out = new PipedOutputStream();
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(new PipedInputStream(out), UTF_8))) {
-      String token = now(node);
+      String token = currentToken(node);
       String[] words =
           List.of(words(node, "watch", "--from", token, "--limit", 2, "--previous", "-w", "json"))
               .stream()
@@ -132,10 +132,10 @@ class WatchCommandTest {
   }
 
   @Test
-  void whatCannotBeWatchedIsTold() {
+  void watchRejectsBadOptionsStaleTokensAndLocalStores() {
     String token;
     try (Node node = node()) {
-      token = now(node);
+      token = currentToken(node);
       assertThat(kv.run(words(node, "watch", "--from", "*")).code()).isEqualTo(2);
       assertThat(kv.run(words(node, "watch", "--limit", -1)).code()).isEqualTo(2);
     }
@@ -150,7 +150,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void theHelpOffersNoLocalStore() {
+  void watchHelpOmitsLocalStoreOptions() {
     for (Answer help : List.of(kv.run("watch", "--help"), kv.run("help", "watch"))) {
       assertThat(help.out()).contains("--endpoints").doesNotContain("--data", "--engine", "--set");
     }

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster is ready by its own answers: none is started where another one would give them. */
+/** Tests {@code kv dev}, which starts a local cluster. */
 class DevCommandTest {
   @TempDir Path directory;
 
   private final CommandLineFixture kv = new CommandLineFixture();
 
   @Test
-  void aDirectoryHasOneCluster() throws Exception {
+  void devClusterFailsToStartWhenItsDirectoryIsLocked() throws Exception {
     int port = FreePorts.next(1);
     try (AutoCloseable running = Platform.system().files().lock(directory.resolve("dev.lock"))) {
       Answer second = kv.run("dev", "--data", directory, "--port", port);
@@ -46,7 +46,7 @@ class DevCommandTest {
 
   @Test
   @Tag("campaign")
-  void aNodeThatIsKilledIsMissedByNobody() throws Exception {
+  void devClusterKeepsServingAfterOneNodeIsKilled() throws Exception {
     Path err = directory.resolve("err");
     Process dev =
         new ProcessBuilder(NodeProcess.command("dev", "--data", "" + directory, "--port", "0"))
@@ -61,7 +61,7 @@ class DevCommandTest {
       ProcessHandle killed = nodes.remove("n2");
       killed.destroyForcibly();
       Awaits.until(
-          "its end is told, and how it is started again",
+          "the exit message with the restart command",
           () ->
               Files.readString(err)
                   .contains("n2 exited with code 137; restart it with 'kv server --config"));
@@ -86,7 +86,7 @@ class DevCommandTest {
   }
 
   @Test
-  void aStoreIsNotTakenForTheDirectoryOfACluster() {
+  void devClusterRejectsTheDirectoryOfAStandaloneStore() {
     kv.run("put", "k", "v", "--data", directory);
     for (int nodes : new int[] {1, 3}) {
       Answer dev = kv.run("dev", "--data", directory, "--nodes", nodes, "--port", "0");
@@ -98,9 +98,10 @@ class DevCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--in-process", "--nodes=1"})
-  void oneProcessMayHaveAllNodes(String how) throws Exception {
+  void singleProcessDevClusterServesDataAndAdminCommands(String option) throws Exception {
     Process dev =
-        new ProcessBuilder(NodeProcess.command("dev", how, "--data", "" + directory, "--port", "0"))
+        new ProcessBuilder(
+                NodeProcess.command("dev", option, "--data", "" + directory, "--port", "0"))
             .redirectError(directory.resolve("err").toFile())
             .start();
     try (BufferedReader out = dev.inputReader(UTF_8)) {
@@ -111,8 +112,8 @@ class DevCommandTest {
         assertThat(status.code()).as(status.err()).isZero();
       }
       assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("default");
-      checkUpgrade(endpoints, how.equals("--nodes=1"));
-      if (!how.equals("--nodes=1")) {
+      checkUpgrade(endpoints, option.equals("--nodes=1"));
+      if (!option.equals("--nodes=1")) {
         usePool(endpoints);
       }
       dev.toHandle().destroy();
@@ -122,7 +123,7 @@ class DevCommandTest {
     }
   }
 
-  /** Makes a pool of mode eventual, and writes and reads there in each way. */
+  /** Creates an eventually consistent pool, then writes, reads and deletes a key in it. */
   private void usePool(String endpoints) {
     for (String command :
         List.of(
@@ -150,7 +151,7 @@ class DevCommandTest {
         .isZero();
   }
 
-  /** Returns the addresses that are told when the cluster is ready, and gathers its processes. */
+  /** Reads output up to the ready line, collects the node processes and returns the endpoints. */
   private static String endpointsOnceReady(BufferedReader out, Map<String, ProcessHandle> nodes)
       throws IOException {
     String ready = "ready: --endpoints ";
@@ -170,15 +171,15 @@ class DevCommandTest {
   }
 
   @Test
-  void portsThatThereAreNotAreRefused() {
+  void devClusterRejectsPortsOutOfRange() {
     assertThat(kv.run("dev", "--data", directory, "--port", "70000").err()).contains("65534");
     assertThat(kv.run("dev", "--data", directory, "--port", "65530").err()).contains("3 nodes");
   }
 
   @Test
-  void aPortThatSomebodyHasIsTold() throws Exception {
+  void devClusterReportsAPortThatIsInUse() throws Exception {
     int first = FreePorts.next(24);
-    // The second node's port for other nodes.
+    // The peer port of the second node.
     try (ServerSocket other = new ServerSocket(first + 12, 1, InetAddress.getLoopbackAddress())) {
       Answer dev = kv.run("dev", "--data", directory, "--port", first);
       assertThat(dev.code()).isEqualTo(3);
@@ -214,7 +215,7 @@ class DevCommandTest {
   @Test
   @Tag("campaign")
   @Timeout(120)
-  void aSingleSecureNodePrintsItsCredentials() throws Exception {
+  void secureDevNodePrintsItsPasswordAndBecomesReady() throws Exception {
     List<String> command =
         NodeProcess.command(
             "dev", "--nodes", "1", "--secure", "--data", "" + directory, "--port", "0");

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Real nodes of one cluster in this process, on sockets, whose clocks may differ. */
+/** A real cluster in this process, whose nodes use sockets and may have skewed clocks. */
 public final class LocalNodes implements AutoCloseable {
   /** Is added to all clocks. */
   public final AtomicLong aheadMillis = new AtomicLong();
@@ -35,9 +35,7 @@ public final class LocalNodes implements AutoCloseable {
       new HashMap<>(Map.of("QUOIN_CLUSTER_SHARDS", "3"));
   private final long skewMillis;
 
-  /**
-   * Starts n1, n2 and so on in the directories of those names; each clock is behind the one before.
-   */
+  /** Starts n1, n2 and so on. Each node's clock is {@code skewMillis} behind the previous one. */
   public LocalNodes(Path directory, int count, long skewMillis, Map<String, String> settings)
       throws Exception {
     this.layout = DevNode.writeConfigs(directory, count, "mmap", 0, DevSecurity.NONE);
@@ -102,9 +100,7 @@ public final class LocalNodes implements AutoCloseable {
     running.remove(index).close();
   }
 
-  /**
-   * Waits until a node says that a time of its backups is after a moment, and returns which node.
-   */
+  /** Waits until a node reports a timestamp after {@code moment}, and returns its index. */
   public int awaitAfter(String fact, Instant moment) throws Exception {
     AtomicInteger found = new AtomicInteger(-1);
     Awaits.until(
@@ -112,8 +108,8 @@ public final class LocalNodes implements AutoCloseable {
         () -> {
           running.forEach(
               (index, node) -> {
-                String said = node.facts().get(fact);
-                if (said != null && Instant.parse(said).isAfter(moment)) {
+                String timestamp = node.facts().get(fact);
+                if (timestamp != null && Instant.parse(timestamp).isAfter(moment)) {
                   found.set(index);
                 }
               });

@@ -104,7 +104,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void largePreviousValuesOfManyShardsReachAWatch() throws Exception {
+  void watchDeliversChangesWithLargePreviousValuesFromManyShards() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 1, 0, Map.of("QUOIN_CLUSTER_SHARDS", "12"))) {
       Keyspace files = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE);
       ShardMap map = nodes.client.admin().map();
@@ -127,7 +127,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void rocksWithoutALogOfItsOwnKeepsAcknowledgedWritesThroughKills() throws Exception {
+  void rocksDbWithExternalLogKeepsAcknowledgedWritesAfterSigkill() throws Exception {
     List<DevNode> layout = DevNode.writeConfigs(directory, 3, "rocks", 0, DevSecurity.NONE);
     Map<String, String> settings = Map.of("QUOIN_CLUSTER_SHARDS", "2");
     for (DevNode node : layout) {
@@ -135,7 +135,7 @@ final class RealClusterTest {
           node.config(),
           Files.readString(node.config()) + "quoin.store.settings.external-log = true\n");
     }
-    for (int life = 0; life < 2; life++) {
+    for (int restarts = 0; restarts < 2; restarts++) {
       List<NodeProcess> processes = new ArrayList<>();
       try (Kv client =
           KvClient.builder()
@@ -149,7 +149,7 @@ final class RealClusterTest {
         }
         Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
         for (int i = 0; i < 50; i++) {
-          assertThat(keyspace.increment(utf8("k" + i), 1)).isEqualTo(life + 1);
+          assertThat(keyspace.increment(utf8("k" + i), 1)).isEqualTo(restarts + 1);
         }
       } finally {
         for (NodeProcess process : processes) {
@@ -160,7 +160,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void concurrentWritesKeepToTheKeyspaceLimitAndLocksStillWork() throws Exception {
+  void keyspaceLimitHoldsUnderConcurrentWritesAndExemptsLocks() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of("QUOIN_STORE_KEYSPACES", "4"))) {
       List<CompletableFuture<Boolean>> writes =
           IntStream.range(0, 30)
@@ -183,7 +183,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void aGroupWithoutAMajorityBlocksNoOtherRepair() throws Exception {
+  void raftGroupWithoutAMajorityDoesNotBlockRepairOfOtherGroups() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 5, 0, Map.of("QUOIN_CLUSTER_SHARDS", "6"))) {
       awaitAllReplicas(nodes);
       List<ShardMap.Shard> groups =
@@ -276,21 +276,23 @@ final class RealClusterTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void stampsAndLeasesTravelOverEachTransport(TransportKind wire) throws Exception {
+  void leasesWorkAndStaleWritesAreRejectedOverEachTransport(TransportKind kind) throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 1, 0, Map.of());
-        ClientTransport transport = wire.client(null)) {
+        ClientTransport transport = kind.client(null)) {
       nodes.client.admin().createPool("loose", PoolMode.EVENTUAL, 1, "");
       nodes.client.admin().createKeyspace("carts", "loose", RouteRule.whole());
       Endpoint endpoint =
           nodes.client.admin().map().nodes().get("n1").endpoints().get(transport.name());
       try (Kv client =
               KvClient.builder()
-                  .transport(wire.client(null))
+                  .transport(kind.client(null))
                   .endpoints(String.valueOf(endpoint))
                   .build();
           Lease lease = client.lease(TIMEOUT);
           Hold hold = lease.lock("a").lock(TIMEOUT)) {
-        assertThat(hold.token()).as("a token from the store's time").isGreaterThan(1L << 50);
+        assertThat(hold.token())
+            .as("a fencing token derived from the store's clock")
+            .isGreaterThan(1L << 50);
         Keyspace carts = client.keyspace("carts");
         carts.batch(Batch.builder().put(utf8("a"), utf8("1")).build());
         carts.delete(utf8("a"));
@@ -347,13 +349,14 @@ final class RealClusterTest {
                 .build()) {
       Random random = new Random(1);
       byte[] value = new byte[500_000];
-      while (hasRoom(
+      while (tryPut(
           client.keyspace("events"), utf8("k" + random.nextLong()), Bytes.copyOf(value))) {
         random.nextBytes(value);
       }
       client.admin().dropKeyspace("events");
       Awaits.until(
-          "room", () -> hasRoom(client.keyspace(Kv.DEFAULT_KEYSPACE), utf8("a"), utf8("1")));
+          "a put to succeed",
+          () -> tryPut(client.keyspace(Kv.DEFAULT_KEYSPACE), utf8("a"), utf8("1")));
     }
   }
 
@@ -376,7 +379,7 @@ final class RealClusterTest {
     return answer.join();
   }
 
-  private static boolean hasRoom(Keyspace keyspace, Bytes key, Bytes value) {
+  private static boolean tryPut(Keyspace keyspace, Bytes key, Bytes value) {
     try {
       keyspace.put(key, value);
       return true;
@@ -420,7 +423,7 @@ final class RealClusterTest {
         String leader = map.shard(map.keyspace(Kv.DEFAULT_KEYSPACE), utf8("e0")).leader();
         nodes.stop(Integer.parseInt(String.valueOf(leader).substring(1)) - 1);
         assertThat(watch.next(time.plusSeconds(2)))
-            .as("a change after a whole lease time")
+            .as("a change within one lease period")
             .isEmpty();
       }
       assertThat(lease.isValid()).isTrue();
@@ -429,7 +432,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void aChangeOfTheCatalogIsKnownOnEveryNodeWhenItReturns() throws Exception {
+  void keyspaceCreateAndDropAreVisibleAsSoonAsTheyReturn() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of())) {
       for (int i = 0; i < 30; i++) {
         nodes.client.admin().createKeyspace("k" + i, "", RouteRule.whole());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code kv dev --secure} makes and tells, and tokens of {@code kv token}. */
+/** Tests the credentials of {@code kv dev --secure} and the tokens of {@code kv token}. */
 class SecureDevTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 
@@ -39,7 +39,7 @@ class SecureDevTest {
     return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
   }
 
-  private static boolean isServed(Kv kv) {
+  private static boolean canWrite(Kv kv) {
     try {
       kv.keyspace("default").put(utf8("k"), utf8("v"));
       return true;
@@ -49,21 +49,21 @@ class SecureDevTest {
   }
 
   @Test
-  void whatItTellsLetsOneIn() throws Exception {
+  void secureDevNodePrintsCredentialsAndAcceptsTheAdminPassword() throws Exception {
     DevSecurity security = DevSecurity.in(directory.resolve("certs"));
     assertThat(DevSecurity.in(directory.resolve("certs")).password())
         .isEqualTo(security.password());
     try (Node node = node(security);
         Kv kv = security.client().endpoints("" + node.endpoints().get("main")).build()) {
-      Awaits.until("there is an administrator", () -> isServed(kv));
+      Awaits.until("the administrator to exist", () -> canWrite(kv));
       Awaits.until(
-          "his password is known",
+          "the node to accept the password",
           () -> security.acceptsPassword("" + node.endpoints().get("main")));
-      ByteArrayOutputStream told = new ByteArrayOutputStream();
+      ByteArrayOutputStream usage = new ByteArrayOutputStream();
       int main = node.endpoints().get("main").port();
       security.printUsage(
-          new PrintStream(told, true, UTF_8), main, node.endpoints().get("web").port());
-      assertThat(told.toString(UTF_8))
+          new PrintStream(usage, true, UTF_8), main, node.endpoints().get("web").port());
+      assertThat(usage.toString(UTF_8))
           .contains("ca: " + directory.resolve("certs/ca.pem"), "user: admin", "password: ")
           .contains("token: eyJ", "status --endpoints localhost:" + main);
       Path password = directory.resolve("certs/admin.password");
@@ -85,25 +85,25 @@ class SecureDevTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"EC", "RSA", "Ed25519"})
-  void tokensAreSignedWithAnyKey(String kind) throws Exception {
+  void nodeAcceptsTokensSignedWithEcRsaOrEd25519Keys(String kind) throws Exception {
     DevSecurity security = DevSecurity.in(directory.resolve("certs"));
     KeyPair pair = KeyPairGenerator.getInstance(kind).generateKeyPair();
     if (kind.equals("EC")) {
       assertThat(KV.run("token", "key", "--dir", directory).code()).isZero();
       assertThat(KV.run("token", "key", "--dir", directory).err()).contains("--force");
     } else {
-      write("token.key", "PRIVATE KEY", pair.getPrivate().getEncoded());
-      write("token.pem", "PUBLIC KEY", pair.getPublic().getEncoded());
+      writePem("token.key", "PRIVATE KEY", pair.getPrivate().getEncoded());
+      writePem("token.pem", "PUBLIC KEY", pair.getPublic().getEncoded());
     }
     Files.copy(
         directory.resolve("token.pem"),
         directory.resolve("certs/token.pem"),
         StandardCopyOption.REPLACE_EXISTING);
     Object key = directory.resolve("token.key");
-    Answer made =
+    Answer created =
         KV.run("token", "create", "ann", "--key", key, "--role", "admin", "--expires", "5m");
-    assertThat(made.code()).as(made.err()).isZero();
-    Path token = Files.writeString(directory.resolve("token"), made.out());
+    assertThat(created.code()).as(created.err()).isZero();
+    Path token = Files.writeString(directory.resolve("token"), created.out());
     try (Node node = node(security)) {
       Object[] put = {
         "put",
@@ -116,11 +116,11 @@ class SecureDevTest {
         "--ca",
         directory.resolve("certs/ca.pem")
       };
-      Awaits.until("accounts are known", () -> KV.run(put).code() == 0);
+      Awaits.until("the accounts to load", () -> KV.run(put).code() == 0);
     }
   }
 
-  private void write(String name, String kind, byte[] content) throws Exception {
+  private void writePem(String name, String kind, byte[] content) throws Exception {
     String lines = Base64.getMimeEncoder().encodeToString(content);
     Files.writeString(
         directory.resolve(name),
@@ -128,7 +128,7 @@ class SecureDevTest {
   }
 
   @Test
-  void aFileWithoutAKeySignsNothing() throws Exception {
+  void tokenCreateRejectsAFileWithoutAPrivateKey() throws Exception {
     Path file = Files.writeString(directory.resolve("key"), "{\"kty\":\"oct\",\"k\":\"AAAA\"}");
     assertThat(KV.run("token", "create", "ann", "--key", file).err())
         .contains("cannot sign a token");

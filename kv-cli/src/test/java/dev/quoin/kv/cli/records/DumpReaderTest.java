@@ -50,7 +50,7 @@ class DumpReaderTest {
   }
 
   @Test
-  void entriesSayWhenTheyExpire() {
+  void dumpedRecordsIncludeTheirExpiry() {
     assertThat(read(keyspace.async()::expiry))
         .containsExactly(
             new FileRecord(utf8("a"), utf8("1"), LATER),
@@ -59,9 +59,9 @@ class DumpReaderTest {
     assertThat(read(null)).noneMatch(FileRecord::expires).hasSize(3);
   }
 
-  /** It has no expiry then, and would be loaded as one that stays. */
+  /** A deleted entry has no expiry, so a later load would make it permanent. */
   @Test
-  void whatIsGoneWhenItIsAskedIsLeftOut() {
+  void dumpOmitsAnEntryDeletedBeforeItsExpiryIsRead() {
     List<FileRecord> records =
         read(
             key -> {
@@ -72,20 +72,20 @@ class DumpReaderTest {
   }
 
   @Test
-  void aStoreWithoutExpiriesIsNotAskedAgain() {
+  void dumpStopsReadingExpiriesWhenTheStoreDoesNotSupportThem() {
     for (int i = 0; i < 3; i++) {
       keyspace.put(utf8("large" + i), utf8("v".repeat(1_000_000)));
     }
-    AtomicInteger asked = new AtomicInteger();
+    AtomicInteger lookups = new AtomicInteger();
     List<FileRecord> records =
         read(
             key -> {
-              asked.incrementAndGet();
+              lookups.incrementAndGet();
               return CompletableFuture.failedFuture(
-                  KvException.notApplied(ErrorCode.UNSUPPORTED, "no such verb"));
+                  KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown operation"));
             });
     assertThat(records).noneMatch(FileRecord::expires).hasSize(6);
-    assertThat(asked).hasValueLessThan(6);
+    assertThat(lookups).hasValueLessThan(6);
   }
 
   private List<FileRecord> read(

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A load in a process of its own, killed with SIGKILL after it has acknowledged something. */
+/** Kills a {@code kv load} process with SIGKILL after its first acknowledgement. */
 @Tag("campaign")
 class LoadKillTest {
-  /** Enough that a load outlives its first acknowledgement, printed after a second, by far. */
+  /** Enough to keep the load running well past its first acknowledgement, after one second. */
   private static final int RECORDS = 2_000_000;
 
   @TempDir static Path shared;
@@ -42,18 +42,18 @@ class LoadKillTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void whatWasAcknowledgedIsThereAndASecondRunCompletesIt(String engine) throws Exception {
+  void killedLoadKeepsAcknowledgedRecordsAndCanBeRerun(String engine) throws Exception {
     Path file = Files.copy(shared.resolve("records.tsv"), directory.resolve("records.tsv"));
     Path data = directory.resolve("store");
     long acknowledged = killAfterFirstAcknowledgement(engine, file, data);
     assertThat(acknowledged).isPositive().isLessThan(RECORDS);
 
     CommandLineFixture kv = new CommandLineFixture();
-    Set<String> there = lines(kv.run("dump", "--data", data).out());
+    Set<String> stored = lines(kv.run("dump", "--data", data).out());
     try (var lines = Files.lines(file)) {
-      assertThat(lines.limit(acknowledged).filter(line -> !there.contains(line))).isEmpty();
+      assertThat(lines.limit(acknowledged).filter(line -> !stored.contains(line))).isEmpty();
     }
-    // The same file, cut a little behind what was acknowledged: the second run need not take long.
+    // Truncate the file shortly after the acknowledged records, to keep the second run short.
     int records = (int) Math.min(RECORDS, acknowledged + 50_000);
     List<String> wanted;
     try (var lines = Files.lines(file)) {

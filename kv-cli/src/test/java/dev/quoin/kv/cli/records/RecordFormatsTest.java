@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormatsTest {
   @Test
-  void tsvKeepsEveryByteOfTheValueBehindTheFirstTab() throws IOException {
+  void tsvValueIsEveryByteAfterTheFirstTab() throws IOException {
     byte[] file = "\na\t1\t2\\n\r\n\nb\t\nc\tlast".getBytes(UTF_8);
     assertThat(read(file, RecordFormat.TSV))
         .containsExactly(
@@ -34,7 +34,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void malformedLinesAreToldByNumber() {
+  void malformedLineIsReportedWithItsLineNumber() {
     assertThatThrownBy(() -> read("a\t1\nno tab\n".getBytes(UTF_8), RecordFormat.TSV))
         .isInstanceOf(UsageException.class)
         .hasMessageContaining("line 2")
@@ -57,10 +57,10 @@ class RecordFormatsTest {
     }
   }
 
-  /** As editors and spreadsheets save them, on whichever system. */
+  /** Covers the ways in which editors and spreadsheets save files on different systems. */
   @ParameterizedTest
   @EnumSource(names = {"TSV", "JSON"})
-  void aFileIsReadHoweverItWasSaved(RecordFormat form) throws IOException {
+  void readerAcceptsBomCrlfBlankLinesAndUtf16(RecordFormat form) throws IOException {
     List<FileRecord> records =
         List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -101,7 +101,8 @@ class RecordFormatsTest {
           JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a timestamp
           JSON | [{"key":"a","value":""}]     | line 1: expected a JSON object on each line
           """)
-  void whatCannotBeToldIsRefused(RecordFormat form, String escaped, String message) {
+  void readerRejectsAmbiguousLineEndingsAndInvalidJsonFields(
+      RecordFormat form, String escaped, String message) {
     String file = escaped.replace("\\t", "\t").replace("\\r", "\r").replace("\\n", "\n");
     assertThatThrownBy(() -> read(file.getBytes(UTF_8), form))
         .isInstanceOf(UsageException.class)
@@ -109,8 +110,8 @@ class RecordFormatsTest {
   }
 
   @Test
-  void jsonIsUtf8() {
-    // The first is a slash in two bytes, which a careless reader takes.
+  void jsonReaderRejectsInvalidUtf8() {
+    // The first is an overlong encoding of a slash, which lenient decoders accept.
     for (String bytes : List.of("\u00c0\u00af", "\u00fc")) {
       byte[] file = "{\"key\":\"%s\",\"value\":\"\"}".formatted(bytes).getBytes(ISO_8859_1);
       assertThatThrownBy(() -> read(file, RecordFormat.JSON))
@@ -118,9 +119,8 @@ class RecordFormatsTest {
     }
   }
 
-  /** Whatever a value ends in, and however the first key begins. */
   @Test
-  void tsvComesBackAsItWasWritten() throws IOException {
+  void tsvRoundTripsLeadingBomAndTrailingCarriageReturn() throws IOException {
     Bytes marked = Bytes.copyOf(new byte[] {(byte) 0xFF, (byte) 0xFE, 'a', 0});
     List<FileRecord> records =
         List.of(
@@ -141,7 +141,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void jsonSaysAnyBytes() throws IOException {
+  void jsonRoundTripsArbitraryBytes() throws IOException {
     SplittableRandom random = new SplittableRandom(11);
     List<FileRecord> records = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
@@ -162,7 +162,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void tsvRefusesWhatItCannotSay() throws IOException {
+  void tsvWriterRejectsTabInKeyAndLineFeedInValue() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
     assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a\tb"), utf8("1"))))
@@ -174,7 +174,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void aReaderFindsItsPlaceAgain() throws IOException {
+  void readerResumesAtASavedOffsetWithTheSameChecksum() throws IOException {
     StringBuilder file = new StringBuilder();
     for (int i = 0; i < 30_000; i++) {
       file.append("key-").append(i).append('\t').append("v".repeat(i % 40)).append('\n');
@@ -203,7 +203,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void csvIsReadAsSpreadsheetsSaveIt() throws IOException {
+  void csvReaderHandlesQuotingAndReportsMalformedRows() throws IOException {
     String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
     assertThat(read(saved.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(
@@ -229,7 +229,7 @@ class RecordFormatsTest {
         "sep=\t\nkey\tvalue\na\t1",
         ",,,\n,key,value,\n,a,1,"
       })
-  void csvHeaderDeterminesTheLayout(String text) throws IOException {
+  void csvHeaderDeterminesSeparatorAndColumnOrder(String text) throws IOException {
     assertThat(read(text.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(new FileRecord(utf8("a"), utf8("1")));
   }

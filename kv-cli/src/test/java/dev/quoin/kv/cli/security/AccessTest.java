@@ -34,42 +34,44 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every verb of the client, by its wires, of callers with every right. */
+/** Checks each client operation on each transport for users with different permissions. */
 class AccessTest {
   private static final Bytes KEY = Bytes.utf8("k");
 
-  /** What a verb needs, and how it is asked for by a client. */
-  private static final Map<String, Consumer<KvClient>> VERBS = new LinkedHashMap<>();
+  /** Operations by label. The first word of a label lists the permissions it requires. */
+  private static final Map<String, Consumer<KvClient>> OPERATIONS = new LinkedHashMap<>();
 
   static {
-    verb("r get", client -> of(client).get(KEY));
-    verb("r get all", client -> of(client).getAll(List.of(KEY, Bytes.utf8("l"))));
-    verb("r scan", client -> of(client).scan(Scan.all()));
-    verb("r count", client -> of(client).count(KeyRange.all()));
-    verb("r expiry", client -> of(client).expiry(KEY));
-    verb("w put", client -> of(client).put(KEY, KEY));
-    verb("w put if absent", client -> of(client).putIfAbsent(KEY, KEY));
-    verb("w delete", client -> of(client).delete(KEY));
-    verb("w delete range", client -> of(client).deleteRange(KeyRange.single(KEY)));
-    verb(
+    operation("r get", client -> keyspace(client).get(KEY));
+    operation("r get all", client -> keyspace(client).getAll(List.of(KEY, Bytes.utf8("l"))));
+    operation("r scan", client -> keyspace(client).scan(Scan.all()));
+    operation("r count", client -> keyspace(client).count(KeyRange.all()));
+    operation("r expiry", client -> keyspace(client).expiry(KEY));
+    operation("w put", client -> keyspace(client).put(KEY, KEY));
+    operation("w put if absent", client -> keyspace(client).putIfAbsent(KEY, KEY));
+    operation("w delete", client -> keyspace(client).delete(KEY));
+    operation("w delete range", client -> keyspace(client).deleteRange(KeyRange.single(KEY)));
+    operation(
         "w batch",
-        client -> of(client).batch(Batch.builder().put(KEY, KEY).delete(Bytes.utf8("l")).build()));
-    verb("w expire", client -> of(client).expire(KEY, Expiry.after(Duration.ofHours(1))));
-    verb("rw increment", client -> of(client).increment(Bytes.utf8("n"), 1));
-    verb("rw append", client -> of(client).append(KEY, KEY));
-    verb("a drop", client -> client.admin().dropKeyspace("default"));
-    verb("a* create", client -> client.admin().createKeyspace("fresh", "", RouteRule.whole()));
-    verb("a* accounts", client -> new Accounts(client).users());
+        client ->
+            keyspace(client).batch(Batch.builder().put(KEY, KEY).delete(Bytes.utf8("l")).build()));
+    operation(
+        "w expire", client -> keyspace(client).expire(KEY, Expiry.after(Duration.ofHours(1))));
+    operation("rw increment", client -> keyspace(client).increment(Bytes.utf8("n"), 1));
+    operation("rw append", client -> keyspace(client).append(KEY, KEY));
+    operation("a drop", client -> client.admin().dropKeyspace("default"));
+    operation("a* create", client -> client.admin().createKeyspace("fresh", "", RouteRule.whole()));
+    operation("a* accounts", client -> new Accounts(client).users());
   }
 
   @TempDir static Path directory;
   private static SecureNode node;
 
-  private static void verb(String needsAndName, Consumer<KvClient> call) {
-    VERBS.put(needsAndName, call);
+  private static void operation(String label, Consumer<KvClient> call) {
+    OPERATIONS.put(label, call);
   }
 
-  private static Keyspace of(KvClient client) {
+  private static Keyspace keyspace(KvClient client) {
     return client.keyspace("default");
   }
 
@@ -87,10 +89,10 @@ class AccessTest {
     return new Credentials(name, SecureNode.PASSWORD);
   }
 
-  /** Returns why a verb is refused, or null if it is not. */
-  private static ErrorCode failure(KvClient client, String verb) {
+  /** Runs an operation and returns its error code, or null if it succeeds. */
+  private static ErrorCode failure(KvClient client, String operation) {
     try {
-      VERBS.get(verb).accept(client);
+      OPERATIONS.get(operation).accept(client);
       return null;
     } catch (KvException e) {
       return e.code();
@@ -99,18 +101,21 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void aVerbIsForThoseWhoseRolesGrantIt(TransportKind wire) {
+  void operationIsForbiddenUnlessARoleOfTheUserGrantsIt(TransportKind kind) {
     SecureNode.USERS.forEach(
         (user, rights) -> {
           Credentials token = Credentials.ofToken(node.token(user, Duration.ofHours(1)));
           for (Credentials caller : List.of(user(user), token)) {
-            try (KvClient client = node.client(wire, caller)) {
-              for (String verb : VERBS.keySet()) {
+            try (KvClient client = node.client(kind, caller)) {
+              for (String operation : OPERATIONS.keySet()) {
                 boolean granted =
-                    verb.split(" ", 2)[0].chars().allMatch(right -> rights.indexOf(right) >= 0);
-                ErrorCode failure = failure(client, verb);
+                    operation
+                        .split(" ", 2)[0]
+                        .chars()
+                        .allMatch(right -> rights.indexOf(right) >= 0);
+                ErrorCode failure = failure(client, operation);
                 assertThat(failure == ErrorCode.FORBIDDEN)
-                    .as("%s of %s by %s: %s", verb, user, caller, failure)
+                    .as("%s of %s by %s: %s", operation, user, caller, failure)
                     .isEqualTo(!granted);
               }
             }
@@ -120,15 +125,15 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void nobodyElseDoesAnything(TransportKind wire) {
-    for (Credentials stranger : node.strangers()) {
-      try (KvClient client = node.client(wire, stranger)) {
-        VERBS
+  void everyOperationFailsWithoutValidCredentials(TransportKind kind) {
+    for (Credentials invalid : node.invalidCredentials()) {
+      try (KvClient client = node.client(kind, invalid)) {
+        OPERATIONS
             .keySet()
             .forEach(
-                verb ->
-                    assertThat(failure(client, verb))
-                        .as("%s by %s", verb, stranger)
+                operation ->
+                    assertThat(failure(client, operation))
+                        .as("%s by %s", operation, invalid)
                         .isEqualTo(ErrorCode.UNAUTHENTICATED));
       }
     }
@@ -136,17 +141,19 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void whatIsTakenAwayIsGoneOnOpenConnectionsToo(TransportKind wire) throws Exception {
+  void roleAndPasswordChangesApplyToOpenConnections(TransportKind kind) throws Exception {
     try (KvClient admin = node.client(TransportKind.NETTY, user("admin"))) {
       Accounts accounts = new Accounts(admin);
       accounts.putUser("guest", SecureNode.PASSWORD, List.of("r"));
-      try (KvClient guest = node.client(wire, user("guest"))) {
-        Awaits.until("he is known", () -> failure(guest, "r get") == null);
+      try (KvClient guest = node.client(kind, user("guest"))) {
+        Awaits.until("the user to exist", () -> failure(guest, "r get") == null);
         accounts.changeRoles("guest", List.of("w"));
-        Awaits.until("no reads", () -> failure(guest, "r get") == ErrorCode.FORBIDDEN);
+        Awaits.until("reads to be forbidden", () -> failure(guest, "r get") == ErrorCode.FORBIDDEN);
         assertThat(failure(guest, "w put")).isNull();
         accounts.changePassword("guest", "another");
-        Awaits.until("nothing", () -> failure(guest, "w put") == ErrorCode.UNAUTHENTICATED);
+        Awaits.until(
+            "the old password to be rejected",
+            () -> failure(guest, "w put") == ErrorCode.UNAUTHENTICATED);
       }
       accounts.removeUser("guest");
     }
@@ -154,25 +161,25 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void aClientGoesOnWithItsNextPassword(TransportKind wire) throws Exception {
-    AtomicReference<Credentials> now = new AtomicReference<>(user("temp"));
+  void clientKeepsWorkingAfterPasswordRotation(TransportKind kind) throws Exception {
+    AtomicReference<Credentials> credentials = new AtomicReference<>(user("temp"));
     try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
         KvClient client =
             KvClient.builder()
-                .transport(wire.client(null))
-                .endpoints("localhost:" + node.port(wire == TransportKind.NETTY ? "netty" : "grpc"))
-                .credentials(now::get)
+                .transport(kind.client(null))
+                .endpoints("localhost:" + node.port(kind == TransportKind.NETTY ? "netty" : "grpc"))
+                .credentials(credentials::get)
                 .build()) {
       Accounts accounts = new Accounts(admin);
       accounts.putUser("temp", SecureNode.PASSWORD, List.of("r"));
-      Awaits.until("he is known", () -> failure(client, "r get") == null);
-      now.set(new Credentials("temp", "another"));
+      Awaits.until("the user to exist", () -> failure(client, "r get") == null);
+      credentials.set(new Credentials("temp", "another"));
       accounts.changePassword("temp", "another");
       Awaits.until(
-          "the first one is worth nothing",
+          "the old password to be rejected",
           () -> {
             assertThat(failure(client, "r get")).isNull();
-            try (KvClient late = node.client(wire, user("temp"))) {
+            try (KvClient late = node.client(kind, user("temp"))) {
               return failure(late, "r get") == ErrorCode.UNAUTHENTICATED;
             }
           });
@@ -182,8 +189,8 @@ class AccessTest {
   }
 
   @Test
-  void usersOutliveTheData() throws Exception {
-    assertThat(node.talk("AUTH admin \"" + SecureNode.PASSWORD + "\"", "FLUSHALL"))
+  void redisFlushAllKeepsUserAccounts() throws Exception {
+    assertThat(node.send("AUTH admin \"" + SecureNode.PASSWORD + "\"", "FLUSHALL"))
         .containsExactly("+OK", "+OK");
     try (KvClient admin = node.client(TransportKind.NETTY, user("admin"))) {
       assertThat(new Accounts(admin).users()).containsKeys("admin", "chief");
@@ -192,29 +199,30 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void aTokenWith200GroupsIsAccepted(TransportKind wire) {
-    try (KvClient client = node.client(wire, Credentials.ofToken(node.tokenWithManyGroups()))) {
+  void clientAuthenticatesWithATokenOf200Groups(TransportKind kind) {
+    try (KvClient client = node.client(kind, Credentials.ofToken(node.tokenWithManyGroups()))) {
       assertThat(failure(client, "r get")).isNull();
     }
   }
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void aWatchEndsWithTheRightToRead(TransportKind wire) throws Exception {
-    String name = "watcher" + wire.name().toLowerCase(Locale.ROOT);
+  void watchFailsAndIsAuditedWhenReadPermissionIsRevoked(TransportKind kind) throws Exception {
+    String name = "watcher" + kind.name().toLowerCase(Locale.ROOT);
     try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
-        KvClient watcher = node.client(wire, user(name))) {
+        KvClient watcher = node.client(kind, user(name))) {
       Accounts accounts = new Accounts(admin);
       accounts.putUser(name, SecureNode.PASSWORD, List.of("r"));
-      Awaits.until("the user is known", () -> failure(watcher, "r get") == null);
-      try (Watch watch = of(watcher).watch(KeyRange.single(KEY))) {
-        of(admin).put(KEY, Bytes.utf8("public"));
+      Awaits.until("the user to exist", () -> failure(watcher, "r get") == null);
+      try (Watch watch = keyspace(watcher).watch(KeyRange.single(KEY))) {
+        keyspace(admin).put(KEY, Bytes.utf8("public"));
         assertThat(watch.next(Duration.ofSeconds(20))).isPresent();
         assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
 
         accounts.changeRoles(name, List.of("w"));
-        Awaits.until("no reads", () -> failure(watcher, "r get") == ErrorCode.FORBIDDEN);
-        of(admin).put(KEY, Bytes.utf8("secret"));
+        Awaits.until(
+            "reads to be forbidden", () -> failure(watcher, "r get") == ErrorCode.FORBIDDEN);
+        keyspace(admin).put(KEY, Bytes.utf8("secret"));
         assertThatThrownBy(() -> watch.next(Duration.ofSeconds(20)))
             .isInstanceOfSatisfying(
                 KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORBIDDEN));

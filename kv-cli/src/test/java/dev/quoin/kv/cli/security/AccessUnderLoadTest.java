@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates are exchanged and a role is taken away while everybody works. */
+/** Rotates certificates and revokes a role while clients are writing. */
 @Timeout(180)
 @Tag("campaign")
 class AccessUnderLoadTest {
@@ -42,9 +42,9 @@ class AccessUnderLoadTest {
 
   @TempDir private Path directory;
 
-  private final CountDownLatch begun = new CountDownLatch(4);
-  private final AtomicBoolean over = new AtomicBoolean();
-  private final AtomicLong done = new AtomicLong();
+  private final CountDownLatch started = new CountDownLatch(4);
+  private final AtomicBoolean stop = new AtomicBoolean();
+  private final AtomicLong writes = new AtomicLong();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
   private Node node() {
@@ -70,7 +70,7 @@ class AccessUnderLoadTest {
         .build();
   }
 
-  private static BigInteger shownSerial(Node node, Tls tls) throws Exception {
+  private static BigInteger certificateSerial(Node node, Tls tls) throws Exception {
     int port = node.endpoints().get("main").port();
     try (SSLSocket socket =
         (SSLSocket) tls.context().getSocketFactory().createSocket("localhost", port)) {
@@ -80,13 +80,13 @@ class AccessUnderLoadTest {
   }
 
   @Test
-  void nobodyFailsButWhoMayNotAnyMore() throws Exception {
+  void certificateRotationAndRevocationUnderLoadFailOnlyTheRevokedUser() throws Exception {
     assertThat(KV.run("certs", "create", "--dir", directory).code()).isZero();
     Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
     try (Node node = node();
         KvClient admin = client(node, tls, "admin")) {
       Accounts accounts = new Accounts(admin);
-      Awaits.until("there is an administrator", () -> isMade(accounts));
+      Awaits.until("the administrator to exist", () -> tryCreateRole(accounts));
       for (String user : List.of("ann", "bob")) {
         accounts.putUser(user, "sesame", List.of("clerk"));
       }
@@ -96,18 +96,19 @@ class AccessUnderLoadTest {
         workers.add(worker);
         worker.start();
       }
-      Awaits.until("all of them work", () -> begun.getCount() == 0 && done.get() > 1_000);
+      Awaits.until("all workers to write", () -> started.getCount() == 0 && writes.get() > 1_000);
 
-      BigInteger before = shownSerial(node, tls);
+      BigInteger before = certificateSerial(node, tls);
       assertThat(KV.run("certs", "create", "--dir", directory, "--force").code()).isZero();
-      Awaits.until("others are shown another one", () -> !shownSerial(node, tls).equals(before));
+      Awaits.until("the new certificate", () -> !certificateSerial(node, tls).equals(before));
       assertThat(failures).isEmpty();
 
       accounts.changeRoles("bob", List.of());
-      Awaits.until("bob may not work", () -> failures.contains("bob " + ErrorCode.FORBIDDEN));
-      long then = done.get();
-      Awaits.until("ann goes on", () -> done.get() > then + 1_000);
-      over.set(true);
+      Awaits.until(
+          "bob's writes to be forbidden", () -> failures.contains("bob " + ErrorCode.FORBIDDEN));
+      long writesBefore = writes.get();
+      Awaits.until("more writes by ann", () -> writes.get() > writesBefore + 1_000);
+      stop.set(true);
       for (Thread worker : workers) {
         worker.join();
       }
@@ -115,7 +116,7 @@ class AccessUnderLoadTest {
     }
   }
 
-  private static boolean isMade(Accounts accounts) {
+  private static boolean tryCreateRole(Accounts accounts) {
     try {
       accounts.putRole("clerk", List.of(Grant.parse("read,write:default")));
       return true;
@@ -126,13 +127,13 @@ class AccessUnderLoadTest {
 
   private void work(Node node, Tls tls, String user) {
     try (KvClient client = client(node, tls, user)) {
-      Awaits.until("the node knows " + user, () -> isServed(client));
-      begun.countDown();
+      Awaits.until("the node to accept " + user, () -> canRead(client));
+      started.countDown();
       Bytes key = Bytes.utf8(user);
-      while (!over.get()) {
+      while (!stop.get()) {
         try {
           client.keyspace("default").put(key, key);
-          done.incrementAndGet();
+          writes.incrementAndGet();
         } catch (KvException e) {
           failures.add(user + " " + e.code());
           if (e.code() == ErrorCode.FORBIDDEN) {
@@ -145,7 +146,7 @@ class AccessUnderLoadTest {
     }
   }
 
-  private static boolean isServed(KvClient client) {
+  private static boolean canRead(KvClient client) {
     try {
       client.keyspace("default").get(Bytes.utf8("k"));
       return true;

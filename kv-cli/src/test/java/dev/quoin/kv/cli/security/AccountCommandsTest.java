@@ -13,7 +13,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users and roles of a store, as they are made at the command line. */
+/** Tests {@code kv user} and {@code kv role} on a local store. */
 class AccountCommandsTest {
   @TempDir Path directory;
 
@@ -27,61 +27,62 @@ class AccountCommandsTest {
     return kv.run(all);
   }
 
-  private void done(Object... words) {
+  private void assertOk(Object... words) {
     Answer answer = run(words);
     assertThat(answer.code()).as(answer.err()).isZero();
     assertThat(answer.out()).isEqualTo("OK\n");
   }
 
-  private void refused(String why, Object... words) {
+  private void assertRejected(String message, Object... words) {
     Answer answer = run(words);
     assertThat(answer.code()).as(answer.out()).isEqualTo(2);
-    assertThat(answer.err()).contains(why);
+    assertThat(answer.err()).contains(message);
   }
 
   @Test
-  void rolesAndUsersAreMadeChangedListedAndRemoved() {
+  void rolesAndUsersCanBeCreatedChangedListedAndRemoved() {
     run("put", "k", "v");
-    done("role", "create", "clerk", "read,write:carts", "read:users/eu-%E4");
-    kv.typing("one\r\n");
-    done("user", "create", "ann", "--role", "clerk");
+    assertOk("role", "create", "clerk", "read,write:carts", "read:users/eu-%E4");
+    kv.withInput("one\r\n");
+    assertOk("user", "create", "ann", "--role", "clerk");
     assertThat(run("role", "list").out()).isEqualTo("clerk\tread,write:carts read:users/eu-%E4\n");
     assertThat(run("user", "list", "-w", "json").out())
         .isEqualTo("{\"user\":\"ann\",\"roles\":\"clerk\"}\n");
 
-    done("user", "roles", "ann", "clerk", "admin");
-    kv.typing("\uFEFFtwo");
-    done("user", "password", "ann");
+    assertOk("user", "roles", "ann", "clerk", "admin");
+    kv.withInput("\uFEFFtwo");
+    assertOk("user", "password", "ann");
     assertThat(run("user", "list").out()).isEqualTo("ann\tclerk,admin\n");
 
-    done("role", "remove", "clerk");
-    done("user", "remove", "ann");
+    assertOk("role", "remove", "clerk");
+    assertOk("user", "remove", "ann");
     assertThat(run("user", "list").out() + run("role", "list").out()).isEmpty();
   }
 
   @Test
-  void whatMakesNoSenseIsRefusedWithWhatWasExpected() {
+  void userAndRoleCommandsExplainInvalidArguments() {
     run("put", "k", "v");
-    refused("such as read,write:carts", "role", "create", "r", "carts");
-    refused("such as read,write:carts", "role", "create", "r", "see:carts");
-    refused("whole keyspaces", "role", "create", "r", "admin:carts/x");
-    refused("hexadecimal", "role", "create", "r", "read:carts/%4");
-    refused("built-in role", "role", "create", "admin", "read:*");
-    refused("role r does not exist", "role", "remove", "r");
-    refused("user ann does not exist", "user", "remove", "ann");
-    refused("user ann does not exist", "user", "roles", "ann", "admin");
-    refused("is empty; it must contain the password", "user", "create", "ann");
-    kv.typing("secret\n");
-    refused("role r does not exist (available: admin", "user", "create", "ann", "--role", "r");
-    kv.typing("secret\n");
-    done("user", "create", "ann");
-    refused("user ann already exists", "user", "create", "ann");
+    assertRejected("such as read,write:carts", "role", "create", "r", "carts");
+    assertRejected("such as read,write:carts", "role", "create", "r", "see:carts");
+    assertRejected("whole keyspaces", "role", "create", "r", "admin:carts/x");
+    assertRejected("hexadecimal", "role", "create", "r", "read:carts/%4");
+    assertRejected("built-in role", "role", "create", "admin", "read:*");
+    assertRejected("role r does not exist", "role", "remove", "r");
+    assertRejected("user ann does not exist", "user", "remove", "ann");
+    assertRejected("user ann does not exist", "user", "roles", "ann", "admin");
+    assertRejected("is empty; it must contain the password", "user", "create", "ann");
+    kv.withInput("secret\n");
+    assertRejected(
+        "role r does not exist (available: admin", "user", "create", "ann", "--role", "r");
+    kv.withInput("secret\n");
+    assertOk("user", "create", "ann");
+    assertRejected("user ann already exists", "user", "create", "ann");
   }
 
   @Test
-  void whoCallsIsSaidWithAPasswordAndToNodesOnly() throws Exception {
+  void userOptionRequiresAPasswordAndARemoteNode() throws Exception {
     Path empty = Files.createFile(directory.resolve("empty"));
-    refused("a local store has no authentication", "get", "k", "--user", "ann");
+    assertRejected("a local store has no authentication", "get", "k", "--user", "ann");
     String[] nowhere = {"get", "k", "--endpoints", "localhost:1", "--user", "ann"};
     assertThat(kv.run((Object[]) nowhere).err()).contains("no password for user ann");
     assertThat(kv.run("get", "k", "--user", "ann", "--password-file", empty).err())

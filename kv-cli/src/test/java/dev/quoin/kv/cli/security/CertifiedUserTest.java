@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever shows a certificate need not say a password as well. */
+/** A client certificate authenticates a user without a password. */
 @Timeout(120)
 class CertifiedUserTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
@@ -62,13 +62,13 @@ class CertifiedUserTest {
         """
             .formatted(directory, tls);
     node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
-    Object[] boss = {"--user", "boss", "--password-file", directory.resolve("password")};
+    Object[] admin = {"--user", "boss", "--password-file", directory.resolve("password")};
     Awaits.until(
-        "there is an administrator", () -> run("mallory", "netty", "user", "list", boss) == 0);
-    assertThat(run("mallory", "netty", "role", "create", "clerk", "read,write:default", boss))
+        "the administrator to exist", () -> run("mallory", "netty", "user", "list", admin) == 0);
+    assertThat(run("mallory", "netty", "role", "create", "clerk", "read,write:default", admin))
         .isZero();
-    KV.typing("hers\n");
-    assertThat(run("mallory", "netty", "user", "create", "alice", "--role", "clerk", boss))
+    KV.withInput("hers\n");
+    assertThat(run("mallory", "netty", "user", "create", "alice", "--role", "clerk", admin))
         .isZero();
   }
 
@@ -77,26 +77,31 @@ class CertifiedUserTest {
     node.close();
   }
 
-  private static int run(String holder, String wire, Object... words) {
-    Answer answer = answer(holder, wire, words);
+  private static int run(String holder, String transport, Object... words) {
+    Answer answer = answer(holder, transport, words);
     return answer.code();
   }
 
-  private static Answer answer(String holder, String wire, Object... words) {
+  private static Answer answer(String holder, String transport, Object... words) {
     Stream<Object> flat =
         Stream.of(words)
             .flatMap(word -> word instanceof Object[] all ? Stream.of(all) : Stream.of(word));
-    Stream<Object> who =
+    Stream<Object> options =
         Stream.of(
-            "--endpoints", node.endpoints().get(wire),
-            "--transport", wire,
-            "--ca", directory.resolve("ca.pem"),
-            "--cert", directory.resolve(holder + ".pem"),
-            "--key", directory.resolve(holder + ".key"));
-    return KV.run(Stream.concat(flat, who).toArray());
+            "--endpoints",
+            node.endpoints().get(transport),
+            "--transport",
+            transport,
+            "--ca",
+            directory.resolve("ca.pem"),
+            "--cert",
+            directory.resolve(holder + ".pem"),
+            "--key",
+            directory.resolve(holder + ".key"));
+    return KV.run(Stream.concat(flat, options).toArray());
   }
 
-  private static SSLContext of(String holder) {
+  private static SSLContext sslContext(String holder) {
     TlsFiles files =
         new TlsFiles(
             directory.resolve(holder + ".pem"),
@@ -107,9 +112,9 @@ class CertifiedUserTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void theClientOfAUserIsHe(TransportKind wire) throws Exception {
-    String name = wire.name().toLowerCase(Locale.ROOT);
-    Awaits.until("alice is known", () -> run("alice", name, "put", "k", "v") == 0);
+  void clientCertificateAuthenticatesTheUserItNames(TransportKind kind) throws Exception {
+    String name = kind.name().toLowerCase(Locale.ROOT);
+    Awaits.until("the node to accept alice", () -> run("alice", name, "put", "k", "v") == 0);
     assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");
     assertThat(answer("alice", name, "user", "list").err())
         .contains("permission denied: user alice");
@@ -118,7 +123,7 @@ class CertifiedUserTest {
 
   private static String firstLine(String holder, String lines) throws IOException {
     try (Socket socket =
-        of(holder)
+        sslContext(holder)
             .getSocketFactory()
             .createSocket("localhost", node.endpoints().get("netty").port())) {
       socket.setSoTimeout(20_000);
@@ -128,15 +133,15 @@ class CertifiedUserTest {
   }
 
   @Test
-  void soAreThoseOfRespAndHttp() throws Exception {
-    Awaits.until("alice is known", () -> firstLine("alice", "SET r 1").equals("+OK"));
+  void clientCertificateAuthenticatesRedisAndHttpClients() throws Exception {
+    Awaits.until("the node to accept alice", () -> firstLine("alice", "SET r 1").equals("+OK"));
     assertThat(firstLine("mallory", "SET r 1")).startsWith("-NOAUTH");
     URI entry =
         URI.create(
             "https://localhost:%s/v1/keyspaces/default/entries/r"
                 .formatted(node.endpoints().get("http").port()));
     for (String holder : new String[] {"alice", "mallory"}) {
-      HttpClient client = HttpClient.newBuilder().sslContext(of(holder)).build();
+      HttpClient client = HttpClient.newBuilder().sslContext(sslContext(holder)).build();
       HttpRequest get = HttpRequest.newBuilder(entry).build();
       assertThat(client.send(get, BodyHandlers.ofString()).statusCode())
           .as(holder)

@@ -26,11 +26,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
-/** A node that asks who calls, with a user for each right. */
+/** A node with authentication enabled and one user for each set of permissions. */
 final class SecureNode implements AutoCloseable {
   static final String PASSWORD = "sesame, open";
 
-  /** What each user may do in the default keyspace: r, w and a. */
+  /** Each user's permissions in the default keyspace: read (r), write (w) and admin (a). */
   static final Map<String, String> USERS =
       Map.of("reader", "r", "writer", "w", "editor", "rw", "chief", "rwa", "stranger", "");
 
@@ -68,8 +68,8 @@ final class SecureNode implements AutoCloseable {
   static SecureNode start(Path directory) throws Exception {
     SecureNode secure = withoutUsers(directory, Platform.system());
     Awaits.until(
-        "there is an administrator",
-        () -> secure.talk("AUTH admin \"" + PASSWORD + "\"").get(0).equals("+OK"));
+        "the administrator to exist",
+        () -> secure.send("AUTH admin \"" + PASSWORD + "\"").get(0).equals("+OK"));
     try (KvClient admin = secure.client(TransportKind.NETTY, new Credentials("admin", PASSWORD))) {
       Accounts accounts = new Accounts(admin);
       accounts.putRole("r", List.of(Grant.parse("read:default")));
@@ -81,11 +81,12 @@ final class SecureNode implements AutoCloseable {
       }
     }
     String login = "AUTH chief \"" + PASSWORD + "\"";
-    Awaits.until("all are known", () -> secure.talk(login, "GET k").get(1).startsWith("$"));
+    Awaits.until(
+        "the roles to take effect", () -> secure.send(login, "GET k").get(1).startsWith("$"));
     // Accounts take effect asynchronously, and the users were created in no fixed order.
     for (String user : USERS.keySet()) {
       String auth = "AUTH " + user + " \"" + PASSWORD + "\"";
-      Awaits.until(user + " is known", () -> secure.talk(auth).get(0).equals("+OK"));
+      Awaits.until("the node to accept " + user, () -> secure.send(auth).get(0).equals("+OK"));
     }
     return secure;
   }
@@ -94,17 +95,17 @@ final class SecureNode implements AutoCloseable {
     return node.endpoints().get(listener).port();
   }
 
-  KvClient client(TransportKind wire, Credentials caller) {
-    String endpoint = String.valueOf(node.endpoints().get(wire.name().toLowerCase(Locale.ROOT)));
+  KvClient client(TransportKind kind, Credentials caller) {
+    String endpoint = String.valueOf(node.endpoints().get(kind.name().toLowerCase(Locale.ROOT)));
     return KvClient.builder()
-        .transport(wire.client(null))
+        .transport(kind.client(null))
         .endpoints(endpoint)
         .retry(RetryOptions.defaults().attempts(1))
         .credentials(() -> caller)
         .build();
   }
 
-  /** Returns a token that names a user, with the roles that he has. */
+  /** Returns a token without roles of its own, so that the user's stored roles apply. */
   String token(String user, Duration validity) {
     return signer.sign(user, List.of(), validity, "quoin", "quoin");
   }
@@ -122,19 +123,19 @@ final class SecureNode implements AutoCloseable {
     return signer.sign("ann", groups, Duration.ofHours(1), "quoin", "quoin");
   }
 
-  /** Returns what is said by those who are not let in, whatever they could do otherwise. */
-  List<Credentials> strangers() {
-    String right = token("chief", Duration.ofHours(1));
+  /** Returns missing, wrong, unknown, expired and truncated credentials. */
+  List<Credentials> invalidCredentials() {
+    String valid = token("chief", Duration.ofHours(1));
     return List.of(
         Credentials.NONE,
         new Credentials("chief", "no"),
         new Credentials("nobody", PASSWORD),
         Credentials.ofToken(token("chief", Duration.ofHours(-1))),
-        Credentials.ofToken(right.substring(0, right.length() - 10)));
+        Credentials.ofToken(valid.substring(0, valid.length() - 10)));
   }
 
-  /** Says lines to the port of RESP and JSON; returns the first line of each answer. */
-  List<String> talk(String... lines) throws IOException {
+  /** Sends RESP or JSON commands on one connection and returns the first line of each reply. */
+  List<String> send(String... lines) throws IOException {
     try (Socket socket = new Socket("localhost", port("netty"));
         BufferedReader in =
             new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is asked for in text, as RESP, JSON and HTTP, of callers with every right. */
+/** Checks RESP, JSON and HTTP requests for users with different permissions. */
 class TextAccessTest {
-  /** What commands of RESP need; those that need two rights read what they write. */
+  /** The permissions that each RESP command requires. Read-modify-write commands need two. */
   private static final Map<String, String> COMMANDS =
       Map.ofEntries(
           Map.entry("GET k", "r"),
@@ -50,7 +50,7 @@ class TextAccessTest {
           Map.entry("INCR n", "rw"),
           Map.entry("APPEND k 1", "rw"));
 
-  private static final Map<String, String> LINES =
+  private static final Map<String, String> JSON_COMMANDS =
       Map.of(
           "{\"Get\":{\"key\":\"j\"}}", "r",
           "{\"Set\":{\"key\":\"j\",\"value\":\"1\"}}", "w",
@@ -58,7 +58,7 @@ class TextAccessTest {
 
   private static final String ENTRY = "/v1/keyspaces/default/entries/k";
 
-  private static final Map<String, String> RESOURCES =
+  private static final Map<String, String> HTTP_REQUESTS =
       Map.of(
           "GET " + ENTRY,
           "r",
@@ -90,54 +90,54 @@ class TextAccessTest {
     node.close();
   }
 
-  private static boolean has(String rights, String needs) {
-    return needs.chars().allMatch(right -> rights.indexOf(right) >= 0);
+  private static boolean has(String rights, String required) {
+    return required.chars().allMatch(right -> rights.indexOf(right) >= 0);
   }
 
   private static String auth(Credentials caller) {
     return "AUTH %s \"%s\"".formatted(caller.name(), caller.password());
   }
 
-  private static List<Credentials> proofs(String user) {
+  private static List<Credentials> passwordAndToken(String user) {
     return List.of(
         new Credentials(user, SecureNode.PASSWORD),
         Credentials.ofToken(node.token(user, Duration.ofHours(1))));
   }
 
   @Test
-  void commandsOfRespAreForThoseWithTheRight() throws Exception {
+  void redisCommandsRequireAuthenticationAndPermission() throws Exception {
     for (Map.Entry<String, String> user : SecureNode.USERS.entrySet()) {
-      for (Credentials caller : proofs(user.getKey())) {
+      for (Credentials caller : passwordAndToken(user.getKey())) {
         for (Map.Entry<String, String> command : COMMANDS.entrySet()) {
-          String answer = node.talk(auth(caller), command.getKey()).get(1);
+          String answer = node.send(auth(caller), command.getKey()).get(1);
           assertThat(answer.startsWith("-NOPERM"))
               .as("%s of %s: %s", command.getKey(), user.getKey(), answer)
               .isEqualTo(!has(user.getValue(), command.getValue()));
         }
       }
     }
-    for (Credentials stranger : node.strangers()) {
+    for (Credentials invalid : node.invalidCredentials()) {
       // On one connection, because the node hashes a wrong password at every attempt.
-      List<String> commands = new ArrayList<>(List.of(auth(stranger)));
+      List<String> commands = new ArrayList<>(List.of(auth(invalid)));
       commands.addAll(COMMANDS.keySet());
-      List<String> answers = node.talk(commands.toArray(String[]::new));
+      List<String> answers = node.send(commands.toArray(String[]::new));
       assertThat(answers.get(0))
-          .as("AUTH by %s", stranger)
+          .as("AUTH by %s", invalid)
           .isEqualTo("-WRONGPASS invalid username-password pair or user is disabled.");
       assertThat(answers.subList(1, answers.size()))
-          .as("%s by %s", commands, stranger)
+          .as("%s by %s", commands, invalid)
           .hasSameSizeAs(COMMANDS.keySet())
           .containsOnly("-NOAUTH Authentication required.");
     }
-    assertThat(node.talk("GET k")).containsExactly("-NOAUTH Authentication required.");
+    assertThat(node.send("GET k")).containsExactly("-NOAUTH Authentication required.");
   }
 
   @Test
-  void linesOfJsonAreForTheSame() throws Exception {
+  void jsonCommandsRequireAuthenticationAndPermission() throws Exception {
     for (Map.Entry<String, String> user : SecureNode.USERS.entrySet()) {
-      for (Credentials caller : proofs(user.getKey())) {
-        for (Map.Entry<String, String> line : LINES.entrySet()) {
-          List<String> answers = node.talk(login(caller), line.getKey());
+      for (Credentials caller : passwordAndToken(user.getKey())) {
+        for (Map.Entry<String, String> line : JSON_COMMANDS.entrySet()) {
+          List<String> answers = node.send(login(caller), line.getKey());
           assertThat(answers.get(0)).doesNotContain("Err");
           assertThat(answers.get(1).contains("permission denied"))
               .as("%s of %s: %s", line.getKey(), user.getKey(), answers)
@@ -145,10 +145,10 @@ class TextAccessTest {
         }
       }
     }
-    for (Credentials stranger : node.strangers()) {
-      for (String line : LINES.keySet()) {
-        assertThat(node.talk(login(stranger), line))
-            .as("%s by %s", line, stranger)
+    for (Credentials invalid : node.invalidCredentials()) {
+      for (String line : JSON_COMMANDS.keySet()) {
+        assertThat(node.send(login(invalid), line))
+            .as("%s by %s", line, invalid)
             .allMatch(answer -> answer.contains("Err"));
       }
     }
@@ -160,11 +160,11 @@ class TextAccessTest {
   }
 
   @Test
-  void resourcesOfHttpAreForTheSame() throws Exception {
+  void httpRequestsRequireAuthenticationAndPermission() throws Exception {
     HttpClient client = HttpClient.newHttpClient();
     for (Map.Entry<String, String> user : SecureNode.USERS.entrySet()) {
-      for (Credentials caller : proofs(user.getKey())) {
-        for (Map.Entry<String, String> resource : RESOURCES.entrySet()) {
+      for (Credentials caller : passwordAndToken(user.getKey())) {
+        for (Map.Entry<String, String> resource : HTTP_REQUESTS.entrySet()) {
           int status = status(client, resource.getKey(), caller);
           assertThat(status == 403)
               .as("%s of %s: %s", resource.getKey(), user.getKey(), status)
@@ -172,10 +172,10 @@ class TextAccessTest {
         }
       }
     }
-    for (Credentials stranger : node.strangers()) {
-      for (String resource : RESOURCES.keySet()) {
-        assertThat(status(client, resource, stranger))
-            .as("%s by %s", resource, stranger)
+    for (Credentials invalid : node.invalidCredentials()) {
+      for (String resource : HTTP_REQUESTS.keySet()) {
+        assertThat(status(client, resource, invalid))
+            .as("%s by %s", resource, invalid)
             .isEqualTo(401);
       }
     }
@@ -197,7 +197,7 @@ class TextAccessTest {
   }
 
   @Test
-  void whatComesBehindALoginInOnePipelineIsHis() throws Exception {
+  void pipelinedCommandsRunAsTheUserOfThePrecedingLogin() throws Exception {
     String pipeline =
         "GET p\r\nAUTH reader \"%1$s\"\r\nSET p 1\r\nHELLO 2 AUTH editor \"%1$s\"\r\nSET p 1\r\nQUIT\r\n";
     try (Socket socket = new Socket("localhost", node.port("netty"))) {
@@ -210,20 +210,20 @@ class TextAccessTest {
   }
 
   @Test
-  void clientsOfRedisSendATokenAsAPassword() throws Exception {
+  void redisAuthAcceptsATokenAsThePassword() throws Exception {
     String reader = node.token("reader", Duration.ofHours(1));
-    assertThat(node.talk("AUTH " + reader, "DBSIZE").get(1)).startsWith(":");
-    assertThat(node.talk("HELLO 2 AUTH default " + reader).get(0)).startsWith("*");
-    assertThat(node.talk("AUTH reader " + reader)).containsExactly("+OK");
-    assertThat(node.talk("AUTH writer " + reader).get(0)).startsWith("-WRONGPASS");
+    assertThat(node.send("AUTH " + reader, "DBSIZE").get(1)).startsWith(":");
+    assertThat(node.send("HELLO 2 AUTH default " + reader).get(0)).startsWith("*");
+    assertThat(node.send("AUTH reader " + reader)).containsExactly("+OK");
+    assertThat(node.send("AUTH writer " + reader).get(0)).startsWith("-WRONGPASS");
   }
 
   @Test
-  void allIsNotedButNoSecret() throws Exception {
+  void auditLogRecordsOperationsButNoValuesOrCredentials() throws Exception {
     String token = node.token("reader", Duration.ofHours(1));
     String editor = auth(new Credentials("editor", SecureNode.PASSWORD));
-    assertThat(node.talk(editor, "SET noted hidden")).containsExactly("+OK", "+OK");
-    assertThat(node.talk("AUTH " + token, "SET noted hidden").get(1)).startsWith("-NOPERM");
+    assertThat(node.send(editor, "SET noted hidden")).containsExactly("+OK", "+OK");
+    assertThat(node.send("AUTH " + token, "SET noted hidden").get(1)).startsWith("-NOPERM");
     String log = Files.readString(directory.resolve("audit.log"));
     assertThat(log)
         .contains(
@@ -234,15 +234,15 @@ class TextAccessTest {
   }
 
   @Test
-  void aTokenWith200GroupsIsAccepted() throws Exception {
+  void tokenOf200GroupsAuthenticatesOverRedisJsonAndHttp() throws Exception {
     Credentials caller = Credentials.ofToken(node.tokenWithManyGroups());
-    assertThat(node.talk("AUTH " + caller.password())).containsExactly("+OK");
-    assertThat(node.talk(login(caller)).get(0)).doesNotContain("Err");
+    assertThat(node.send("AUTH " + caller.password())).containsExactly("+OK");
+    assertThat(node.send(login(caller)).get(0)).doesNotContain("Err");
     assertThat(status(HttpClient.newHttpClient(), "GET /v1/keyspaces", caller)).isEqualTo(200);
   }
 
   @Test
-  void aRejectedCommandOnSeveralKeysChangesNothingAndIsAudited() throws Exception {
+  void forbiddenMultiKeyCommandChangesNothingAndIsAudited() throws Exception {
     try (KvClient admin =
         node.client(TransportKind.NETTY, new Credentials("admin", SecureNode.PASSWORD))) {
       Accounts accounts = new Accounts(admin);
@@ -251,7 +251,7 @@ class TextAccessTest {
       accounts.putUser("narrow", SecureNode.PASSWORD, List.of("mine"));
     }
     String login = auth(new Credentials("narrow", SecureNode.PASSWORD));
-    Awaits.until(() -> node.talk(login, "SET mine 1").get(1).equals("+OK"));
+    Awaits.until(() -> node.send(login, "SET mine 1").get(1).equals("+OK"));
     for (String command :
         List.of(
             "DEL mine yours",
@@ -260,19 +260,19 @@ class TextAccessTest {
             "MSETNX mine2 2 yours 2",
             "RENAME mine yours",
             "FLUSHALL")) {
-      assertThat(node.talk(login, command, "EXISTS mine mine2", "INCRBY mine 0"))
+      assertThat(node.send(login, command, "EXISTS mine mine2", "INCRBY mine 0"))
           .as(command)
           .satisfies(answers -> assertThat(answers.get(1)).startsWith("-NOPERM"))
           .endsWith(":1", ":1");
     }
-    assertThat(node.talk("STRLEN mine")).containsExactly("-NOAUTH Authentication required.");
+    assertThat(node.send("STRLEN mine")).containsExactly("-NOAUTH Authentication required.");
     assertThat(Files.readAllLines(directory.resolve("audit.log")))
         .anyMatch(line -> line.matches(".*narrow.*\"delete\".*\"default\".*yours.*FORBIDDEN.*"))
         .anyMatch(line -> line.matches(".*\"strlen\".*\"default\".*UNAUTHENTICATED.*"));
   }
 
   @Test
-  void aUserWhoMayOnlyWriteKeepsALease() throws Exception {
+  void writeOnlyUserCanKeepALeaseAlive() throws Exception {
     try (KvClient writer =
             node.client(TransportKind.NETTY, new Credentials("writer", SecureNode.PASSWORD));
         KvClient reader =
@@ -282,7 +282,7 @@ class TextAccessTest {
         lease.put("default", Bytes.utf8("leased"), Bytes.utf8("1"));
         assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
         assertThat(watch.next(Duration.ofMillis(2_500)))
-            .as("a change after a whole lease time")
+            .as("a change within one lease period")
             .isEmpty();
         assertThat(lease.isValid()).isTrue();
       }

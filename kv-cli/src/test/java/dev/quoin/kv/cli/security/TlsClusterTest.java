@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that speak TLS to each other, over each wire. */
+/** Tests TLS between nodes, over each peer transport. */
 @Timeout(120)
 class TlsClusterTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 
   @TempDir private Path directory;
 
-  private Node node(String name, String wire, int port, Path certs) {
+  private Node node(String name, String transport, int port, Path certs) {
     String text =
         """
         quoin {
@@ -41,13 +41,13 @@ class TlsClusterTest {
           }
         }
         """
-            .formatted(name, directory, port, port + 1, port + 2, wire, certs);
+            .formatted(name, directory, port, port + 1, port + 2, transport, certs);
     return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void nodesOfOneAuthorityAreACluster(String wire) throws Exception {
+  void clusterFormsOnlyFromNodesWithCertificatesOfTheSameCa(String transport) throws Exception {
     Path certs = directory.resolve("certs");
     Path others = directory.resolve("others");
     assertThat(KV.run("certs", "create", "--dir", certs).code()).isZero();
@@ -55,21 +55,21 @@ class TlsClusterTest {
     int port = FreePorts.next(3);
     List<Node> nodes = new ArrayList<>();
     try {
-      nodes.add(node("n1", wire, port, certs));
-      nodes.add(node("n2", wire, port, certs));
-      try (Node stranger = node("n3", wire, port, others)) {
-        assertThat(isServed(nodes.get(0), "1"))
-            .as("%s has a certificate of another authority", stranger.name())
+      nodes.add(node("n1", transport, port, certs));
+      nodes.add(node("n2", transport, port, certs));
+      try (Node untrusted = node("n3", transport, port, others)) {
+        assertThat(canWrite(nodes.get(0), "1"))
+            .as("%s has a certificate of another CA", untrusted.name())
             .isFalse();
       }
-      nodes.add(node("n3", wire, port, certs));
-      Awaits.until("all founders have met", () -> isServed(nodes.get(0), "20"));
+      nodes.add(node("n3", transport, port, certs));
+      Awaits.until("the cluster to form", () -> canWrite(nodes.get(0), "20"));
     } finally {
       nodes.parallelStream().forEach(Node::close);
     }
   }
 
-  private static boolean isServed(Node node, String seconds) {
+  private static boolean canWrite(Node node, String seconds) {
     return KV.run(
                 "put", "a", "1", "--endpoints", node.endpoints().get("main"), "--timeout", seconds)
             .code()

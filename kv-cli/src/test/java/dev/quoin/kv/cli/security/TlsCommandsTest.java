@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Certificates of {@code kv certs}, and the wires with them. */
+/** Tests {@code kv certs}, and each transport with the certificates that it creates. */
 @Timeout(120)
 class TlsCommandsTest {
   @TempDir private static Path certs;
@@ -35,34 +35,35 @@ class TlsCommandsTest {
 
   @BeforeAll
   static void makeCertificates() {
-    done("certs", "create", "--dir", certs, "--host", "localhost", "--host", "127.0.0.1");
-    done("certs", "client", "alice", "--dir", certs);
-    done("certs", "create", "--dir", others, "--host", "elsewhere.example", "--days", 1);
+    succeed("certs", "create", "--dir", certs, "--host", "localhost", "--host", "127.0.0.1");
+    succeed("certs", "client", "alice", "--dir", certs);
+    succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--days", 1);
   }
 
-  private static String done(Object... words) {
+  private static String succeed(Object... words) {
     Answer answer = KV.run(words);
     assertThat(answer.code()).as(answer.err()).isZero();
     return answer.out();
   }
 
-  private Node node(String wire, String tls) {
+  private Node node(String transport, String tls) {
     String text =
         """
         quoin.store.data = "%s"
         quoin.listeners.main { transport = %s, endpoint = "localhost:0", tls { %s } }
         """
-            .formatted(directory, wire, tls);
+            .formatted(directory, transport, tls);
     return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
   }
 
-  private static String own(Path authority) {
-    return "certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(authority);
+  private static String nodeCertificate(Path ca) {
+    return "certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(ca);
   }
 
-  private static String refused(Node node, String wire, Object... options) {
+  private static String failedGet(Node node, String transport, Object... options) {
     Stream<Object> words =
-        Stream.of("get", "a", "--endpoints", node.endpoints().get("main"), "--transport", wire);
+        Stream.of(
+            "get", "a", "--endpoints", node.endpoints().get("main"), "--transport", transport);
     Answer answer = KV.run(Stream.concat(words, Stream.of(options)).toArray());
     assertThat(answer.code()).as(answer.err()).isIn(Failures.USAGE, Failures.UNAVAILABLE);
     return answer.err();
@@ -70,73 +71,81 @@ class TlsCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void nodesAreReachedByThoseWhoKnowTheirAuthority(String wire) {
-    try (Node node = node(wire, own(certs))) {
+  void tlsNodeIsReachableOnlyWithItsCaCertificate(String transport) {
+    try (Node node = node(transport, nodeCertificate(certs))) {
       Object at = node.endpoints().get("main");
       Path ca = certs.resolve("ca.pem");
-      done("put", "a", "1", "--endpoints", at, "--transport", wire, "--ca", ca);
-      assertThat(done("get", "a", "--endpoints", at, "--transport", wire, "--ca", ca))
+      succeed("put", "a", "1", "--endpoints", at, "--transport", transport, "--ca", ca);
+      assertThat(succeed("get", "a", "--endpoints", at, "--transport", transport, "--ca", ca))
           .isEqualTo("1\n");
-      assertThat(refused(node, wire)).contains("this port requires TLS");
-      assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
+      assertThat(failedGet(node, transport)).contains("this port requires TLS");
+      assertThat(failedGet(node, transport, "--ca", others.resolve("ca.pem")))
           .contains("has a certificate that was not issued by the configured CA");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void nodesThatAskForACertificateTakeNobodyWithoutOne(String wire) {
+  void mutualTlsRejectsMissingOrUntrustedClientCertificates(String transport) {
     Path ca = certs.resolve("ca.pem");
-    try (Node node = node(wire, own(certs) + ", client-ca = \"" + ca + "\"")) {
+    try (Node node = node(transport, nodeCertificate(certs) + ", client-ca = \"" + ca + "\"")) {
       Object at = node.endpoints().get("main");
       Path cert = certs.resolve("alice.pem");
       Path key = certs.resolve("alice.key");
-      done(
+      succeed(
           "put",
           "a",
           "1",
           "--endpoints",
           at,
           "--transport",
-          wire,
+          transport,
           "--ca",
           ca,
           "--cert",
           cert,
           "--key",
           key);
-      assertThat(refused(node, wire, "--ca", ca)).contains("if it requires a client certificate");
+      assertThat(failedGet(node, transport, "--ca", ca))
+          .contains("if it requires a client certificate");
       Path theirs = others.resolve("node.pem");
       assertThat(
-              refused(
-                  node, wire, "--ca", ca, "--cert", theirs, "--key", others.resolve("node.key")))
+              failedGet(
+                  node,
+                  transport,
+                  "--ca",
+                  ca,
+                  "--cert",
+                  theirs,
+                  "--key",
+                  others.resolve("node.key")))
           .contains("if it requires a client certificate");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void aNodeOfAnotherNameOrWithoutTlsIsNotSpokenTo(String wire) {
-    try (Node node = node(wire, own(others))) {
-      assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
+  void tlsClientRejectsWrongHostNameAndPlaintextServer(String transport) {
+    try (Node node = node(transport, nodeCertificate(others))) {
+      assertThat(failedGet(node, transport, "--ca", others.resolve("ca.pem")))
           .contains("has a certificate that failed verification")
           .contains("localhost");
     }
-    try (Node node = node(wire, "")) {
-      assertThat(refused(node, wire, "--ca", certs.resolve("ca.pem")))
+    try (Node node = node(transport, "")) {
+      assertThat(failedGet(node, transport, "--ca", certs.resolve("ca.pem")))
           .contains("check that the port uses TLS 1.3");
     }
   }
 
   @Test
-  void aKeyIsForItsOwnerAndNothingIsOverwrittenUnasked() throws IOException {
+  void privateKeysAreOwnerOnlyAndOverwrittenOnlyWithForce() throws IOException {
     for (String secret : List.of("ca.p12", "node.key", "alice.key")) {
       assertThat(
               PosixFilePermissions.toString(Files.getPosixFilePermissions(certs.resolve(secret))))
           .isEqualTo("rw-------");
     }
     byte[] key = Files.readAllBytes(others.resolve("node.key"));
-    byte[] authority = Files.readAllBytes(others.resolve("ca.pem"));
+    byte[] ca = Files.readAllBytes(others.resolve("ca.pem"));
     Answer again = KV.run("certs", "create", "--dir", others);
     assertThat(again.code()).isEqualTo(Failures.USAGE);
     assertThat(again.err())
@@ -144,16 +153,16 @@ class TlsCommandsTest {
     assertThat(others.resolve("node.key")).hasBinaryContent(key);
     assertThat(KV.run("certs", "create", "--dir", others, "--host", "a,b c").err())
         .contains("--host: b c (expected: a host name or an IP address)");
-    done("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
+    succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
     assertThat(Files.readAllBytes(others.resolve("node.key"))).isNotEqualTo(key);
-    assertThat(others.resolve("ca.pem")).hasBinaryContent(authority);
+    assertThat(others.resolve("ca.pem")).hasBinaryContent(ca);
     try (Stream<Path> files = Files.list(others)) {
       assertThat(files).hasSize(4);
     }
   }
 
   @Test
-  void optionsThatMakeNoSenseAreRefused() {
+  void invalidTlsOptionsAreRejected() {
     Path cert = certs.resolve("alice.pem");
     assertThat(KV.run("get", "a", "--cert", cert).err()).contains("--cert requires --ca");
     assertThat(KV.run("get", "a", "--ca", cert, "--data", directory).err())

@@ -26,9 +26,9 @@ import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever speaks nearly TLS is cut off, and nobody else notices. */
+/** Sends corrupted TLS handshakes to a node while a healthy client keeps working. */
 class TlsFuzzTest {
-  /** Returns how a client begins. */
+  /** Returns a valid ClientHello record. */
   private static byte[] hello(Tls tls) throws IOException {
     SSLEngine engine = tls.connecting("localhost", 1);
     ByteBuffer out = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
@@ -41,7 +41,7 @@ class TlsFuzzTest {
     if (random.nextInt(8) == 0) {
       byte[] noise = new byte[1 + random.nextInt(20_000)];
       random.nextBytes(noise);
-      // A handshake, as its first byte says, so that it is not taken for text.
+      // The handshake record type, so that the node does not detect a text protocol.
       noise[0] = 0x16;
       return noise;
     }
@@ -54,9 +54,10 @@ class TlsFuzzTest {
   }
 
   @Test
-  void nobodyIsHarmedByWhoSpeaksBadly(@TempDir Path directory) throws Exception {
+  void malformedTlsHandshakesDoNotAffectOtherClients(@TempDir Path directory) throws Exception {
     assertThat(new CommandLineFixture().run("certs", "create", "--dir", directory).code()).isZero();
-    String own = "certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(directory);
+    String certificate =
+        "certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(directory);
     String text =
         """
         quoin.store.data = "%1$s/store"
@@ -66,7 +67,7 @@ class TlsFuzzTest {
           http { transport = http, endpoint = "localhost:0", tls { %2$s } }
         }
         """
-            .formatted(directory, own);
+            .formatted(directory, certificate);
     Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
     byte[] hello = hello(tls);
     Random random = new Random(Seeds.next("malformed TLS"));
@@ -85,9 +86,11 @@ class TlsFuzzTest {
           socket.getOutputStream().write(input);
           socket.shutdownOutput();
           InputStream in = socket.getInputStream();
-          assertThat(in.readAllBytes().length).as("what %s answered", listener).isLessThan(20_000);
+          assertThat(in.readAllBytes().length)
+              .as("length of the response from %s", listener)
+              .isLessThan(20_000);
         } catch (SocketException e) {
-          // The node had nothing more to say, and was still being spoken to.
+          // The node closed the connection before it had read all input.
         }
         if (i % 20 == 0) {
           Bytes value = Bytes.utf8("v" + i);

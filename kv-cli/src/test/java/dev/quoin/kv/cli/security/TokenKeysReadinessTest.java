@@ -27,7 +27,7 @@ class TokenKeysReadinessTest {
   }
 
   @Test
-  void aNodeIsNotReadyUntilItHasFetchedTheKeys(@TempDir Path directory) throws Exception {
+  void nodeIsNotReadyUntilItHasFetchedTheJwks(@TempDir Path directory) throws Exception {
     AtomicInteger status = new AtomicInteger(503);
     HttpServer issuer =
         HttpServer.create(

@@ -58,7 +58,7 @@ class TokenRenewalTest {
         };
     node = SecureNode.withoutUsers(directory, Platform.system().withClock(ahead));
     Awaits.until(
-        "the accounts are loaded", () -> node.talk("AUTH default " + token()).contains("+OK"));
+        "the accounts are loaded", () -> node.send("AUTH default " + token()).contains("+OK"));
   }
 
   @AfterAll
@@ -80,7 +80,8 @@ class TokenRenewalTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void writesAndWatchesOutliveTheirTokensWithoutRetries(TransportKind kind) throws Exception {
+  void writesAndWatchesContinueAcrossTokenExpiryWithoutRetries(TransportKind kind)
+      throws Exception {
     try (KvClient client =
         KvClient.builder()
             .transport(kind.client(null))
@@ -116,7 +117,7 @@ class TokenRenewalTest {
       socket.getOutputStream().write(command.getBytes(UTF_8));
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
-    assertThat(node.talk("AUTH default " + token(), "EXISTS late")).containsExactly("+OK", ":0");
+    assertThat(node.send("AUTH default " + token(), "EXISTS late")).containsExactly("+OK", ":0");
   }
 
   @ParameterizedTest
@@ -128,7 +129,7 @@ class TokenRenewalTest {
     "MULTI, SET half 1;EXEC, -NOAUTH -NOAUTH",
     "MULTI, DISCARD, -NOAUTH"
   })
-  void aRedisTransactionFailsBeforeItsConnectionIsClosed(String begin, String rest, String replies)
+  void redisTransactionFailsWithNoauthWhenItsTokenExpires(String begin, String rest, String replies)
       throws IOException {
     try (Socket socket = loggedIn(begin)) {
       // Waits for the periodic check that closes idle connections.
@@ -141,7 +142,7 @@ class TokenRenewalTest {
           .map(line -> line.split(" ", 2)[0])
           .containsExactly(replies.split(" ", -1));
     }
-    assertThat(node.talk("AUTH default " + token(), "EXISTS half")).containsExactly("+OK", ":0");
+    assertThat(node.send("AUTH default " + token(), "EXISTS half")).containsExactly("+OK", ":0");
   }
 
   /** Opens a Redis connection and sends one command, which must reply with OK. */
@@ -157,7 +158,7 @@ class TokenRenewalTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void aTlsSupplierThatBlocksOrThrowsFailsOnlyItsAttempt(TransportKind kind) {
+  void blockingOrThrowingSslContextSupplierFailsTheConnectAttempt(TransportKind kind) {
     CompletableFuture<SSLContext> context = new CompletableFuture<>();
     RuntimeException thrown = new IllegalStateException("no key store");
     try (ClientTransport transport = kind.client(Tls.client(context::join))) {

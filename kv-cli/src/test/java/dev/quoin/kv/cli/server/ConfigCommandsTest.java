@@ -24,7 +24,7 @@ class ConfigCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void aCheckOpensNeitherStoreNorPort(String engine) throws IOException {
+  void configCheckOpensNeitherStoreNorPort(String engine) throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String settings =
           "store.engine = %s, listeners.main.endpoint = \"127.0.0.1:%d\""
@@ -38,7 +38,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void aCheckReportsEveryProblem() throws IOException {
+  void configCheckReportsEveryProblemAtOnce() throws IOException {
     Files.createFile(directory.resolve("data"));
     Answer answer =
         check(
@@ -56,13 +56,13 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void aCheckNoticesTheDataOfAnotherEngine() throws IOException {
+  void configCheckDetectsDataOfAnotherEngine() throws IOException {
     assertThat(kv.run("put", "a", "1", "--data", directory.resolve("data")).code()).isZero();
     assertThat(check("store.engine = lmdb").err()).contains("is lmdb, but the data in");
   }
 
   @Test
-  void aCheckRejectsSettingsThatCannotWork() throws IOException {
+  void configCheckRejectsSecurityWithoutUsersAndScheduleWithoutTarget() throws IOException {
     assertThat(check("security.enabled = true").err()).contains("no users who could log in");
     assertThat(check("security { enabled = true, administrator.password = sesame }").code())
         .isZero();
@@ -70,7 +70,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void aCheckRejectsACertificateThatOtherNodesWouldReject() throws IOException {
+  void configCheckRejectsAClientCertificateForPeerTls() throws IOException {
     Path certs = directory.resolve("certs");
     assertThat(kv.run("certs", "create", "--dir", certs).code()).isZero();
     assertThat(kv.run("certs", "client", "alice", "--dir", certs).code()).isZero();
@@ -85,7 +85,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void theDefaultEndpointOfTheImageYieldsToAFile() {
+  void configuredListenerOverridesTheDefaultEndpointVariable() {
     Map<String, String> image = Map.of("QUOIN_DEFAULT_ENDPOINT", "0.0.0.0:7400");
     assertThat(NodeConfig.parse("", "test", image).listeners())
         .singleElement()
@@ -127,7 +127,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void mistakesGetAHint() {
+  void commonCommandLineMistakesGetAHint() {
     assertThat(kv.run("set", "a", "1").err()).contains("put");
     assertThat(kv.run("scan", "user:").err()).contains("use --prefix user:");
     Path data = directory.resolve("data");

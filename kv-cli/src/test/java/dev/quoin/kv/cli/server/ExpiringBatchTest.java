@@ -23,12 +23,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every protocol that has batches carries the expiry of their entries. */
+/** Every protocol that supports batches transmits the expiry of their entries. */
 final class ExpiringBatchTest {
   private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
 
   @Test
-  void theExpiryReachesTheStore(@TempDir Path directory) throws Exception {
+  void batchPutStoresItsExpiryOverEveryProtocol(@TempDir Path directory) throws Exception {
     String settings =
         """
     quoin.store.data = "%s"

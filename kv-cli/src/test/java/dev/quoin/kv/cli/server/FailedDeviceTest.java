@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sync that fails ends the node and its process, with a sentence and a code that is not 0. */
+/** A failed sync stops the node and its process, with one error message and a nonzero exit code. */
 @Timeout(180)
 class FailedDeviceTest {
   @TempDir Path directory;
@@ -66,10 +66,10 @@ class FailedDeviceTest {
         .build();
   }
 
-  private void assertSaidInOneLine(String said) {
+  private void assertOneErrorLine(String output) {
     List<String> lines =
-        said.lines().filter(line -> line.startsWith("kv: the storage device")).toList();
-    assertThat(lines).as("%s", said).hasSize(1);
+        output.lines().filter(line -> line.startsWith("kv: the storage device")).toList();
+    assertThat(lines).as("%s", output).hasSize(1);
     assertThat(lines.get(0))
         .contains(data().toString())
         .contains("may not be durable until it is restarted");
@@ -83,9 +83,9 @@ class FailedDeviceTest {
     assertThat(failure.code()).isEqualTo(ErrorCode.IO_ERROR);
   }
 
-  /** In this process, on files that fail. */
+  /** Injects the failure into the file layer of an in-process node. */
   @Test
-  void aNodeEndsItsRun() throws Exception {
+  void failedSyncStopsTheNodeAndLeavesTheWriteInDoubt() throws Exception {
     int port = FreePorts.next(1);
     FaultyFiles files = new FaultyFiles(Platform.system().files());
     NodeParts parts =
@@ -120,15 +120,15 @@ class FailedDeviceTest {
       assertInDoubt(keyspace);
       assertThat(code.get(60, TimeUnit.SECONDS)).isEqualTo(Failures.UNAVAILABLE);
     }
-    assertSaidInOneLine(err.toString(UTF_8));
+    assertOneErrorLine(err.toString(UTF_8));
   }
 
-  /** In a process of its own, where the operating system says that a sync failed. */
+  /** Makes the sync system calls of a child process fail, through {@code LD_PRELOAD}. */
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
   @Tag("campaign")
-  void aProcessEnds(String engine) throws Exception {
-    Path library = library();
+  void failedFsyncExitsTheProcessAndRestartKeepsEarlierWrites(String engine) throws Exception {
+    Path library = failingSyncLibrary();
     Path failing = directory.resolve("failing");
     Path err = directory.resolve("err.txt");
     int port = FreePorts.next(1);
@@ -143,7 +143,7 @@ class FailedDeviceTest {
       assertInDoubt(keyspace);
       assertThat(node.await(Duration.ofSeconds(60))).isEqualTo(Failures.UNAVAILABLE);
     }
-    assertSaidInOneLine(Files.readString(err));
+    assertOneErrorLine(Files.readString(err));
     Files.delete(failing);
     try (NodeProcess node = NodeProcess.serve(file, environment, err);
         Kv kv = client(port)) {
@@ -154,7 +154,7 @@ class FailedDeviceTest {
     }
   }
 
-  private Path library() throws IOException, InterruptedException {
+  private Path failingSyncLibrary() throws IOException, InterruptedException {
     Path compiler = Path.of("/usr/bin/cc");
     assumeTrue(Files.isExecutable(compiler), "no C compiler to make syncs fail with");
     Path source = directory.resolve("failing-sync.c");

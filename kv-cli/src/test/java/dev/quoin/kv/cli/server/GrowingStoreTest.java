@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an application filled in its own process is served by a node, then by a cluster. */
+/** Moves the data of an embedded store to a standalone node and then to a cluster. */
 class GrowingStoreTest {
   @TempDir Path directory;
 
@@ -53,7 +53,7 @@ class GrowingStoreTest {
     return Node.start(NodeConfig.read(config, Map.of()), NodeParts.discovered());
   }
 
-  private static boolean isEverywhere(Node node) {
+  private static boolean isFullyReplicated(Node node) {
     return node.cluster() != null
         && node.cluster().shardMap().pools().values().stream()
             .flatMap(pool -> pool.shards().stream())
@@ -62,7 +62,7 @@ class GrowingStoreTest {
   }
 
   @Test
-  void aStoreIsServedAndThenBeginsACluster() throws Exception {
+  void embeddedStoreMigratesToAStandaloneNodeAndThenToACluster() throws Exception {
     Path store = directory.resolve("store");
     try (EmbeddedKv embedded = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)))) {
       Keyspace users = embedded.keyspace("users");
@@ -91,10 +91,10 @@ class GrowingStoreTest {
       Object endpoint = n1.endpoints().get("main");
       for (String node : List.of("n2", "n3")) {
         Awaits.until(
-            node + " is let in",
+            node + " to be admitted",
             () -> kv.run("node", "add", node, "--endpoints", endpoint).code() == 0);
       }
-      Awaits.until("there are three copies of all", () -> isEverywhere(n1));
+      Awaits.until("three replicas of every shard", () -> isFullyReplicated(n1));
       n1.close();
       String rest = n2.endpoints().get("main") + "," + n3.endpoints().get("main");
       assertThat(dump("--endpoints", rest)).isEqualTo(served);

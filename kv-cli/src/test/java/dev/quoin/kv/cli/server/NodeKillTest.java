@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A node in a process of its own that is killed with SIGKILL under load, several times, and started
- * again: what was acknowledged is there, what was sent again happened once, and the client goes on
- * by itself. {@code -Dquoin.crash.rounds=100} makes a campaign of it.
+ * Kills a node with SIGKILL under load and restarts it, several times. Acknowledged writes must
+ * survive, retried writes must apply once, and the client must reconnect by itself. Set {@code
+ * -Dquoin.crash.rounds=100} for a long run.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("campaign")
@@ -44,20 +44,20 @@ class NodeKillTest {
   private static final int KILLS = Seeds.rounds("quoin.crash.rounds", 2);
 
   /** The client's pauses before a retry add up to 2 s, and the node's first requests are slow. */
-  private static final Duration HEALING = Duration.ofSeconds(5);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(5);
 
   @TempDir Path directory;
 
   @ParameterizedTest
   @CsvSource({"netty, mmap", "netty, rocks", "grpc, lmdb"})
-  void acknowledgedWritesSurviveAndRetriedOnesHappenOnce(String wire, String engine)
+  void writesApplyExactlyOnceAcrossSigkillAndRestart(String protocol, String engine)
       throws Exception {
     int port = FreePorts.next(2);
     AtomicBoolean stop = new AtomicBoolean();
     AtomicLong done = new AtomicLong();
     ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
     NodeProcess node = NodeProcess.start(directory, port, engine);
-    try (Kv kv = client(wire, port)) {
+    try (Kv kv = client(protocol, port)) {
       List<Future<Long>> workers = new ArrayList<>();
       for (int i = 0; i < WORKERS; i++) {
         Bytes key = utf8("counter-" + i);
@@ -67,8 +67,8 @@ class NodeKillTest {
         awaitMore(done, 200, Duration.ofSeconds(60));
         node.kill();
         node = NodeProcess.start(directory, port, engine);
-        // Writes go on within the time after the node is back.
-        awaitMore(done, 1, HEALING);
+        // Writes must resume soon after the restart.
+        awaitMore(done, 1, RECOVERY_TIMEOUT);
       }
       awaitMore(done, 200, Duration.ofSeconds(60));
       stop.set(true);
@@ -76,7 +76,7 @@ class NodeKillTest {
         long acknowledged = workers.get(i).get();
         Entry entry = kv.keyspace("counters").get(utf8("counter-" + i)).orElseThrow();
         assertThat(entry.value().toUtf8())
-            .as("counter %d: each acknowledged step once", i)
+            .as("counter %d equals its acknowledged increments", i)
             .isEqualTo(Long.toString(acknowledged));
       }
     } finally {
@@ -87,8 +87,8 @@ class NodeKillTest {
   }
 
   /**
-   * Counts upwards, one conditional write at a time, and returns how far. Nobody else writes the
-   * key: a condition that does not hold says that a write happened twice, or was lost.
+   * Increments a counter by compare-and-set and returns its last value. The key has no other
+   * writer, so a failed comparison means that a write was duplicated or lost.
    */
   private static long count(Keyspace keyspace, Bytes key, AtomicBoolean stop, AtomicLong done) {
     Version version = keyspace.put(key, utf8("0"));
@@ -96,19 +96,19 @@ class NodeKillTest {
     while (!stop.get()) {
       Optional<Version> next = keyspace.compareAndSet(key, version, utf8(Long.toString(count + 1)));
       version =
-          next.orElseThrow(() -> new AssertionError(key + ": somebody else wrote, or nobody"));
+          next.orElseThrow(() -> new AssertionError(key + ": a write was duplicated or lost"));
       count++;
       done.incrementAndGet();
     }
     return count;
   }
 
-  private static Kv client(String wire, int port) {
+  private static Kv client(String protocol, int port) {
     ClientTransport transport =
-        wire.equals("grpc") ? GrpcTransport.client() : NettyTransport.client();
+        protocol.equals("grpc") ? GrpcTransport.client() : NettyTransport.client();
     return KvClient.builder()
         .transport(transport)
-        .endpoints("localhost:" + (wire.equals("grpc") ? port + 1 : port))
+        .endpoints("localhost:" + (protocol.equals("grpc") ? port + 1 : port))
         .timeout(Duration.ofSeconds(60))
         .build();
   }

@@ -78,7 +78,7 @@ final class RedisClientsTest {
     assertThat(PROCESSES).hasSize(NODES);
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", PORT)) {
-      countOn(i -> client.incr("founded" + i));
+      incrementManyKeys(i -> client.incr("founded" + i));
     }
   }
 
@@ -100,7 +100,7 @@ final class RedisClientsTest {
 
   @Test
   @Order(1)
-  void jedisWorksOnOneNode() {
+  void standaloneJedisClientWorksThroughOneClusterNode() {
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", PORT)) {
       client.set("jedis", "1", SetParams.setParams().nx().ex(100));
@@ -120,7 +120,7 @@ final class RedisClientsTest {
 
   @Test
   @Order(1)
-  void lettuceWorksOnOneNode() {
+  void standaloneLettuceClientWorksThroughOneClusterNode() {
     RedisClient client = RedisClient.create(RedisURI.create("localhost", PORT));
     try (StatefulRedisConnection<String, String> connection = client.connect()) {
       RedisCommands<String, String> commands = connection.sync();
@@ -136,7 +136,7 @@ final class RedisClientsTest {
 
   @Test
   @Order(2)
-  void clusterClientsGoOnWhenANodeIsKilled() throws Exception {
+  void redisClusterClientsFailOverWhenANodeIsKilled() throws Exception {
     ClusterTopologyRefreshOptions refresh =
         ClusterTopologyRefreshOptions.builder()
             .adaptiveRefreshTriggersTimeout(Duration.ofMillis(100))
@@ -149,16 +149,16 @@ final class RedisClientsTest {
       connection.setTimeout(Duration.ofSeconds(2));
       LongUnaryOperator byJedis = i -> jedis.incr("jedis" + i);
       LongUnaryOperator byLettuce = i -> connection.sync().incr("lettuce" + i);
-      countOn(byJedis, byLettuce);
+      incrementManyKeys(byJedis, byLettuce);
       PROCESSES.get(0).kill();
-      countOn(byJedis, byLettuce);
+      incrementManyKeys(byJedis, byLettuce);
     } finally {
       lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(5));
     }
   }
 
-  /** Counts in many slots with each client, until it has succeeded in all of them. */
-  private static void countOn(LongUnaryOperator... clients) {
+  /** Increments keys in many hash slots with each client, and retries until all succeed. */
+  private static void incrementManyKeys(LongUnaryOperator... clients) {
     long began = System.nanoTime();
     for (LongUnaryOperator client : clients) {
       int succeeded = 0;

@@ -65,7 +65,7 @@ final class RedisHashesTest {
   }
 
   @Test
-  void aHashThatComesAndGoesLosesNoField() {
+  void concurrentHsetAndHdelLoseNoField() {
     inParallel(
         field -> {
           assertThat(redis.hset("h", field, "1")).isOne();
@@ -75,7 +75,7 @@ final class RedisHashesTest {
   }
 
   @Test
-  void transactionsOnOneHashAllCommit() {
+  void concurrentTransactionsOnOneHashAllCommit() {
     inParallel(
         field -> {
           try (AbstractTransaction transaction = redis.multi()) {
@@ -90,7 +90,7 @@ final class RedisHashesTest {
   }
 
   @Test
-  void anOversizedFieldFailsOnlyItsOwnCommand() {
+  void oversizedHashFieldFailsOnlyItsOwnPipelinedCommand() {
     String huge = "x".repeat(1 << 20);
     try (var pipeline = redis.pipelined()) {
       var replies =
@@ -104,7 +104,7 @@ final class RedisHashesTest {
   }
 
   @Test
-  void theStoredFormatIsFixed() {
+  void redisHashHasAStableEncodingThatIsValidated() {
     redis.hset("h", "f", "v");
     try (Kv kv =
         KvClient.builder()

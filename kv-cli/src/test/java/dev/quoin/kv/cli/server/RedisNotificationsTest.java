@@ -34,12 +34,12 @@ import redis.clients.jedis.JedisPubSub;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** Keyspace notifications for people who use a client of Redis. */
+/** Keyspace notifications through Redis client libraries. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class RedisNotificationsTest {
   @TempDir Path directory;
 
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
   private Node node;
 
   @BeforeEach
@@ -63,11 +63,11 @@ final class RedisNotificationsTest {
   }
 
   private String next() throws InterruptedException {
-    return heard.poll(30, TimeUnit.SECONDS);
+    return received.poll(30, TimeUnit.SECONDS);
   }
 
   @Test
-  void jedisHearsWhatHappensToKeys() throws Exception {
+  void jedisReceivesKeyspaceNotificationsForAPattern() throws Exception {
     CountDownLatch subscribed = new CountDownLatch(1);
     JedisPubSub listener =
         new JedisPubSub() {
@@ -78,7 +78,7 @@ final class RedisNotificationsTest {
 
           @Override
           public void onPMessage(String pattern, String channel, String message) {
-            heard.add(channel + " " + message);
+            received.add(channel + " " + message);
           }
         };
     try (Jedis client = new Jedis("localhost", port());
@@ -93,7 +93,7 @@ final class RedisNotificationsTest {
       assertThat(next()).isEqualTo("__keyspace@0__:user:1 del");
       listener.punsubscribe();
       thread.join();
-      assertThat(listening.get("other")).as("the connection goes on").isEqualTo("1");
+      assertThat(listening.get("other")).as("a read after unsubscribing").isEqualTo("1");
       assertThatThrownBy(() -> listening.subscribe(listener, "news"))
           .isInstanceOf(JedisDataException.class)
           .hasMessageContaining("unsupported channel 'news'");
@@ -102,30 +102,30 @@ final class RedisNotificationsTest {
   }
 
   @Test
-  void lettuceHearsAndAsksOnOneConnection() throws Exception {
+  void lettuceReceivesNotificationsAndRepliesOnOneConnection() throws Exception {
     RedisClient client = RedisClient.create(RedisURI.create("localhost", port()));
     try (StatefulRedisPubSubConnection<String, String> connection = client.connectPubSub()) {
       connection.addListener(
           new RedisPubSubAdapter<>() {
             @Override
             public void message(String channel, String message) {
-              heard.add(channel + " " + message);
+              received.add(channel + " " + message);
             }
           });
       connection.sync().subscribe("__keyevent@0__:set", "__keyevent@0__:expired");
-      // RESP3, which Lettuce speaks, has news and replies beside each other.
+      // Lettuce uses RESP3, which allows push messages and replies on one connection.
       connection.sync().set("a", "1");
       assertThat(next()).isEqualTo("__keyevent@0__:set a");
       connection.sync().psetex("b", 50, "1");
       assertThat(next()).isEqualTo("__keyevent@0__:set b");
-      assertThat(next()).as("it has expired").isEqualTo("__keyevent@0__:expired b");
+      assertThat(next()).isEqualTo("__keyevent@0__:expired b");
     } finally {
       client.shutdown(Duration.ZERO, Duration.ofSeconds(5));
     }
   }
 
   @Test
-  void whoDoesNotReadIsToldLaterAndHoldsUpNobody() throws Exception {
+  void slowSubscriberGetsEveryNotificationWithoutBlockingWriters() throws Exception {
     int keys = 40_000;
     String message = "*3\r\n$7\r\nmessage\r\n$18\r\n__keyevent@0__:set\r\n$407\r\n";
     try (Socket socket = new Socket();
@@ -143,14 +143,14 @@ final class RedisNotificationsTest {
           pipeline.set(key(i), "1");
         }
       }
-      // A busy node turns some away.
+      // An overloaded node may reject some of the writes.
       int written = (int) client.dbSize();
-      Set<String> told = new HashSet<>();
+      Set<String> notified = new HashSet<>();
       for (int i = 0; i < written; i++) {
         read(in, message);
-        told.add(new String(in.readNBytes(key(i).length() + 2), StandardCharsets.US_ASCII));
+        notified.add(new String(in.readNBytes(key(i).length() + 2), StandardCharsets.US_ASCII));
       }
-      assertThat(told).hasSize(written);
+      assertThat(notified).hasSize(written);
     }
   }
 

@@ -23,7 +23,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.SetParams;
 
-/** Transactions of people who use a client of Redis. */
+/** Transactions through Redis client libraries. */
 final class RedisTransactionsTest {
   @TempDir Path directory;
 
@@ -50,7 +50,7 @@ final class RedisTransactionsTest {
   }
 
   @Test
-  void jedisSeesAllOrNothing() {
+  void jedisTransactionIsAtomicAndAbortsWhenAWatchedKeyChanges() {
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", port())) {
       try (AbstractTransaction transaction = client.multi()) {
@@ -78,7 +78,7 @@ final class RedisTransactionsTest {
   }
 
   @Test
-  void lettuceSeesAllOrNothing() {
+  void lettuceTransactionCommitsUnlessAWatchedKeyChanges() {
     RedisClient client = RedisClient.create(RedisURI.create("localhost", port()));
     try (StatefulRedisConnection<String, String> connection = client.connect();
         StatefulRedisConnection<String, String> other = client.connect()) {

@@ -30,15 +30,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a trace comes to a node over each wire, and where one begins there. */
+/** Tests how each transport propagates trace context, and when the node starts a trace. */
 final class TracedTransportsTest {
   private static final String PARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-  private final List<String> begun = new CopyOnWriteArrayList<>();
+  private final List<String> spans = new CopyOnWriteArrayList<>();
   private Node node;
 
-  /** A span that others are parts of, by the words it was begun with. */
-  private record Begun(String context) implements Span {
+  /** A span with a fixed context, which its children record as their parent. */
+  private record FakeSpan(String context) implements Span {
     @Override
     public Span set(String attribute, String value) {
       return this;
@@ -57,8 +57,8 @@ final class TracedTransportsTest {
   }
 
   private Span begin(Span.Kind kind, String name, @Nullable String parent) {
-    begun.add(kind + " " + name + " < " + parent);
-    return new Begun(kind + "-span with=state");
+    spans.add(kind + " " + name + " < " + parent);
+    return new FakeSpan(kind + "-span with=state");
   }
 
   @BeforeEach
@@ -83,10 +83,10 @@ final class TracedTransportsTest {
     node.close();
   }
 
-  private void put(TransportKind wire, String listener, Tracer tracer) {
+  private void put(TransportKind kind, String listener, Tracer tracer) {
     try (Kv kv =
         KvClient.builder()
-            .transport(wire.client(null))
+            .transport(kind.client(null))
             .endpoints(node.endpoints().get(listener).toString())
             .tracer(tracer)
             .build()) {
@@ -104,7 +104,7 @@ final class TracedTransportsTest {
   }
 
   @Test
-  void clientsBringTheirTraceOverEachOfTheirWires() {
+  void traceContextPropagatesOverNettyAndGrpc() {
     put(TransportKind.NETTY, "main", this::begin);
     put(TransportKind.GRPC, "grpc", this::begin);
     List<String> call =
@@ -112,34 +112,34 @@ final class TracedTransportsTest {
             "CLIENT put default < null",
             "SERVER put default < CLIENT-span with=state",
             "INTERNAL apply < SERVER-span with=state");
-    assertThat(begun.subList(0, 3)).isEqualTo(call);
-    assertThat(begun.subList(3, begun.size())).isEqualTo(call);
+    assertThat(spans.subList(0, 3)).isEqualTo(call);
+    assertThat(spans.subList(3, spans.size())).isEqualTo(call);
   }
 
   @Test
-  void aClientThatDoesNotTraceBeginsNone() {
+  void requestFromAClientWithoutATracerStartsNoSpan() {
     put(TransportKind.NETTY, "main", Tracer.NONE);
     put(TransportKind.GRPC, "grpc", Tracer.NONE);
-    assertThat(begun).isEmpty();
+    assertThat(spans).isEmpty();
   }
 
   @Test
-  void httpBringsItByTheHeadersOfW3c() throws Exception {
+  void traceContextPropagatesThroughW3cHttpHeaders() throws Exception {
     putByHttp("traceparent", PARENT, "tracestate", "shop=7", "tracestate", "bank=8");
-    assertThat(begun)
+    assertThat(spans)
         .containsExactly(
             "SERVER put default < " + PARENT + " shop=7, bank=8",
             "INTERNAL apply < SERVER-span with=state");
   }
 
   @Test
-  void aTraceBeginsAtTheNodeWhereNoneCame() throws Exception {
+  void httpAndRedisRequestsWithoutTraceContextStartARootSpan() throws Exception {
     putByHttp();
     Endpoint main = node.endpoints().get("main");
     try (Socket socket = new Socket(main.host(), main.port())) {
       socket.getOutputStream().write("SET k v\r\n".getBytes(US_ASCII));
       assertThat(socket.getInputStream().readNBytes(5)).isEqualTo("+OK\r\n".getBytes(US_ASCII));
     }
-    assertThat(begun).filteredOn("SERVER put default < null"::equals).hasSize(2);
+    assertThat(spans).filteredOn("SERVER put default < null"::equals).hasSize(2);
   }
 }

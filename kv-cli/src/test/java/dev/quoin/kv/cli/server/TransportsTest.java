@@ -29,33 +29,33 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client promises, over the wires that there are, whose event loops are few. */
+/** Client guarantees on the real transports, which have few event loop threads. */
 @Timeout(120)
 class TransportsTest {
   private static final int CALLS = 20;
 
   @TempDir Path directory;
 
-  private static ClientTransport wire(String name) {
+  private static ClientTransport transport(String name) {
     return name.equals("grpc") ? GrpcTransport.client() : NettyTransport.client();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void continuationsMayBlock(String wire) {
+  void asyncCallbackCanMakeBlockingCallsWithoutDeadlock(String protocol) {
     NodeConfig config =
         NodeConfig.parse(
             """
             quoin.store { engine = mmap, data = "%s" }
             quoin.listeners.main { transport = %s, endpoint = "localhost:0" }
             """
-                .formatted(directory, wire),
+                .formatted(directory, protocol),
             "test",
             Map.of());
     try (Node node = Node.start(config, NodeParts.discovered());
         Kv kv =
             KvClient.builder()
-                .transport(wire(wire))
+                .transport(transport(protocol))
                 .endpoints(node.endpoints().get("main").toString())
                 .build()) {
       Keyspace keyspace = kv.keyspace("default");
@@ -75,15 +75,15 @@ class TransportsTest {
     }
   }
 
-  /** Also when the breaker is open, as it is here from the second attempt on. */
+  /** Also covers an open circuit breaker, which trips after the first attempt here. */
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
-  void whereNobodyListensTheFailureSaysWhere(String wire) {
+  void refusedConnectionErrorNamesTheEndpoint(String protocol) {
     String endpoint = "localhost:" + FreePorts.next(1);
     BreakerOptions breaker = BreakerOptions.defaults().calls(1, 1);
     try (Kv kv =
         KvClient.builder()
-            .transport(wire(wire))
+            .transport(transport(protocol))
             .endpoints(endpoint)
             .breaker(breaker.recovery(Duration.ofMinutes(1), 2))
             .timeout(Duration.ofMillis(700))

@@ -35,7 +35,7 @@ class ShellCommandTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   @Test
-  void commandsOfAPipeWorkOnOneStore() {
+  void shellRunsPipedCommandsOnOneStoreUntilExit() {
     Answer answer =
         shell(
             """
@@ -59,22 +59,22 @@ class ShellCommandTest {
   }
 
   @Test
-  void theFirstFailureStopsItUnlessItIsToGoOn() {
+  void shellStopsAtTheFirstFailureUnlessKeepGoingIsSet() {
     String commands = "put a 1\nget b\nget a\nnonsense\n";
     Answer stopped = shell(commands);
     assertThat(stopped.out()).isEqualTo("OK\n");
     assertThat(stopped.err()).isEqualTo("kv: key b not found\nkv: line 2 ended with exit code 1\n");
     assertThat(stopped.code()).isEqualTo(1);
 
-    Answer wentOn = shell(commands, "--keep-going");
-    assertThat(wentOn.out()).isEqualTo("OK\n1\n");
-    assertThat(wentOn.err())
+    Answer continued = shell(commands, "--keep-going");
+    assertThat(continued.out()).isEqualTo("OK\n1\n");
+    assertThat(continued.err())
         .contains("key b not found", "unknown command: nonsense", "line 4 ended");
-    assertThat(wentOn.code()).isEqualTo(1);
+    assertThat(continued.code()).isEqualTo(1);
   }
 
   @Test
-  void aStoreIsMadeByWhatWrites() {
+  void shellCreatesTheStoreOnlyOnTheFirstWrite() {
     assertThat(shell("").code()).isZero();
     Answer read = shell("get a\nput a 1\n");
     assertThat(read.code()).isEqualTo(2);
@@ -84,7 +84,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void optionsOfTheShellAreThoseOfItsCommands() {
+  void commandsInheritShellOptionsAndCanOverrideThem() {
     assertThat(shell("put a 1\nput a 2 --keyspace other\n", "--keyspace", "some").code()).isZero();
     assertThat(shell("get a -w simple\nget a\n", "--keyspace", "some", "-w", "json").out())
         .startsWith("1\n{\"key\":\"a\",\"value\":\"1\"");
@@ -96,7 +96,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void whatCannotBeDoneInAShellIsRefused() {
+  void shellRejectsUnsupportedCommandsWithAdvice() {
     shell("put a 1\n");
     Map.of(
             "server --config x",
@@ -120,7 +120,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void typedLinesAreRememberedForTheirOwnerAlone() throws IOException {
+  void interactiveShellSavesHistoryInAnOwnerOnlyFile() throws IOException {
     Path history = directory.resolve("history");
     ByteArrayInputStream keys = new ByteArrayInputStream("put a 'b\nc'\n\nget a\n".getBytes(UTF_8));
     ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -143,7 +143,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void verbsOptionsKeyspacesAndKeysAreCompleted() throws IOException {
+  void shellCompletesCommandsOptionsKeyspacesAndKeys() throws IOException {
     try (EmbeddedKv store = store()) {
       store.keyspace("users").put(Bytes.utf8("user:1"), Bytes.utf8("Alice"));
       store.keyspace("default").put(Bytes.utf8("usual"), Bytes.utf8("x"));
@@ -177,7 +177,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void aRestoreIsWholeWhateverTheKeyspaceOfTheShell() {
+  void restoreInAShellIgnoresTheKeyspaceOptionOfTheShell() {
     Path backups = directory.resolve("backups");
     shell("put a 1\nput b 2 --keyspace users\n");
     kv.run("backup", "create", "--data", directory.resolve("store"), "--to", backups);
@@ -197,6 +197,6 @@ class ShellCommandTest {
   private Answer shell(String commands, Object... options) {
     List<Object> words = new ArrayList<>(List.of("shell", "--data", directory.resolve("store")));
     words.addAll(List.of(options));
-    return kv.typing(commands).run(words.toArray());
+    return kv.withInput(commands).run(words.toArray());
   }
 }

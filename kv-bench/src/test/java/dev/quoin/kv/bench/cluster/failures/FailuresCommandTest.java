@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command with real nodes, which are killed, restarted and held still. */
+/** Runs the failure benchmark on real nodes, which it kills, restarts and pauses. */
 class FailuresCommandTest {
   @TempDir Path data;
 
@@ -28,7 +28,7 @@ class FailuresCommandTest {
 
   @Test
   @Tag("campaign")
-  void tellsWhatCameOfEachEventAndLeavesNothingBehind() throws Exception {
+  void failureBenchmarkReportsFailoverAndCatchUpAndDeletesItsData() throws Exception {
     int code =
         execute(
             "--events=kill,catch-up", // a rolling restart takes three times as long
@@ -51,7 +51,7 @@ class FailuresCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
+  void failureBenchmarkRejectsInvalidOptions() {
     assertThat(execute("--events=rain")).isEqualTo(2);
     assertThat(err.toString())
         .contains(

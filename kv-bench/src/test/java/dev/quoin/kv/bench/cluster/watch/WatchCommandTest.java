@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command with real nodes. */
+/** Runs the watch benchmark on real nodes. */
 @Tag("campaign")
 class WatchCommandTest {
   @Test
-  void reportsTheLagOfBothKindsOfWatchers(@TempDir Path data) {
+  void watchBenchmarkReportsLagForRangeAndAllKeyWatches(@TempDir Path data) {
     StringWriter out = new StringWriter();
     int code =
         new CommandLine(new WatchCommand())
