@@ -2,29 +2,16 @@ package dev.quoin.kv.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs the engines benchmark with real child processes. */
 class EnginesCommandTest {
   @TempDir Path directory;
 
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int execute(String... arguments) {
-    return new CommandLine(new EnginesCommand())
-        .setOut(new PrintWriter(out, true))
-        .setErr(new PrintWriter(err, true))
-        .execute(arguments);
-  }
+  private final CommandRunner bench = new CommandRunner(EnginesCommand::new);
 
   @Test
   @Tag("campaign")
@@ -33,7 +20,7 @@ class EnginesCommandTest {
     Path json = directory.resolve("report/out.json");
     Path chart = directory.resolve("report/out.svg");
     int code =
-        execute(
+        bench.execute(
             "--quick",
             "--keys=200",
             "--heap=64m",
@@ -42,44 +29,42 @@ class EnginesCommandTest {
             "--data=" + data,
             "--json=" + json,
             "--chart=" + chart);
-    assertThat(code).as(err.toString()).isZero();
-    assertThat(out.toString())
+    assertThat(code).as(bench.err()).isZero();
+    assertThat(bench.out())
         .containsPattern("put BUFFERED +lmdb-raw")
         .containsPattern("map-read BUFFERED +floor");
-    assertThat(err.toString()).contains("lmdb-raw").contains("round 1: put, shuffled");
+    assertThat(bench.err()).contains("lmdb-raw").contains("round 1: put, shuffled");
     assertThat(json).content().contains("\"opsPerSecond\"");
     assertThat(chart).content().contains("<svg");
-    try (Stream<Path> left = Files.list(data)) {
-      assertThat(left).isEmpty();
-    }
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test
   void enginesBenchmarkReportsAChildProcessThatRunsOutOfMemory() {
     int code =
-        execute(
+        bench.execute(
             "--quick",
             "--keys=100000",
             "--heap=8m",
             "--contenders=mvstore",
             "--workloads=put",
             "--data=" + directory);
-    assertThat(out.toString() + err).contains("OutOfMemory");
+    assertThat(bench.output()).contains("OutOfMemory");
     assertThat(code).isEqualTo(3);
   }
 
   @Test
   void enginesBenchmarkRejectsInvalidOptions() {
-    assertThat(execute("--contenders=nobody")).isEqualTo(2);
-    assertThat(err.toString()).contains("--contenders: nobody (expected: some of");
-    assertThat(execute("--workloads=nothing")).isEqualTo(2);
-    assertThat(execute("--durability=maybe")).isEqualTo(2);
-    assertThat(execute("--value-bytes=1")).isEqualTo(2);
+    assertThat(bench.execute("--contenders=nobody")).isEqualTo(2);
+    assertThat(bench.err()).contains("--contenders: nobody (expected: some of");
+    assertThat(bench.execute("--workloads=nothing")).isEqualTo(2);
+    assertThat(bench.execute("--durability=maybe")).isEqualTo(2);
+    assertThat(bench.execute("--value-bytes=1")).isEqualTo(2);
   }
 
   @Test
   void settingsOptionListsTheConfigurationOfPeerEngines() {
-    assertThat(execute("--settings")).isZero();
-    assertThat(out.toString()).contains("mvstore", "xodus", "mapdb", "chronicle", "SYNC      —");
+    assertThat(bench.execute("--settings")).isZero();
+    assertThat(bench.out()).contains("mvstore", "xodus", "mapdb", "chronicle", "SYNC      —");
   }
 }

@@ -282,8 +282,6 @@ class CommandsTest {
   }
 
   private Answer run(Path data, String engine, Object... words) {
-    List<Object> all = new ArrayList<>(List.of(words));
-    all.addAll(List.of("--data", data, "--engine", engine));
-    return kv.run(all.toArray());
+    return kv.run(words, "--data", data, "--engine", engine);
   }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A node in a process of its own, listening when this was made. */
+/** A node in a child process. The factory methods return once it is listening. */
 public final class NodeProcess implements AutoCloseable {
   private final Process process;
 
@@ -22,13 +23,13 @@ public final class NodeProcess implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts {@code kv dev}, for a test that kills it. */
-  public static NodeProcess start(Path data, int port, String engine) throws IOException {
+  /** Starts {@code kv dev} for a test that kills it. Appends standard error to {@code err}. */
+  public static NodeProcess start(Path data, int port, String engine, Path err) throws IOException {
     List<String> command = command("dev", "--nodes", "1", "--engine", engine);
     command.addAll(List.of("--data", data.toString(), "--port", Integer.toString(port)));
     // A killed process writes no coverage data, so the agent would only slow its start.
     command.removeIf(argument -> argument.startsWith("-javaagent:"));
-    return listening(new ProcessBuilder(command).redirectError(Redirect.INHERIT), 2);
+    return listening(new ProcessBuilder(command).redirectError(Redirect.appendTo(err.toFile())), 2);
   }
 
   /**
@@ -44,14 +45,14 @@ public final class NodeProcess implements AutoCloseable {
     return listening(builder, 1);
   }
 
-  /** Returns what runs a command in a process of its own. */
+  /** Returns the command line that runs {@code kv} in a child JVM. */
   public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.matches("(--|-X|-javaagent:).*"))
         .forEach(command::add);
-    // So short a life is not worth the better compiler.
+    // The process is too short-lived to benefit from the C2 compiler.
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
     command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
@@ -67,14 +68,16 @@ public final class NodeProcess implements AutoCloseable {
       String line = out.readLine();
       if (line == null) {
         process.destroyForcibly();
-        throw new IllegalStateException("the node ended before it listened");
+        throw new IllegalStateException(
+            "the node exited before it listened:\n"
+                + Files.readString(builder.redirectError().file().toPath()));
       }
       listeners += line.contains(" listens at ") ? 1 : 0;
     }
     return new NodeProcess(process);
   }
 
-  /** Returns its exit code once it has ended by itself. */
+  /** Waits for the process to exit by itself, and returns its exit code. */
   public int await(Duration timeout) throws InterruptedException {
     if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("the process still runs after " + timeout);
@@ -82,13 +85,13 @@ public final class NodeProcess implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Ends it with SIGKILL. */
+  /** Kills the process with SIGKILL. */
   public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
   }
 
-  /** Asks it to stop with SIGTERM, and returns when it has. */
+  /** Sends SIGTERM, waits for the process to exit and returns its exit code. */
   public int stop() throws InterruptedException {
     process.destroy();
     return process.waitFor();

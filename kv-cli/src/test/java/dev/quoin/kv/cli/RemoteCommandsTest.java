@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,19 +18,6 @@ class RemoteCommandsTest {
   @TempDir Path directory;
 
   private final CommandLineFixture kv = new CommandLineFixture();
-
-  private Node node(String data) {
-    String text =
-        """
-        quoin.store.data = "%s"
-        quoin.listeners {
-          native { transport = netty, endpoint = "localhost:0" }
-          grpc { transport = grpc, endpoint = "localhost:0" }
-        }
-        """
-            .formatted(directory.resolve(data));
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
-  }
 
   /** Runs a typical series of commands and returns their exit codes and output. */
   private List<String> session(Path file, Path expiring, Object... store) {
@@ -56,9 +40,7 @@ class RemoteCommandsTest {
             "load " + expiring,
             "dump -",
             "dump - --format json")) {
-      List<Object> all = new ArrayList<>(List.of((Object[]) words.split(" ")));
-      all.addAll(List.of(store));
-      Answer answer = kv.run(all.toArray());
+      Answer answer = kv.run(words.split(" "), store);
       seen.add(words + " -> " + answer.code() + " " + withoutVersions(answer.out()));
     }
     return seen;
@@ -82,14 +64,14 @@ class RemoteCommandsTest {
     List<String> embedded = session(file, expiring, "--data", directory.resolve("embedded"));
     assertThat(embedded).contains("count --prefix key -> 0 3000\n", "get none -> 1 ");
     assertThat(embedded.get(embedded.size() - 1)).endsWith(session);
-    try (Node first = node("first");
-        Node second = node("second")) {
-      String netty = first.endpoints().get("native").toString();
+    try (Node first = TestNodes.standaloneWithGrpc(directory.resolve("first"));
+        Node second = TestNodes.standaloneWithGrpc(directory.resolve("second"))) {
+      String netty = first.endpoints().get("main").toString();
       assertThat(session(file, expiring, "--endpoints", netty)).isEqualTo(embedded);
       String grpc = second.endpoints().get("grpc").toString();
       assertThat(session(file, expiring, "--endpoints", grpc, "--transport", "grpc"))
           .isEqualTo(embedded);
-      assertThat(kv.run("status", "--endpoints", first.endpoints().get("native")).out())
+      assertThat(kv.run("status", "--endpoints", first.endpoints().get("main")).out())
           .contains("engine: mmap")
           .contains("node: node-1");
     }

@@ -41,10 +41,11 @@ final class Distribution {
     Path file = ARCHIVES.resolve(archive + ".tar.gz");
     Process tar =
         new ProcessBuilder("tar", "-xzf", file.toString(), "-C", home.getParent().toString())
-            .inheritIO()
+            .redirectErrorStream(true)
             .start();
+    String output = text(tar);
     if (tar.waitFor() != 0) {
-      throw new IOException(file + " cannot be unpacked");
+      throw new IOException(file + " cannot be unpacked: " + output);
     }
   }
 

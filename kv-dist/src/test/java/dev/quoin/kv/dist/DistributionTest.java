@@ -60,9 +60,10 @@ class DistributionTest {
 
   @Test
   void packagedNodeServesNativeGrpcAndHttpClients() throws Exception {
+    Path err = directory.resolve("node.err");
     Process node =
         kv.builder(kv.home().resolve("bin/kv"), "dev", "--nodes", 1, "--port", 0)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .redirectError(err.toFile())
             .start();
     try (BufferedReader out = node.inputReader()) {
       Map<String, String> endpoints = endpoints(out);
@@ -80,6 +81,8 @@ class DistributionTest {
       node.destroy();
       assertThat(node.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(node.exitValue()).isEqualTo(143);
+    } catch (Exception | AssertionError e) {
+      throw new AssertionError("standard error of the node:\n" + Files.readString(err), e);
     } finally {
       node.destroyForcibly();
     }
@@ -194,16 +197,11 @@ class DistributionTest {
   @Test
   void bashCompletesACommandName() throws Exception {
     Path completion = kv.home().resolve("share/bash-completion/completions/kv");
-    Process bash =
-        new ProcessBuilder(
-                "bash",
-                "-c",
-                "source \"$0\"; COMP_WORDS=(kv key); COMP_CWORD=1; _complete_kv kv key kv;"
-                    + " echo ${COMPREPLY[@]}",
-                completion.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    assertThat(Distribution.text(bash)).isEqualTo("keyspace\n");
+    String script =
+        "source \"$0\"; COMP_WORDS=(kv key); COMP_CWORD=1; _complete_kv kv key kv;"
+            + " echo ${COMPREPLY[@]}";
+    Answer completed = kv.run(Path.of("bash"), "", "-c", script, completion);
+    assertThat(completed.out()).as("%s", completed.err()).isEqualTo("keyspace\n");
   }
 
   /** Waits until the node is ready, and returns its endpoints by listener name. */

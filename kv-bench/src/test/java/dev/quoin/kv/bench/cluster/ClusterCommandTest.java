@@ -3,33 +3,21 @@ package dev.quoin.kv.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.kv.bench.CommandRunner;
 import dev.quoin.kv.tck.FreePorts;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs the cluster benchmark on real nodes, and on etcd if it is installed. */
 class ClusterCommandTest {
 
   @TempDir Path directory;
 
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int execute(String... arguments) {
-    return new CommandLine(new ClusterCommand())
-        .setOut(new PrintWriter(out, true))
-        .setErr(new PrintWriter(err, true))
-        .execute(arguments);
-  }
+  private final CommandRunner bench = new CommandRunner(ClusterCommand::new);
 
   private int shortRun(Path data, String... more) {
     List<String> arguments =
@@ -39,7 +27,7 @@ class ClusterCommandTest {
         List.of("--keys=100", "--seconds=0.2", "--warmup=0.1", "--burn-in=0.1", "--repeats=1"));
     arguments.addAll(List.of("--data=" + data));
     arguments.addAll(List.of(more));
-    return execute(arguments.toArray(String[]::new));
+    return bench.execute(arguments.toArray(String[]::new));
   }
 
   @Test
@@ -48,8 +36,8 @@ class ClusterCommandTest {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     int code = shortRun(data, "--json=" + json);
-    assertThat(code).as(err + "\n" + out).isZero();
-    assertThat(out.toString())
+    assertThat(code).as(bench.output()).isZero();
+    assertThat(bench.out())
         .containsPattern("8 clients write +quoin")
         .containsPattern("100 writes/s offered +quoin")
         .containsPattern("1 client writes +quoin")
@@ -61,9 +49,7 @@ class ClusterCommandTest {
     assertThat(json)
         .content()
         .contains("\"workload\" : \"offered\"", "\"p95Micros\"", "\"ratios\"");
-    try (Stream<Path> left = Files.list(data)) {
-      assertThat(left).isEmpty();
-    }
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test
@@ -90,8 +76,8 @@ class ClusterCommandTest {
     try {
       int code =
           shortRun(directory.resolve("data"), "--workloads=writes,reads", "--etcd=" + client);
-      assertThat(code).as(err + "\n" + out).isZero();
-      assertThat(out.toString())
+      assertThat(code).as(bench.output()).isZero();
+      assertThat(bench.out())
           .containsPattern("8 clients write +etcd")
           .containsPattern("8 clients read +etcd")
           .contains("8 clients write: quoin / etcd", "8 clients read: quoin / etcd")
@@ -103,18 +89,18 @@ class ClusterCommandTest {
 
   @Test
   void clusterBenchmarkRejectsInvalidOptions() {
-    assertThat(execute("--workloads=sleep")).isEqualTo(2);
-    assertThat(err.toString())
+    assertThat(bench.execute("--workloads=sleep")).isEqualTo(2);
+    assertThat(bench.err())
         .contains("--workloads: sleep (expected: all or some of writes, offered, single, reads)");
-    assertThat(execute("--endpoints=nowhere")).isEqualTo(2);
-    assertThat(execute("--etcd=nowhere")).isEqualTo(2);
-    assertThat(execute("--clients=0")).isEqualTo(2);
-    assertThat(execute("--readers=0")).isEqualTo(2);
-    assertThat(execute("--rate=0")).isEqualTo(2);
-    assertThat(execute("--seconds=0")).isEqualTo(2);
-    assertThat(execute("--burn-in=-1")).isEqualTo(2);
-    assertThat(execute("--nodes=0")).isEqualTo(2);
-    assertThat(execute("--heap=much")).isEqualTo(2);
-    assertThat(execute("-w", "xml")).isEqualTo(2);
+    assertThat(bench.execute("--endpoints=nowhere")).isEqualTo(2);
+    assertThat(bench.execute("--etcd=nowhere")).isEqualTo(2);
+    assertThat(bench.execute("--clients=0")).isEqualTo(2);
+    assertThat(bench.execute("--readers=0")).isEqualTo(2);
+    assertThat(bench.execute("--rate=0")).isEqualTo(2);
+    assertThat(bench.execute("--seconds=0")).isEqualTo(2);
+    assertThat(bench.execute("--burn-in=-1")).isEqualTo(2);
+    assertThat(bench.execute("--nodes=0")).isEqualTo(2);
+    assertThat(bench.execute("--heap=much")).isEqualTo(2);
+    assertThat(bench.execute("-w", "xml")).isEqualTo(2);
   }
 }

@@ -2,25 +2,24 @@ package dev.quoin.kv.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.bench.CommandRunner;
 import dev.quoin.kv.bench.cluster.backup.BackupCommand;
 import dev.quoin.kv.bench.cluster.eventual.EventualCommand;
 import dev.quoin.kv.bench.cluster.transactions.TransactionsCommand;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Very short runs of the scenario commands on real nodes. */
 @Tag("campaign")
 class ScenariosTest {
   @TempDir Path data;
 
-  private String run(Object command, String... more) {
+  private String run(Supplier<?> command, String... more) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -33,34 +32,31 @@ class ScenariosTest {
                 "--set=cluster.shards=2",
                 "--data=" + data));
     arguments.addAll(List.of(more));
-    StringWriter output = new StringWriter();
-    PrintWriter out = new PrintWriter(output, true);
+    CommandRunner bench = new CommandRunner(command);
+    int code = bench.execute(arguments.toArray(String[]::new));
 
-    int code =
-        new CommandLine(command).setOut(out).setErr(out).execute(arguments.toArray(String[]::new));
-
-    assertThat(code).as("%s", output).isZero();
+    assertThat(code).as("%s", bench.output()).isZero();
     assertThat(data).isEmptyDirectory();
-    return output.toString();
+    return bench.output();
   }
 
   @Test
   void transactionBenchmarkReportsRatioToPlainPuts() {
-    assertThat(run(new TransactionsCommand()))
+    assertThat(run(TransactionsCommand::new))
         .containsPattern("one-shard transaction / put +\\d\\S*x")
         .containsPattern("increment one key: slowest client / mean +\\d\\S*x");
   }
 
   @Test
   void eventualConsistencyBenchmarkReportsRatiosToStrongConsistency() {
-    assertThat(run(new EventualCommand()))
+    assertThat(run(EventualCommand::new))
         .containsPattern("fast writes / strict writes +\\d\\S*x")
         .containsPattern("local reads / linearizable reads +\\d\\S*x");
   }
 
   @Test
   void backupBenchmarkReportsBackupOverheadAndRestoreTime() {
-    assertThat(run(new BackupCommand(), "--keys=200", "--writes=100"))
+    assertThat(run(BackupCommand::new, "--keys=200", "--writes=100"))
         .containsPattern("with / without a backup +\\d\\S*x")
         .containsPattern("keys changed +wrote \\d")
         .containsPattern("to the first write +\\d");

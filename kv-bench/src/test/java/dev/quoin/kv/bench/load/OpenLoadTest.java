@@ -2,6 +2,8 @@ package dev.quoin.kv.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
@@ -24,15 +26,15 @@ class OpenLoadTest {
   void latencyIsMeasuredFromScheduledTimeAndRecordedByOutcome() {
     OpenLoad load = load(start);
     load.due(start, start);
-    clock.pass(300 * MICRO);
+    clock.advance(Duration.ofNanos(300 * MICRO));
     // Sent 200 µs after it was due.
     load.due(start + 100 * MICRO, clock.nanos());
     load.due(clock.nanos(), clock.nanos());
     assertThat(load.inFlight()).isEqualTo(3);
-    clock.pass(400 * MICRO);
+    clock.advance(Duration.ofNanos(400 * MICRO));
     calls.remove().accepted();
     calls.remove().accepted();
-    clock.pass(100 * MICRO);
+    clock.advance(Duration.ofNanos(100 * MICRO));
     calls.remove().refused();
     assertThat(load.inFlight()).isZero();
     assertThat(load.accepted().getTotalCount()).isEqualTo(2);

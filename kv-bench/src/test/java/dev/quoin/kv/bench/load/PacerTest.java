@@ -2,6 +2,8 @@ package dev.quoin.kv.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,7 @@ class PacerTest {
       assertThat(nowNanos).isEqualTo(clock.nanos()).isGreaterThanOrEqualTo(dueNanos);
       due.add(dueNanos - start);
       late.add(nowNanos - dueNanos);
-      clock.pass(due.size() == 10 ? tenthNanos : nanos);
+      advance(due.size() == 10 ? tenthNanos : nanos);
     }
 
     @Override
@@ -41,8 +43,12 @@ class PacerTest {
     }
   }
 
+  private void advance(long nanos) {
+    clock.advance(Duration.ofNanos(nanos));
+  }
+
   private void run(double perSecond, long nanos, Pacer.Target target) {
-    new Pacer(clock, clock::pass, Pacer.MAX_DELAY_NANOS)
+    new Pacer(clock, this::advance, Pacer.MAX_DELAY_NANOS)
         .run(new Arrivals(perSecond, 3), start, start + nanos, target);
   }
 
@@ -83,7 +89,7 @@ class PacerTest {
 
   @Test
   void aPacerWithoutALimitSendsEveryOverdueRequest() {
-    new Pacer(clock, clock::pass, Long.MAX_VALUE)
+    new Pacer(clock, this::advance, Long.MAX_VALUE)
         .run(new Arrivals(1_000, 3), start, start + SECOND, new SlowTarget(0, 300 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late.get(10)).isGreaterThan(Pacer.MAX_DELAY_NANOS);

@@ -3,11 +3,10 @@ package dev.quoin.kv.bench.regression;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.quoin.kv.bench.CommandRunner;
 import dev.quoin.kv.tck.internal.ReleaseJars;
 import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -18,26 +17,17 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class RegressionCommandTest {
   private static final String RELEASE = "3dce908";
 
   @TempDir Path directory;
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
+  private final CommandRunner bench = new CommandRunner(RegressionCommand::new);
 
   private static Rates rates(double... current) {
     Rates rates = new Rates();
     Arrays.stream(current).forEach(rate -> rates.add(100, rate));
     return rates;
-  }
-
-  private int execute(String... arguments) {
-    return new CommandLine(new RegressionCommand())
-        .setOut(new PrintWriter(out, true))
-        .setErr(new PrintWriter(err, true))
-        .execute(arguments);
   }
 
   @Test
@@ -73,16 +63,19 @@ class RegressionCommandTest {
   @Tag("campaign")
   void quickRegressionRunUsesZeroToleranceAndFailsOnASlowdown() throws IOException {
     int code =
-        execute(
+        bench.execute(
             "--released=" + ReleaseJars.of(RELEASE),
             "--quick",
             "--deployments=embedded",
             "--data=" + directory);
-    assertThat(out.toString()).as("%s", err).contains("tolerance 0 %").doesNotContain("tolerated");
-    assertThat(out.toString().lines().map(String::strip))
+    assertThat(bench.out())
+        .as("%s", bench.err())
+        .contains("tolerance 0 %")
+        .doesNotContain("tolerated");
+    assertThat(bench.out().lines().map(String::strip))
         .filteredOn(line -> line.startsWith("embedded"))
         .hasSize(Probe.Load.values().length);
-    assertThat(code).isEqualTo(out.toString().contains("SLOWER") ? 1 : 0);
+    assertThat(code).isEqualTo(bench.out().contains("SLOWER") ? 1 : 0);
   }
 
   @Test
@@ -101,11 +94,10 @@ class RegressionCommandTest {
 
   @Test
   void regressionBenchmarkNamesTheInvalidOptionInItsError() {
-    assertThat(execute("--released=" + directory.resolve("none"))).isEqualTo(2);
-    assertThat(execute("--released=" + directory, "--forks=0")).isEqualTo(2);
-    assertThat(execute("--released=" + directory)).isEqualTo(3);
-    assertThat(err.toString())
-        .contains("expected: a directory of jars", "--forks: 0", "has no jars");
+    assertThat(bench.execute("--released=" + directory.resolve("none"))).isEqualTo(2);
+    assertThat(bench.execute("--released=" + directory, "--forks=0")).isEqualTo(2);
+    assertThat(bench.execute("--released=" + directory)).isEqualTo(3);
+    assertThat(bench.err()).contains("expected: a directory of jars", "--forks: 0", "has no jars");
   }
 
   @Test

@@ -2,8 +2,7 @@ package dev.quoin.kv.bench.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.quoin.kv.bench.CommandRunner;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 final class AgingCommandTest {
   @TempDir Path directory;
 
-  private final StringWriter output = new StringWriter();
+  private final CommandRunner bench = new CommandRunner(TortureCommand::new);
 
   @Test
   @Tag("campaign")
@@ -26,8 +24,8 @@ final class AgingCommandTest {
         torture(
             "--aging --workloads queue,expiring-queue --keys 3000 --live 100 --writers 2 --unchanging-mib 1 --pause-millis 0 --kill-after 10 --heap 64m");
 
-    assertThat(code).as("%s", output).isZero();
-    assertThat(output.toString())
+    assertThat(code).as("%s", bench.output()).isZero();
+    assertThat(bench.output())
         .containsPattern("\n +10 +[1-9].*\\R +reopened in \\d+ ms")
         .contains("no violation");
     assertThat(directory).isEmptyDirectory();
@@ -46,16 +44,12 @@ final class AgingCommandTest {
   })
   void agingRunRejectsInvalidOptions(String arguments, String message) {
     assertThat(torture(arguments)).isEqualTo(2);
-    assertThat(output.toString()).contains(message);
+    assertThat(bench.output()).contains(message);
   }
 
   private int torture(String arguments) {
     List<String> all = new ArrayList<>(List.of(arguments.split(" ")));
     all.add("--data=" + directory);
-    PrintWriter writer = new PrintWriter(output);
-    return new CommandLine(new TortureCommand())
-        .setOut(writer)
-        .setErr(writer)
-        .execute(all.toArray(String[]::new));
+    return bench.execute(all.toArray(String[]::new));
   }
 }

@@ -2,32 +2,20 @@ package dev.quoin.kv.bench.transports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.quoin.kv.bench.CommandRunner;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs the transport benchmark against real servers in child processes. */
 class TransportsCommandTest {
   @TempDir Path directory;
 
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int execute(String... arguments) {
-    return new CommandLine(new TransportsCommand())
-        .setOut(new PrintWriter(out, true))
-        .setErr(new PrintWriter(err, true))
-        .execute(arguments);
-  }
+  private final CommandRunner bench = new CommandRunner(TransportsCommand::new);
 
   @Test
   @Tag("campaign")
@@ -35,7 +23,7 @@ class TransportsCommandTest {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     int code =
-        execute(
+        bench.execute(
             "--quick",
             "--keys=200",
             "--heap=64m",
@@ -46,8 +34,8 @@ class TransportsCommandTest {
             "--idle=20",
             "--data=" + data,
             "--json=" + json);
-    assertThat(code).as(err + "\n" + out).isZero();
-    assertThat(out.toString())
+    assertThat(code).as(bench.output()).isZero();
+    assertThat(bench.out())
         .containsPattern("get +4 +4 +native +mmap +pool")
         .containsPattern("set +4 +4 +resp +mmap +pool")
         .containsPattern("set +1 +1 +json +mmap +pool")
@@ -59,9 +47,7 @@ class TransportsCommandTest {
         .contains("p50 of a single get: native / netty-echo")
         .containsPattern("native +mmap +pool +20( +\\S+){2} +\\S+x +-?\\d");
     assertThat(json).content().contains("\"serverCpuMicrosPerOp\"").contains("\"bytesEach\"");
-    try (Stream<Path> left = Files.list(data)) {
-      assertThat(left).isEmpty();
-    }
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test
@@ -69,7 +55,7 @@ class TransportsCommandTest {
   void overloadBenchmarkReportsAcceptedAndRefusedRequests() throws Exception {
     Path json = directory.resolve("out.json");
     int code =
-        execute(
+        bench.execute(
             "--overload=3",
             "--set=dispatch.queue-delay=1ms",
             "--set=dispatch.queue=128",
@@ -85,8 +71,8 @@ class TransportsCommandTest {
             "--pipeline=4",
             "--data=" + directory.resolve("data"),
             "--json=" + json);
-    assertThat(code).as(err + "\n" + out).isZero();
-    assertThat(out.toString())
+    assertThat(code).as(bench.output()).isZero();
+    assertThat(bench.out())
         .contains("dispatch.queue-delay=1ms, dispatch.queue=128")
         .containsPattern("batch +native +mmap +event-loop +closed 8x4")
         .containsPattern("set +grpc +mmap +event-loop +15 %")
@@ -108,29 +94,29 @@ class TransportsCommandTest {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String redis = "--redis=127.0.0.1:" + reserved.getLocalPort();
 
-      assertThat(execute("--quick", "--keys=10", redis, "--data=" + directory)).isEqualTo(3);
-      assertThat(err.toString()).contains("refused");
+      assertThat(bench.execute("--quick", "--keys=10", redis, "--data=" + directory)).isEqualTo(3);
+      assertThat(bench.err()).contains("refused");
     }
   }
 
   @Test
   void transportBenchmarkRejectsInvalidOptions() {
-    assertThat(execute("--wires=carrier-pigeon")).isEqualTo(2);
-    assertThat(err.toString())
+    assertThat(bench.execute("--wires=carrier-pigeon")).isEqualTo(2);
+    assertThat(bench.err())
         .contains("--wires: carrier-pigeon (expected: all or some of native, resp, json, grpc)");
-    assertThat(execute("--models=none")).isEqualTo(2);
-    assertThat(execute("--engines=none")).isEqualTo(2);
-    assertThat(execute("--operations=delete")).isEqualTo(2);
-    assertThat(execute("--connections=0")).isEqualTo(2);
-    assertThat(execute("--pipeline=0")).isEqualTo(2);
-    assertThat(execute("--redis=nowhere")).isEqualTo(2);
-    assertThat(execute("--seconds=0")).isEqualTo(2);
-    assertThat(execute("--idle=-1")).isEqualTo(2);
-    assertThat(execute("--overload=-1")).isEqualTo(2);
-    assertThat(execute("--operations=batch")).isEqualTo(2);
-    assertThat(execute("--set=dispatch.queue=7")).isEqualTo(2);
-    assertThat(execute("--overload=3", "--set=dispatch.queue")).isEqualTo(2);
-    assertThat(execute("--heap=much")).isEqualTo(2);
-    assertThat(execute("-w", "xml")).isEqualTo(2);
+    assertThat(bench.execute("--models=none")).isEqualTo(2);
+    assertThat(bench.execute("--engines=none")).isEqualTo(2);
+    assertThat(bench.execute("--operations=delete")).isEqualTo(2);
+    assertThat(bench.execute("--connections=0")).isEqualTo(2);
+    assertThat(bench.execute("--pipeline=0")).isEqualTo(2);
+    assertThat(bench.execute("--redis=nowhere")).isEqualTo(2);
+    assertThat(bench.execute("--seconds=0")).isEqualTo(2);
+    assertThat(bench.execute("--idle=-1")).isEqualTo(2);
+    assertThat(bench.execute("--overload=-1")).isEqualTo(2);
+    assertThat(bench.execute("--operations=batch")).isEqualTo(2);
+    assertThat(bench.execute("--set=dispatch.queue=7")).isEqualTo(2);
+    assertThat(bench.execute("--overload=3", "--set=dispatch.queue")).isEqualTo(2);
+    assertThat(bench.execute("--heap=much")).isEqualTo(2);
+    assertThat(bench.execute("-w", "xml")).isEqualTo(2);
   }
 }

@@ -68,9 +68,7 @@ class StoreRunTest {
       expected.remove(Rows.GET_COMPACTING);
     }
     assertThat(workloads).isEqualTo(expected);
-    try (Stream<Path> left = Files.list(directory)) {
-      assertThat(left).isEmpty();
-    }
+    assertThat(directory).isEmptyDirectory();
   }
 
   @ParameterizedTest

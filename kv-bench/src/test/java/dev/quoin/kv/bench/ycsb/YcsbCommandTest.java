@@ -2,29 +2,22 @@ package dev.quoin.kv.bench.ycsb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.quoin.kv.bench.CommandRunner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class YcsbCommandTest {
   @TempDir Path data;
-  private final StringWriter output = new StringWriter();
-
-  private int execute(String... arguments) {
-    PrintWriter out = new PrintWriter(output, true);
-    return new CommandLine(new YcsbCommand()).setOut(out).setErr(out).execute(arguments);
-  }
+  private final CommandRunner bench = new CommandRunner(YcsbCommand::new);
 
   @Test
   @Tag("campaign")
   void ycsbRunReportsResultsOfOneStoreWhenAnotherFails() {
     int code =
-        execute(
+        bench.execute(
             "--stores=mmap",
             "--binding=" + QuoinBinding.class.getName(),
             "--workloads=a,e",
@@ -37,8 +30,8 @@ class YcsbCommandTest {
             "-p",
             "dataintegrity=true",
             "--data=" + data);
-    assertThat(code).as("%s", output).isEqualTo(3);
-    assertThat(output.toString())
+    assertThat(code).as("%s", bench.output()).isEqualTo(3);
+    assertThat(bench.output())
         .containsPattern("A +mmap +verify +\\d")
         .containsPattern("E +mmap +scan +\\d")
         .containsPattern("QuoinBinding, workload load and later: .*exactly one of quoin.endpoints")
@@ -57,7 +50,7 @@ class YcsbCommandTest {
             "-p=db=x",
             "--stores=,",
             "-p=quoin.engine=rocks")) {
-      assertThat(execute(invalid)).as(invalid).isEqualTo(2);
+      assertThat(bench.execute(invalid)).as(invalid).isEqualTo(2);
     }
   }
 }

@@ -62,10 +62,8 @@ final class ClusterBackupTest {
         "QUOIN_BACKUP_TO", backupDirectory().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "200ms");
   }
 
-  private Answer succeed(Object... arguments) {
-    Answer answer = kv.run(arguments);
-    assertThat(answer.code()).as(answer.err()).isZero();
-    return answer;
+  private Object[] restore(Object... options) {
+    return new Object[] {"restore", "--from", backupDirectory(), options};
   }
 
   private static Map<String, String> content(Keyspace keyspace) {
@@ -109,9 +107,9 @@ final class ClusterBackupTest {
                           Platform.system().scheduler()::execute))
               .toList();
       Awaits.until(() -> transfers.get() > 200);
-      succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
-      succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
-      succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
+      kv.succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
+      kv.succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
+      kv.succeed("pool", "split", "default", "--endpoints", nodes.endpoints());
       nodes.stop(nodes.awaitAfter("backup_archived_until", Instant.now()));
       nodes.awaitAfter("backup_archived_until", Instant.now());
       ending.set(true);
@@ -155,10 +153,10 @@ final class ClusterBackupTest {
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 0, scheduled())) {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
       fillEventualPool(nodes.client);
-      succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
+      kv.succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
       users = fillUsers(nodes.client);
       first = nodes.client.keyspace("users").get(utf8("0")).orElseThrow();
-      succeed("pool", "split", "second", "--endpoints", nodes.endpoints());
+      kv.succeed("pool", "split", "second", "--endpoints", nodes.endpoints());
       nodes.client.keyspace("users").put(utf8("1"), utf8("after the split"));
       users.put("1", "after the split");
       before = Instant.now().plusMillis(2);
@@ -166,46 +164,28 @@ final class ClusterBackupTest {
       nodes.client.admin().dropKeyspace("users");
       nodes.awaitAfter("backup_archived_until", Instant.now());
 
-      assertThat(succeed("status", "--endpoints", nodes.endpoints()).out())
+      assertThat(kv.succeed("status", "--endpoints", nodes.endpoints()).out())
           .contains("backup archived until");
-      assertThat(
-              kv.run(
-                      "restore",
-                      "--from",
-                      backupDirectory(),
-                      "--keyspace",
-                      "users",
-                      "--endpoints",
-                      nodes.endpoints())
-                  .err())
+      assertThat(kv.run(restore("--keyspace", "users", "--endpoints", nodes.endpoints())).err())
           .contains("the last moment before it was dropped");
-      succeed(
-          "restore",
-          "--from",
-          backupDirectory(),
-          "--at",
-          before,
-          "--keyspace",
-          "users",
-          "--as",
-          "users-before",
-          "--endpoints",
-          nodes.endpoints());
+      kv.succeed(
+          restore(
+              "--at",
+              before,
+              "--keyspace",
+              "users",
+              "--as",
+              "users-before",
+              "--endpoints",
+              nodes.endpoints()));
       assertThat(content(nodes.client.keyspace("users-before"))).isEqualTo(users);
       assertThat(nodes.client.admin().map().keyspace("users-before").rule())
           .isEqualTo(RouteRule.whole());
     }
     assertThat(
-            succeed(
-                    "restore",
-                    "--from",
-                    backupDirectory(),
-                    "--at",
-                    before,
-                    "--data",
-                    directory.resolve("new"),
-                    "--nodes",
-                    "n1,n2,n3")
+            kv.succeed(
+                    restore(
+                        "--at", before, "--data", directory.resolve("new"), "--nodes", "n1,n2,n3"))
                 .err())
         .contains(
             "keyspace carts was restored from the backup of", "eventual pools are not archived");
@@ -238,7 +218,7 @@ final class ClusterBackupTest {
                               && replica.role() == ReplicaStatus.Role.FOLLOWER
                               && replica.appliedIndex() > first.version().index()));
     }
-    succeed("backup", "verify", "--to", backupDirectory());
+    kv.succeed("backup", "verify", "--to", backupDirectory());
   }
 
   private static void fillEventualPool(KvClient client) {
@@ -285,7 +265,7 @@ final class ClusterBackupTest {
 
     kv.withInput("yes\r\n");
     assertThat(
-            succeed(
+            kv.succeed(
                     "recover",
                     "--from",
                     old.resolve("n1"),
@@ -313,7 +293,7 @@ final class ClusterBackupTest {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
       Path copy = Platform.system().files().list(backupDirectory().resolve("backups")).get(0);
       Files.writeString(copy, "rubbish");
-      nodes.aheadMillis.set(60_000);
+      nodes.clock.shiftWallTime(Duration.ofMinutes(1));
       Awaits.until(
           () ->
               nodes
@@ -338,28 +318,10 @@ final class ClusterBackupTest {
       nodes.client.admin().dropKeyspace("users");
 
       String hint = "the last moment before it was dropped is ";
-      String err =
-          kv.run(
-                  "restore",
-                  "--from",
-                  backupDirectory(),
-                  "--keyspace",
-                  "users",
-                  "--endpoints",
-                  nodes.endpoints())
-              .err();
+      String err = kv.run(restore("--keyspace", "users", "--endpoints", nodes.endpoints())).err();
       assertThat(err).contains("waiting", hint);
       String moment = err.substring(err.indexOf(hint) + hint.length(), err.lastIndexOf('Z') + 1);
-      succeed(
-          "restore",
-          "--from",
-          backupDirectory(),
-          "--keyspace",
-          "users",
-          "--at",
-          moment,
-          "--endpoints",
-          nodes.endpoints());
+      kv.succeed(restore("--keyspace", "users", "--at", moment, "--endpoints", nodes.endpoints()));
       assertThat(content(users)).containsOnlyKeys("early", "late");
     }
   }

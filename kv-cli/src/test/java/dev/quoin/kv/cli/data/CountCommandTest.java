@@ -25,7 +25,7 @@ final class CountCommandTest {
   void countCommandCompletesWhenASingleCountCallWouldTimeOut(@TempDir Path data) {
     Thread caller = Thread.currentThread();
     AtomicLong now = new AtomicLong();
-    // Each deadline check takes a millisecond.
+    // Each deadline check takes a millisecond. Unlike FakeClock, ignores reads by other threads.
     Clock clock =
         new Clock() {
           @Override

@@ -10,20 +10,14 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.NodeProcess;
-import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,15 +37,9 @@ class LockCommandTest {
 
   @BeforeEach
   void start() {
-    String text =
-        """
-        quoin.store.data = "%s"
-        quoin.listeners.native { transport = netty, endpoint = "localhost:0" }
-        """
-            .formatted(directory.resolve("data"));
-    node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
-    endpoint = node.endpoints().get("native").toString();
-    client = KvClient.builder().transport(NettyTransport.client()).endpoints(endpoint).build();
+    node = TestNodes.standalone(directory.resolve("data"));
+    endpoint = node.endpoints().get("main").toString();
+    client = TestNodes.client(node);
   }
 
   @AfterEach
@@ -61,10 +49,8 @@ class LockCommandTest {
   }
 
   private Answer lock(String options, String script) {
-    List<Object> words = new ArrayList<>(List.of("lock", "billing", "--endpoints", endpoint));
-    words.addAll(List.of(options.split(" ")));
-    words.addAll(List.of("--", "sh", "-c", script));
-    return kv.run(words.toArray());
+    return kv.run(
+        "lock", "billing", "--endpoints", endpoint, options.split(" "), "--", "sh", "-c", script);
   }
 
   private boolean isFree() {
@@ -122,6 +108,7 @@ class LockCommandTest {
   void sigtermStopsTheCommandAndReleasesTheLock() throws Exception {
     Path seen = directory.resolve("seen");
     Path ended = directory.resolve("ended");
+    Path err = directory.resolve("err");
     String script =
         "trap 'touch %s; exit 0' TERM; touch %s; while :; do sleep 0.1; done"
             .formatted(ended, seen);
@@ -129,12 +116,13 @@ class LockCommandTest {
         new ProcessBuilder(
                 NodeProcess.command(
                     "lock", "billing", "--endpoints", endpoint, "--", "sh", "-c", script))
-            .redirectError(Redirect.INHERIT)
+            .redirectError(err.toFile())
             .start();
-    Awaits.until("the command to run", () -> Files.exists(seen));
+    Awaits.until("the command to run", () -> Files.exists(seen) || !process.isAlive());
+    assertThat(seen).as("%s", Files.readString(err)).exists();
     assertThat(isFree()).isFalse();
     process.destroy();
-    assertThat(process.waitFor()).isEqualTo(143);
+    assertThat(process.waitFor()).as("%s", Files.readString(err)).isEqualTo(143);
     assertThat(ended).exists();
     assertThat(isFree()).isTrue();
   }

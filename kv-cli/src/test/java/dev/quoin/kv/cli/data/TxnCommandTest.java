@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,9 +29,7 @@ class TxnCommandTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   private Answer run(Object... words) {
-    List<Object> all = new ArrayList<>(List.of(words));
-    all.addAll(List.of("--data", directory.resolve("store")));
-    return kv.run(all.toArray());
+    return kv.run(words, "--data", directory.resolve("store"));
   }
 
   private Path file(String text, Charset charset) throws IOException {

@@ -8,13 +8,10 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.Terminal;
-import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -22,9 +19,7 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -39,31 +34,16 @@ class WatchCommandTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   private Node node() {
-    String text =
-        """
-        quoin.store.data = "%s"
-        quoin.listeners {
-          native { transport = netty, endpoint = "localhost:0" }
-          grpc { transport = grpc, endpoint = "localhost:0" }
-        }
-        """
-            .formatted(directory.resolve("data"));
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    return TestNodes.standaloneWithGrpc(directory.resolve("data"));
   }
 
   private static Object[] words(Node node, Object... words) {
-    List<Object> all = new ArrayList<>(List.of(words));
-    all.addAll(List.of("--keyspace", "users", "--endpoints", node.endpoints().get("native")));
-    return all.toArray();
+    return new Object[] {words, "--keyspace", "users", "--endpoints", node.endpoints().get("main")};
   }
 
   /** Returns a token that resumes a watch from the current position. */
   private static String currentToken(Node node) {
-    try (Kv client =
-            KvClient.builder()
-                .transport(NettyTransport.client())
-                .endpoints(node.endpoints().get("native").toString())
-                .build();
+    try (Kv client = TestNodes.client(node);
         Watch watch = client.keyspace("users").watch(KeyRange.all())) {
       return watch.token();
     }
@@ -106,11 +86,8 @@ class WatchCommandTest {
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(new PipedInputStream(out), UTF_8))) {
       String token = currentToken(node);
-      String[] words =
-          List.of(words(node, "watch", "--from", token, "--limit", 2, "--previous", "-w", "json"))
-              .stream()
-              .map(Object::toString)
-              .toArray(String[]::new);
+      Object[] words =
+          words(node, "watch", "--from", token, "--limit", 2, "--previous", "-w", "json");
       Terminal terminal =
           new Terminal(
               InputStream.nullInputStream(),

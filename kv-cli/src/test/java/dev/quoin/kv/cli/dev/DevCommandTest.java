@@ -67,11 +67,9 @@ class DevCommandTest {
                   .contains("n2 exited with code 137; restart it with 'kv server --config"));
       assertThat(kv.run("get", "k", "--endpoints", endpoints).out()).isEqualTo("v\n");
 
-      Answer created = kv.run("keyspace", "create", "users", "--endpoints", endpoints);
-      assertThat(created.code()).as(created.err()).isZero();
+      kv.succeed("keyspace", "create", "users", "--endpoints", endpoints);
       assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("users");
-      Answer dropped = kv.run("keyspace", "drop", "users", "--endpoints", endpoints);
-      assertThat(dropped.code()).as(dropped.err()).isZero();
+      kv.succeed("keyspace", "drop", "users", "--endpoints", endpoints);
 
       dev.toHandle().destroy();
       assertThat(dev.waitFor()).as(Files.readString(err)).isEqualTo(128 + 15);
@@ -108,8 +106,7 @@ class DevCommandTest {
       String endpoints = endpointsOnceReady(out, new HashMap<>());
       assertThat(kv.run("put", "k", "v", "--endpoints", endpoints).code()).isZero();
       for (String form : List.of("table", "json")) {
-        Answer status = kv.run("status", "--endpoints", endpoints, "-w", form);
-        assertThat(status.code()).as(status.err()).isZero();
+        kv.succeed("status", "--endpoints", endpoints, "-w", form);
       }
       assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("default");
       checkUpgrade(endpoints, option.equals("--nodes=1"));

@@ -1,14 +1,14 @@
 package dev.quoin.kv.cli.dev;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,14 +19,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A real cluster in this process, whose nodes use sockets and may have skewed clocks. */
 public final class LocalNodes implements AutoCloseable {
-  /** Is added to all clocks. */
-  public final AtomicLong aheadMillis = new AtomicLong();
+  /** The base of all node clocks. It follows the system clock until a test shifts it. */
+  public final FakeClock clock = new FakeClock(Platform.system().clock());
 
   public final KvClient client;
   private final List<DevNode> layout;
@@ -74,25 +73,9 @@ public final class LocalNodes implements AutoCloseable {
   }
 
   public void start(int index) {
-    Clock clock =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return System.nanoTime();
-          }
-
-          @Override
-          public long wallMillis() {
-            return System.currentTimeMillis() + aheadMillis.get() - index * skewMillis;
-          }
-        };
-    NodeParts parts =
-        NodeParts.discovered(
-            Platform.system().withClock(clock),
-            List.of(),
-            List.of(),
-            List.of(),
-            StorageListener.NONE);
+    FakeClock skewed = new FakeClock(clock);
+    skewed.shiftWallTime(Duration.ofMillis(-index * skewMillis));
+    NodeParts parts = TestNodes.parts(Platform.system().withClock(skewed));
     running.put(index, Node.start(NodeConfig.read(layout.get(index).config(), environment), parts));
   }
 

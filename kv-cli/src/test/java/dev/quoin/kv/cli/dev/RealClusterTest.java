@@ -18,13 +18,13 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -233,7 +233,7 @@ final class RealClusterTest {
     Path backups = directory.resolve("backups");
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 0, Map.of())) {
       Keyspace keyspace = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE);
-      nodes.aheadMillis.set(Duration.ofDays(1).toMillis());
+      nodes.clock.shiftWallTime(Duration.ofDays(1));
       Awaits.until(
           "a write in the future",
           () -> {
@@ -246,29 +246,25 @@ final class RealClusterTest {
                   .isAfter(Instant.now().plusSeconds(3_600));
             }
           });
-      nodes.aheadMillis.set(0);
+      nodes.clock.shiftWallTime(Duration.ofDays(-1));
       keyspace.put(utf8("a"), utf8("2"));
-      CommandLineFixture.Answer made =
-          kv.run("backup", "create", "--to", backups, "--endpoints", nodes.endpoints());
-      assertThat(made.code()).as(made.err()).isZero();
+      kv.succeed("backup", "create", "--to", backups, "--endpoints", nodes.endpoints());
       Instant moment;
       try (Backups place = Backups.open(backups)) {
         moment = place.windows().get(0).last();
       }
-      CommandLineFixture.Answer restored =
-          kv.run(
-              "restore",
-              "--at",
-              moment,
-              "--from",
-              backups,
-              "--keyspace",
-              "default",
-              "--as",
-              "copy",
-              "--endpoints",
-              nodes.endpoints());
-      assertThat(restored.code()).as(restored.err()).isZero();
+      kv.succeed(
+          "restore",
+          "--at",
+          moment,
+          "--from",
+          backups,
+          "--keyspace",
+          "default",
+          "--as",
+          "copy",
+          "--endpoints",
+          nodes.endpoints());
       assertThat(nodes.client.keyspace("copy").get(utf8("a")).orElseThrow().value())
           .isEqualTo(utf8("2"));
     }
@@ -334,19 +330,9 @@ final class RealClusterTest {
       // Segments are sparse files, which would count with their whole length here.
       config += "quoin.store.settings.segment-bytes = 4194304";
     }
-    NodeParts parts =
-        NodeParts.discovered(
-            Platform.system().withFiles(disk),
-            List.of(),
-            List.of(),
-            List.of(),
-            StorageListener.NONE);
+    NodeParts parts = TestNodes.parts(Platform.system().withFiles(disk));
     try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()), parts);
-        KvClient client =
-            KvClient.builder()
-                .transport(NettyTransport.client())
-                .endpoints("" + node.endpoints().get("main"))
-                .build()) {
+        KvClient client = TestNodes.client(node)) {
       Random random = new Random(1);
       byte[] value = new byte[500_000];
       while (tryPut(

@@ -8,9 +8,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -20,7 +19,6 @@ import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.Base64;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +34,7 @@ class SecureDevTest {
     String text =
         "quoin.store.data = \"%s/store\"%n%s%s"
             .formatted(directory, DevNode.listeners(0, security), security.settings(false));
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    return TestNodes.start(text);
   }
 
   private static boolean canWrite(Kv kv) {

@@ -6,14 +6,13 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.access.Accounts;
 import dev.quoin.kv.server.access.Grant;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.tck.Awaits;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -58,7 +56,7 @@ class AccessUnderLoadTest {
         }
         """
             .formatted(directory);
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    return TestNodes.start(text);
   }
 
   private static KvClient client(Node node, Tls tls, String user) {

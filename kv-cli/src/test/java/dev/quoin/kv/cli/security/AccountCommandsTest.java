@@ -20,11 +20,7 @@ class AccountCommandsTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   private Answer run(Object... words) {
-    Object[] all = new Object[words.length + 2];
-    System.arraycopy(words, 0, all, 0, words.length);
-    all[words.length] = "--data";
-    all[words.length + 1] = directory.resolve("store");
-    return kv.run(all);
+    return kv.run(words, "--data", directory.resolve("store"));
   }
 
   private void assertOk(Object... words) {

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.tck.Awaits;
@@ -21,8 +20,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +58,7 @@ class CertifiedUserTest {
         }
         """
             .formatted(directory, tls);
-    node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    node = TestNodes.start(text);
     Object[] admin = {"--user", "boss", "--password-file", directory.resolve("password")};
     Awaits.until(
         "the administrator to exist", () -> run("mallory", "netty", "user", "list", admin) == 0);
@@ -78,27 +75,22 @@ class CertifiedUserTest {
   }
 
   private static int run(String holder, String transport, Object... words) {
-    Answer answer = answer(holder, transport, words);
-    return answer.code();
+    return answer(holder, transport, words).code();
   }
 
   private static Answer answer(String holder, String transport, Object... words) {
-    Stream<Object> flat =
-        Stream.of(words)
-            .flatMap(word -> word instanceof Object[] all ? Stream.of(all) : Stream.of(word));
-    Stream<Object> options =
-        Stream.of(
-            "--endpoints",
-            node.endpoints().get(transport),
-            "--transport",
-            transport,
-            "--ca",
-            directory.resolve("ca.pem"),
-            "--cert",
-            directory.resolve(holder + ".pem"),
-            "--key",
-            directory.resolve(holder + ".key"));
-    return KV.run(Stream.concat(flat, options).toArray());
+    return KV.run(
+        words,
+        "--endpoints",
+        node.endpoints().get(transport),
+        "--transport",
+        transport,
+        "--ca",
+        directory.resolve("ca.pem"),
+        "--cert",
+        directory.resolve(holder + ".pem"),
+        "--key",
+        directory.resolve(holder + ".key"));
   }
 
   private static SSLContext sslContext(String holder) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.RetryOptions;
@@ -10,7 +11,6 @@ import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.access.Accounts;
 import dev.quoin.kv.server.access.Grant;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.tck.Awaits;
@@ -59,8 +59,7 @@ final class SecureNode implements AutoCloseable {
         }
         """
             .formatted(directory, PASSWORD);
-    NodeParts parts =
-        NodeParts.discovered(platform, List.of(), List.of(), List.of(), StorageListener.NONE);
+    NodeParts parts = TestNodes.parts(platform);
     Node started = Node.start(NodeConfig.parse(text, "test", Map.of()), parts);
     return new SecureNode(started, TokenSigner.read(TokenSigner.keyIn(directory)));
   }

@@ -3,15 +3,13 @@ package dev.quoin.kv.cli.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +40,7 @@ class TlsClusterTest {
         }
         """
             .formatted(name, directory, port, port + 1, port + 2, transport, certs);
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    return TestNodes.start(text);
   }
 
   @ParameterizedTest

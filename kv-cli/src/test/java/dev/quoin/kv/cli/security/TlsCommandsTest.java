@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,15 +33,9 @@ class TlsCommandsTest {
 
   @BeforeAll
   static void makeCertificates() {
-    succeed("certs", "create", "--dir", certs, "--host", "localhost", "--host", "127.0.0.1");
-    succeed("certs", "client", "alice", "--dir", certs);
-    succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--days", 1);
-  }
-
-  private static String succeed(Object... words) {
-    Answer answer = KV.run(words);
-    assertThat(answer.code()).as(answer.err()).isZero();
-    return answer.out();
+    KV.succeed("certs", "create", "--dir", certs, "--host", "localhost", "--host", "127.0.0.1");
+    KV.succeed("certs", "client", "alice", "--dir", certs);
+    KV.succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--days", 1);
   }
 
   private Node node(String transport, String tls) {
@@ -53,7 +45,7 @@ class TlsCommandsTest {
         quoin.listeners.main { transport = %s, endpoint = "localhost:0", tls { %s } }
         """
             .formatted(directory, transport, tls);
-    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    return TestNodes.start(text);
   }
 
   private static String nodeCertificate(Path ca) {
@@ -61,10 +53,15 @@ class TlsCommandsTest {
   }
 
   private static String failedGet(Node node, String transport, Object... options) {
-    Stream<Object> words =
-        Stream.of(
-            "get", "a", "--endpoints", node.endpoints().get("main"), "--transport", transport);
-    Answer answer = KV.run(Stream.concat(words, Stream.of(options)).toArray());
+    Answer answer =
+        KV.run(
+            "get",
+            "a",
+            "--endpoints",
+            node.endpoints().get("main"),
+            "--transport",
+            transport,
+            options);
     assertThat(answer.code()).as(answer.err()).isIn(Failures.USAGE, Failures.UNAVAILABLE);
     return answer.err();
   }
@@ -75,8 +72,9 @@ class TlsCommandsTest {
     try (Node node = node(transport, nodeCertificate(certs))) {
       Object at = node.endpoints().get("main");
       Path ca = certs.resolve("ca.pem");
-      succeed("put", "a", "1", "--endpoints", at, "--transport", transport, "--ca", ca);
-      assertThat(succeed("get", "a", "--endpoints", at, "--transport", transport, "--ca", ca))
+      KV.succeed("put", "a", "1", "--endpoints", at, "--transport", transport, "--ca", ca);
+      assertThat(
+              KV.succeed("get", "a", "--endpoints", at, "--transport", transport, "--ca", ca).out())
           .isEqualTo("1\n");
       assertThat(failedGet(node, transport)).contains("this port requires TLS");
       assertThat(failedGet(node, transport, "--ca", others.resolve("ca.pem")))
@@ -92,20 +90,8 @@ class TlsCommandsTest {
       Object at = node.endpoints().get("main");
       Path cert = certs.resolve("alice.pem");
       Path key = certs.resolve("alice.key");
-      succeed(
-          "put",
-          "a",
-          "1",
-          "--endpoints",
-          at,
-          "--transport",
-          transport,
-          "--ca",
-          ca,
-          "--cert",
-          cert,
-          "--key",
-          key);
+      Object[] tls = {"--ca", ca, "--cert", cert, "--key", key};
+      KV.succeed("put", "a", "1", "--endpoints", at, "--transport", transport, tls);
       assertThat(failedGet(node, transport, "--ca", ca))
           .contains("if it requires a client certificate");
       Path theirs = others.resolve("node.pem");
@@ -153,7 +139,7 @@ class TlsCommandsTest {
     assertThat(others.resolve("node.key")).hasBinaryContent(key);
     assertThat(KV.run("certs", "create", "--dir", others, "--host", "a,b c").err())
         .contains("--host: b c (expected: a host name or an IP address)");
-    succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
+    KV.succeed("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
     assertThat(Files.readAllBytes(others.resolve("node.key"))).isNotEqualTo(key);
     assertThat(others.resolve("ca.pem")).hasBinaryContent(ca);
     try (Stream<Path> files = Files.list(others)) {

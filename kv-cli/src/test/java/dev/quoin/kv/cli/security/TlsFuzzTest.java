@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.tck.Seeds;
@@ -20,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
@@ -71,7 +69,7 @@ class TlsFuzzTest {
     Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
     byte[] hello = hello(tls);
     Random random = new Random(Seeds.next("malformed TLS"));
-    try (Node node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    try (Node node = TestNodes.start(text);
         KvClient healthy =
             KvClient.builder()
                 .transport(TransportKind.NETTY.client(tls))

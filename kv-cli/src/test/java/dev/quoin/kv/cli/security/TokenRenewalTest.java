@@ -11,13 +11,13 @@ import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.RetryOptions;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -38,25 +38,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens last five seconds, and a test expires them by advancing the node's wall clock. */
 class TokenRenewalTest {
-  private static final AtomicLong AHEAD_MILLIS = new AtomicLong();
+  private static final FakeClock CLOCK = new FakeClock(Platform.system().clock());
   private static SecureNode node;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    Clock system = Platform.system().clock();
-    Clock ahead =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return system.nanos();
-          }
-
-          @Override
-          public long wallMillis() {
-            return system.wallMillis() + AHEAD_MILLIS.get();
-          }
-        };
-    node = SecureNode.withoutUsers(directory, Platform.system().withClock(ahead));
+    node = SecureNode.withoutUsers(directory, Platform.system().withClock(CLOCK));
     Awaits.until(
         "the accounts are loaded", () -> node.send("AUTH default " + token()).contains("+OK"));
   }
@@ -67,11 +54,12 @@ class TokenRenewalTest {
   }
 
   private static String token() {
-    return node.adminToken(Duration.ofMillis(AHEAD_MILLIS.get() + 5_000));
+    long aheadMillis = CLOCK.wallMillis() - System.currentTimeMillis();
+    return node.adminToken(Duration.ofMillis(aheadMillis + 5_000));
   }
 
   private static void expireTokens() {
-    AHEAD_MILLIS.addAndGet(40_000);
+    CLOCK.shiftWallTime(Duration.ofSeconds(40));
   }
 
   private static Endpoint endpoint(TransportKind kind) {

@@ -12,12 +12,12 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.fault.FaultyFiles;
@@ -88,13 +88,7 @@ class FailedDeviceTest {
   void failedSyncStopsTheNodeAndLeavesTheWriteInDoubt() throws Exception {
     int port = FreePorts.next(1);
     FaultyFiles files = new FaultyFiles(Platform.system().files());
-    NodeParts parts =
-        NodeParts.discovered(
-            Platform.system().withFiles(files),
-            List.of(),
-            List.of(),
-            List.of(),
-            StorageListener.NONE);
+    NodeParts parts = TestNodes.parts(Platform.system().withFiles(files));
     NodeConfig config = NodeConfig.parse(config("mmap", port), "test", Map.of());
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =
@@ -162,6 +156,7 @@ class FailedDeviceTest {
       Files.copy(in, source);
     }
     Path library = directory.resolve("failing-sync.so");
+    Path log = directory.resolve("cc.log");
     int code =
         new ProcessBuilder(
                 compiler.toString(),
@@ -171,9 +166,13 @@ class FailedDeviceTest {
                 library.toString(),
                 source.toString(),
                 "-ldl")
-            .inheritIO()
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
             .start()
             .waitFor();
+    if (code != 0) {
+      System.err.print(Files.readString(log));
+    }
     assumeTrue(code == 0, "the C compiler makes no libraries here");
     return library;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
@@ -17,7 +18,6 @@ import dev.quoin.kv.tck.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,9 +30,7 @@ class GrowingStoreTest {
   private final CommandLineFixture kv = new CommandLineFixture();
 
   private String dump(Object... where) {
-    List<Object> words = new ArrayList<>(List.of("dump", "-", "--keyspace", "users"));
-    words.addAll(List.of(where));
-    return kv.run(words.toArray()).out();
+    return kv.run("dump", "-", "--keyspace", "users", where).out();
   }
 
   private Path config(String node, int peer, int founder) throws IOException {
@@ -70,10 +68,8 @@ class GrowingStoreTest {
         users.put(Bytes.utf8("user" + i), Bytes.utf8("value " + i));
       }
     }
-    String text =
-        "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }".formatted(store);
     String served;
-    try (Node node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered())) {
+    try (Node node = TestNodes.standalone(store)) {
       Object endpoint = node.endpoints().get("main");
       kv.run("put", "late", "1", "--keyspace", "users", "--endpoints", endpoint);
       served = dump("--endpoints", endpoint);

@@ -15,6 +15,7 @@ import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,11 +53,13 @@ class NodeKillTest {
   @CsvSource({"netty, mmap", "netty, rocks", "grpc, lmdb"})
   void writesApplyExactlyOnceAcrossSigkillAndRestart(String protocol, String engine)
       throws Exception {
+    Path data = directory.resolve("data");
+    Path err = directory.resolve("err");
     int port = FreePorts.next(2);
     AtomicBoolean stop = new AtomicBoolean();
     AtomicLong done = new AtomicLong();
     ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
-    NodeProcess node = NodeProcess.start(directory, port, engine);
+    NodeProcess node = NodeProcess.start(data, port, engine, err);
     try (Kv kv = client(protocol, port)) {
       List<Future<Long>> workers = new ArrayList<>();
       for (int i = 0; i < WORKERS; i++) {
@@ -66,7 +69,7 @@ class NodeKillTest {
       for (int kill = 0; kill < KILLS; kill++) {
         awaitMore(done, 200, Duration.ofSeconds(60));
         node.kill();
-        node = NodeProcess.start(directory, port, engine);
+        node = NodeProcess.start(data, port, engine, err);
         // Writes must resume soon after the restart.
         awaitMore(done, 1, RECOVERY_TIMEOUT);
       }
@@ -79,6 +82,8 @@ class NodeKillTest {
             .as("counter %d equals its acknowledged increments", i)
             .isEqualTo(Long.toString(acknowledged));
       }
+    } catch (Exception | AssertionError e) {
+      throw new AssertionError("standard error of the node:\n" + Files.readString(err), e);
     } finally {
       stop.set(true);
       threads.shutdownNow();

@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -32,14 +28,7 @@ final class RedisHashesTest {
 
   @BeforeEach
   void start() {
-    node =
-        Node.start(
-            NodeConfig.parse(
-                "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }"
-                    .formatted(directory),
-                "test",
-                Map.of()),
-            NodeParts.discovered());
+    node = TestNodes.standalone(directory);
     redis = RedisClient.create("localhost", node.endpoints().get("main").port());
   }
 
@@ -106,11 +95,7 @@ final class RedisHashesTest {
   @Test
   void redisHashHasAStableEncodingThatIsValidated() {
     redis.hset("h", "f", "v");
-    try (Kv kv =
-        KvClient.builder()
-            .transport(NettyTransport.client())
-            .endpoints(node.endpoints().get("main").toString())
-            .build()) {
+    try (Kv kv = TestNodes.client(node)) {
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       byte[] stored = keyspace.get(utf8("h")).orElseThrow().value().toByteArray();
       assertThat(HexFormat.of().formatHex(stored))

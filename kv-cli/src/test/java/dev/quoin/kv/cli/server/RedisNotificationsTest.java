@@ -3,9 +3,8 @@ package dev.quoin.kv.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
@@ -18,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -44,13 +42,7 @@ final class RedisNotificationsTest {
 
   @BeforeEach
   void start() {
-    String config =
-        """
-        quoin.store { engine = mmap, data = "%s" }
-        quoin.listeners.main.endpoint = "localhost:0"
-        """
-            .formatted(directory);
-    node = Node.start(NodeConfig.parse(config, "test", Map.of()), NodeParts.discovered());
+    node = TestNodes.standalone(directory);
   }
 
   @AfterEach

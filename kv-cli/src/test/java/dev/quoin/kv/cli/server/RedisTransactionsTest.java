@@ -3,9 +3,8 @@ package dev.quoin.kv.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TransactionResult;
@@ -13,7 +12,6 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,13 +29,7 @@ final class RedisTransactionsTest {
 
   @BeforeEach
   void start() {
-    String config =
-        """
-        quoin.store { engine = mmap, data = "%s" }
-        quoin.listeners.main.endpoint = "localhost:0"
-        """
-            .formatted(directory);
-    node = Node.start(NodeConfig.parse(config, "test", Map.of()), NodeParts.discovered());
+    node = TestNodes.standalone(directory);
   }
 
   @AfterEach

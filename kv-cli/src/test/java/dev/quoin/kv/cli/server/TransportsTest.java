@@ -8,11 +8,10 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.client.BreakerOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
@@ -43,16 +41,13 @@ class TransportsTest {
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
   void asyncCallbackCanMakeBlockingCallsWithoutDeadlock(String protocol) {
-    NodeConfig config =
-        NodeConfig.parse(
-            """
+    String config =
+        """
             quoin.store { engine = mmap, data = "%s" }
             quoin.listeners.main { transport = %s, endpoint = "localhost:0" }
             """
-                .formatted(directory, protocol),
-            "test",
-            Map.of());
-    try (Node node = Node.start(config, NodeParts.discovered());
+            .formatted(directory, protocol);
+    try (Node node = TestNodes.start(config);
         Kv kv =
             KvClient.builder()
                 .transport(transport(protocol))

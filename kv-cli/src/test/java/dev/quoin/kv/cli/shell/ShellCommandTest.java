@@ -195,8 +195,6 @@ class ShellCommandTest {
   }
 
   private Answer shell(String commands, Object... options) {
-    List<Object> words = new ArrayList<>(List.of("shell", "--data", directory.resolve("store")));
-    words.addAll(List.of(options));
-    return kv.withInput(commands).run(words.toArray());
+    return kv.withInput(commands).run("shell", "--data", directory.resolve("store"), options);
   }
 }
