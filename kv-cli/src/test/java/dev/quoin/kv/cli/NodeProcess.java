@@ -85,10 +85,9 @@ public final class NodeProcess implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Kills the process with SIGKILL. */
-  public void kill() throws InterruptedException {
-    process.destroyForcibly();
-    process.waitFor();
+  /** Kills the process with SIGKILL and returns its exit code. */
+  public int kill() throws InterruptedException {
+    return process.destroyForcibly().waitFor();
   }
 
   /** Sends SIGTERM, waits for the process to exit and returns its exit code. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,19 +51,32 @@ final class UpkeepCommandsTest {
     return nodes;
   }
 
+  private void splitDefaultPool() {
+    assertThat(fail("pool split default --to 12")).contains("expected: 6");
+    assertThat(succeed("pool split default --to 6")).contains("now has 6 shards");
+    assertThat(succeed("pool split default --to 6")).contains("already has 6 shards");
+    assertThat(succeed("pool list")).containsPattern("default.*6");
+    assertThat(succeed("status")).contains("default (not serving)").doesNotContain("kv pool split");
+    assertThat(succeed("status -w json")).contains("\"serving\":false");
+  }
+
   @Test
+  void poolSplitAndCompactionKeepEntriesReadable() throws Exception {
+    try (LocalNodes unused = start(1, Map.of())) {
+      succeed("put a 1");
+      splitDefaultPool();
+      succeed("compact --node n1");
+      assertThat(succeed("get a")).isEqualTo("1\n");
+    }
+  }
+
+  @Test
+  @Tag("campaign")
   void clusterSplitsShardsAndReplacesReplicasOfAStoppedNode() throws Exception {
     try (LocalNodes nodes = start(5, Map.of("QUOIN_CLUSTER_REPAIR_DELAY", "5s"))) {
       succeed("put a 1");
       assertThat(succeed("status")).contains("kv pool split default");
-      assertThat(fail("pool split default --to 12")).contains("expected: 6");
-      assertThat(succeed("pool split default --to 6")).contains("now has 6 shards");
-      assertThat(succeed("pool split default --to 6")).contains("already has 6 shards");
-      assertThat(succeed("pool list")).containsPattern("default.*6");
-      assertThat(succeed("status"))
-          .contains("default (not serving)")
-          .doesNotContain("kv pool split");
-      assertThat(succeed("status -w json")).contains("\"serving\":false");
+      splitDefaultPool();
       succeed("pool create ledger --replicas 5 --shards 1");
       assertThat(nodes.client.admin().map().pools().get("ledger").shards().get(0).replicas())
           .hasSize(5);

@@ -146,11 +146,22 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void pointInTimeRestoreRecoversADroppedKeyspaceAndAWholeCluster() throws Exception {
+  void pointInTimeRestoreRecoversAKeyspaceAndAOneNodeCluster() throws Exception {
+    restoreKeyspaceAndCluster("n1");
+  }
+
+  @Test
+  @Tag("campaign")
+  void pointInTimeRestoreRecoversAKeyspaceAndAThreeNodeCluster() throws Exception {
+    restoreKeyspaceAndCluster("n1", "n2", "n3");
+  }
+
+  private void restoreKeyspaceAndCluster(String... names) throws Exception {
     Instant before;
     Map<String, String> users;
     Entry first;
-    try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 0, scheduled())) {
+    try (LocalNodes nodes =
+        new LocalNodes(directory.resolve("old"), names.length, 0, scheduled())) {
       nodes.awaitAfter("backup_latest", Instant.EPOCH);
       fillEventualPool(nodes.client);
       kv.succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
@@ -182,15 +193,13 @@ final class ClusterBackupTest {
       assertThat(nodes.client.admin().map().keyspace("users-before").rule())
           .isEqualTo(RouteRule.whole());
     }
-    assertThat(
-            kv.succeed(
-                    restore(
-                        "--at", before, "--data", directory.resolve("new"), "--nodes", "n1,n2,n3"))
-                .err())
+    Object[] target = {"--data", directory.resolve("new"), "--nodes", String.join(",", names)};
+    assertThat(kv.succeed(restore("--at", before, target)).err())
         .contains(
             "keyspace carts was restored from the backup of", "eventual pools are not archived");
     Instant restored = Instant.now();
-    try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 3, 0, scheduled())) {
+    try (LocalNodes nodes =
+        new LocalNodes(directory.resolve("new"), names.length, 0, scheduled())) {
       assertThat(nodes.client.keyspaces()).containsExactlyInAnyOrder("carts", "default", "users");
       assertThat(content(nodes.client.keyspace("users"))).isEqualTo(users);
       assertThat(nodes.client.admin().map().pools().get("second").shards()).hasSize(4);
@@ -205,18 +214,20 @@ final class ClusterBackupTest {
           .isGreaterThan(first.version());
       nodes.awaitAfter("backup_latest", restored);
 
-      nodes.stop(1);
-      Files.move(directory.resolve("new/n2"), directory.resolve("lost"));
-      nodes.start(1);
-      Awaits.until(
-          "the node with the empty disk to replicate a restored shard",
-          () ->
-              nodes.client.admin().replicas().get("n2").orElse(List.of()).stream()
-                  .anyMatch(
-                      replica ->
-                          replica.group() > 0
-                              && replica.role() == ReplicaStatus.Role.FOLLOWER
-                              && replica.appliedIndex() > first.version().index()));
+      if (names.length > 1) {
+        nodes.stop(1);
+        Files.move(directory.resolve("new/n2"), directory.resolve("lost"));
+        nodes.start(1);
+        Awaits.until(
+            "the node with the empty disk to replicate a restored shard",
+            () ->
+                nodes.client.admin().replicas().get("n2").orElse(List.of()).stream()
+                    .anyMatch(
+                        replica ->
+                            replica.group() > 0
+                                && replica.role() == ReplicaStatus.Role.FOLLOWER
+                                && replica.appliedIndex() > first.version().index()));
+      }
     }
     kv.succeed("backup", "verify", "--to", backupDirectory());
   }

@@ -128,8 +128,7 @@ class AccessTest {
   void everyOperationFailsWithoutValidCredentials(TransportKind kind) {
     for (Credentials invalid : node.invalidCredentials()) {
       try (KvClient client = node.client(kind, invalid)) {
-        OPERATIONS
-            .keySet()
+        SecureNode.requestsFor(invalid, OPERATIONS.keySet())
             .forEach(
                 operation ->
                     assertThat(failure(client, operation))

@@ -14,6 +14,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +22,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -131,6 +133,16 @@ final class SecureNode implements AutoCloseable {
         new Credentials("nobody", PASSWORD),
         Credentials.ofToken(token("chief", Duration.ofHours(-1))),
         Credentials.ofToken(valid.substring(0, valid.length() - 10)));
+  }
+
+  /**
+   * Returns the requests to try with invalid credentials. The node hashes a wrong password on every
+   * attempt, so passwords get all requests only in a full run.
+   */
+  static Collection<String> requestsFor(Credentials invalid, Collection<String> requests) {
+    return invalid.isNone() || invalid.isToken()
+        ? requests
+        : requests.stream().limit(Seeds.rounds(requests.size())).toList();
   }
 
   /** Sends RESP or JSON commands on one connection and returns the first line of each reply. */

@@ -146,7 +146,7 @@ class TextAccessTest {
       }
     }
     for (Credentials invalid : node.invalidCredentials()) {
-      for (String line : JSON_COMMANDS.keySet()) {
+      for (String line : SecureNode.requestsFor(invalid, JSON_COMMANDS.keySet())) {
         assertThat(node.send(login(invalid), line))
             .as("%s by %s", line, invalid)
             .allMatch(answer -> answer.contains("Err"));
@@ -173,7 +173,7 @@ class TextAccessTest {
       }
     }
     for (Credentials invalid : node.invalidCredentials()) {
-      for (String resource : HTTP_REQUESTS.keySet()) {
+      for (String resource : SecureNode.requestsFor(invalid, HTTP_REQUESTS.keySet())) {
         assertThat(status(client, resource, invalid))
             .as("%s by %s", resource, invalid)
             .isEqualTo(401);

@@ -13,17 +13,24 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +40,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.params.SetParams;
 
 /**
- * Jedis and Lettuce work on a cluster, and fail over when a node is killed.
+ * Jedis and Lettuce work on a cluster, and fail over when a node stops.
  *
  * <p>A Redis client has no session, so an election leaves its writes in flight in doubt. The nodes
  * use the longest heartbeat interval, so that a pause on a busy machine does not start an election.
@@ -46,7 +53,7 @@ final class RedisClientsTest {
   @TempDir private static Path directory;
 
   private static final int PORT = FreePorts.next(2 * NODES);
-  private static final List<NodeProcess> PROCESSES = new ArrayList<>();
+  private static final NodeProcess[] PROCESSES = new NodeProcess[NODES];
 
   @BeforeAll
   static void start() throws Exception {
@@ -54,7 +61,7 @@ final class RedisClientsTest {
     for (int i = 0; i < NODES; i++) {
       founders.add("n%d = \"localhost:%d\"".formatted(i, PORT + NODES + i));
     }
-    List<Thread> starting = new ArrayList<>();
+    List<CompletableFuture<Void>> starting = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
       String text =
           """
@@ -66,36 +73,39 @@ final class RedisClientsTest {
           }
           """
               .formatted(i, String.join(", ", founders), directory.resolve("n" + i), PORT + i);
-      Path config = Files.writeString(directory.resolve("n" + i + ".conf"), text);
-      Path err = directory.resolve("n" + i + ".err");
-      starting.add(new Thread(() -> serve(config, err)));
+      Files.writeString(directory.resolve("n" + i + ".conf"), text);
+      int index = i;
+      starting.add(
+          CompletableFuture.runAsync(() -> serve(index), task -> new Thread(task).start()));
     }
-    // A founder listens only after it has reached the others.
-    starting.forEach(Thread::start);
-    for (Thread thread : starting) {
-      thread.join();
-    }
-    assertThat(PROCESSES).hasSize(NODES);
+    // The nodes start in parallel, because a founder listens only after it has reached the others.
+    starting.forEach(CompletableFuture::join);
+    awaitFirstNode();
+  }
+
+  /** Waits until the node that all clients connect to first accepts writes. */
+  private static void awaitFirstNode() {
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", PORT)) {
       incrementManyKeys(i -> client.incr("founded" + i));
     }
   }
 
-  private static void serve(Path config, Path err) {
+  private static void serve(int index) {
     try {
-      NodeProcess node = NodeProcess.serve(config, Map.of(), err);
-      synchronized (PROCESSES) {
-        PROCESSES.add(node);
-      }
-    } catch (java.io.IOException e) {
-      throw new java.io.UncheckedIOException(e);
+      PROCESSES[index] =
+          NodeProcess.serve(
+              directory.resolve("n" + index + ".conf"),
+              Map.of(),
+              directory.resolve("n" + index + ".err"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   @AfterAll
   static void stop() {
-    PROCESSES.forEach(NodeProcess::close);
+    Arrays.stream(PROCESSES).filter(Objects::nonNull).forEach(NodeProcess::close);
   }
 
   @Test
@@ -134,9 +144,23 @@ final class RedisClientsTest {
     }
   }
 
+  /** Slow, because the other nodes must wait for an election timeout. */
   @Test
   @Order(2)
+  @Tag("campaign")
   void redisClusterClientsFailOverWhenANodeIsKilled() throws Exception {
+    assertClientsFailOver(PROCESSES[0]::kill);
+    serve(0);
+    awaitFirstNode();
+  }
+
+  @Test
+  @Order(3)
+  void redisClusterClientsFailOverWhenANodeShutsDown() throws Exception {
+    assertClientsFailOver(PROCESSES[0]::stop);
+  }
+
+  private static void assertClientsFailOver(Callable<Integer> stopNode) throws Exception {
     ClusterTopologyRefreshOptions refresh =
         ClusterTopologyRefreshOptions.builder()
             .adaptiveRefreshTriggersTimeout(Duration.ofMillis(100))
@@ -150,7 +174,7 @@ final class RedisClientsTest {
       LongUnaryOperator byJedis = i -> jedis.incr("jedis" + i);
       LongUnaryOperator byLettuce = i -> connection.sync().incr("lettuce" + i);
       incrementManyKeys(byJedis, byLettuce);
-      PROCESSES.get(0).kill();
+      stopNode.call();
       incrementManyKeys(byJedis, byLettuce);
     } finally {
       lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(5));
