@@ -41,6 +41,7 @@ class RemoteCommandsTest {
             "dump -",
             "dump - --format json")) {
       Answer answer = kv.run(words.split(" "), store);
+      assertThat(answer.code()).as("%s: %s", words, answer.err()).isLessThan(3);
       seen.add(words + " -> " + answer.code() + " " + withoutVersions(answer.out()));
     }
     return seen;

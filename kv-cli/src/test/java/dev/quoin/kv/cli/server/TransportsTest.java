@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.server;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.AsyncKeyspace;
@@ -13,6 +14,7 @@ import dev.quoin.kv.client.BreakerOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
@@ -75,6 +77,12 @@ class TransportsTest {
   @ValueSource(strings = {"netty", "grpc"})
   void refusedConnectionErrorNamesTheEndpoint(String protocol) {
     String endpoint = "localhost:" + FreePorts.next(1);
+    // Loads the transport's classes, which could otherwise use up the short timeout below.
+    try (ClientTransport warmUp = transport(protocol)) {
+      assertThatThrownBy(
+              () -> warmUp.connect(Endpoint.parse(endpoint), Duration.ofSeconds(30)).join())
+          .hasMessageContaining("refused");
+    }
     BreakerOptions breaker = BreakerOptions.defaults().calls(1, 1);
     try (Kv kv =
         KvClient.builder()
