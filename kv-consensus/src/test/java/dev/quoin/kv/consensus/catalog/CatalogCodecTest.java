@@ -76,7 +76,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void goldenCommands() {
+  void commandsEncodeToGoldenBytesAndBack() {
     commands()
         .forEach(
             (golden, command) -> {
@@ -86,7 +86,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void goldenResults() {
+  void resultsEncodeToGoldenBytesAndBack() {
     Map<CatalogResult, String> golden = new LinkedHashMap<>();
     golden.put(new CatalogResult.Accepted(300, 2), "0100" + "ac02" + "02");
     for (Refusal reason : Refusal.values()) {
@@ -101,13 +101,13 @@ class CatalogCodecTest {
         });
     assertThat(List.of(Refusal.values()).stream().map(Refusal::number))
         .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
-    CatalogResult cut = new CatalogResult.Refused(Refusal.INVALID, "x".repeat(5000));
-    assertThat(CatalogResult.decode(cut.encode()))
+    CatalogResult truncated = new CatalogResult.Refused(Refusal.INVALID, "x".repeat(5000));
+    assertThat(CatalogResult.decode(truncated.encode()))
         .isEqualTo(new CatalogResult.Refused(Refusal.INVALID, "x".repeat(4096)));
   }
 
-  /** A catalog with one of everything in it, in the midst of a move. */
-  private static Catalog rich() {
+  /** Returns a catalog that uses every field, with a move in progress. */
+  private static Catalog populated() {
     Catalog catalog = new Catalog();
     catalog.apply(
         3,
@@ -123,7 +123,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void goldenSnapshot() {
+  void snapshotEncodesToGoldenBytesAndRestores() {
     String golden =
         ("01" + "04" + "0163" + "02" + "01")
             + ("02" + "016d" + "01" + "09" + "02" + "01" + "00")
@@ -133,7 +133,7 @@ class CatalogCodecTest {
             + ("01" + "0170" + "01036e2331" + "01036e2331" + "00")
             + ("01" + "016b" + "01" + "0170" + "0673696e676c65" + "01" + "02")
             + ("01" + "01" + "01" + "01" + "036d2331" + "036e2331" + "02");
-    Catalog catalog = rich();
+    Catalog catalog = populated();
     assertThat(hex(catalog.snapshot())).isEqualTo(golden);
     Catalog other = Samples.catalog();
     other.restore(bytes(golden));
@@ -144,8 +144,8 @@ class CatalogCodecTest {
   }
 
   @Test
-  void eventualPoolsStandBehindAllThatEarlierBuildsKnow() {
-    Catalog catalog = rich();
+  void snapshotAppendsEventualPoolsAfterTheOlderFields() {
+    Catalog catalog = populated();
     String before = hex(catalog.snapshot());
     catalog.apply(5, new RaiseFeatureLevel(1).encode());
     assertThat(
@@ -180,7 +180,7 @@ class CatalogCodecTest {
     "0102016e000101" + "01" + "0177" + "00" + "01, endpoint: :1",
     "0107" + "016e0170" + "0178" + "0101, route: x",
   })
-  void malformedCommandsAreRefused(String hex, String why) {
+  void decodeRejectsMalformedCommands(String hex, String why) {
     assertThatThrownBy(() -> CatalogCommand.decode(bytes(hex)))
         .hasMessageContaining(why)
         .extracting(e -> ((KvException) e).code())
@@ -188,12 +188,12 @@ class CatalogCodecTest {
   }
 
   @Test
-  void malformedResultsAndSnapshotsAreRefused() {
+  void malformedResultsAndSnapshotsAreRejected() {
     assertThatThrownBy(() -> CatalogResult.decode(bytes("010c016d")))
         .hasMessageContaining("kind: 12 (expected: 0 to 11)");
     assertThatThrownBy(() -> CatalogResult.decode(bytes("0200")))
         .hasMessage("catalog result has format 2 (expected: <= 1)");
-    Catalog catalog = rich();
+    Catalog catalog = populated();
     CatalogState before = catalog.state();
     String good = hex(catalog.snapshot());
     String[][] wrong = {
@@ -205,21 +205,20 @@ class CatalogCodecTest {
       {good + "01" + "0170" + "00", "stage: 0 (expected: 1 to 2)"},
       {"03" + good.substring(2), "catalog snapshot has format 3"},
     };
-    for (String[] it : wrong) {
-      assertThat(it[0]).isNotEqualTo(good);
-      assertThatThrownBy(() -> catalog.restore(bytes(it[0]))).hasMessageContaining(it[1]);
+    for (String[] damaged : wrong) {
+      assertThat(damaged[0]).isNotEqualTo(good);
+      assertThatThrownBy(() -> catalog.restore(bytes(damaged[0]))).hasMessageContaining(damaged[1]);
       assertThat(catalog.state()).isSameAs(before);
     }
   }
 
-  /** What can be decoded has the form it was decoded from; the rest is refused, never worse. */
   @Test
-  void fuzz() {
+  void mutatedCommandsAndSnapshotsRoundTripOrAreRejected() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     List<Bytes> commands = new ArrayList<>();
     commands().values().forEach(command -> commands.add(command.encode()));
-    Bytes snapshot = rich().snapshot();
+    Bytes snapshot = populated().snapshot();
     for (int i = 0; i < 20_000; i++) {
       Bytes command = commands.get(random.nextInt(commands.size()));
       fuzz(seed, mutate(command, random), in -> CatalogCommand.decode(in).encode());
@@ -242,9 +241,9 @@ class CatalogCodecTest {
     return Bytes.copyOf(input, 0, input.length - random.nextInt(2) * random.nextInt(input.length));
   }
 
-  private static void fuzz(long seed, Bytes input, UnaryOperator<Bytes> thereAndBack) {
+  private static void fuzz(long seed, Bytes input, UnaryOperator<Bytes> roundTrip) {
     try {
-      Bytes again = thereAndBack.apply(input);
+      Bytes again = roundTrip.apply(input);
       if (!again.equals(input)) {
         throw new AssertionError("seed " + seed + ": " + hex(input) + " became " + hex(again));
       }

@@ -32,13 +32,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random histories: replicas agree wherever they came in, and what must hold always holds. */
+/** Applies random commands to two catalogs, one of which often restarts from a snapshot. */
 class CatalogPropertyTest {
   private final long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
   private final SplittableRandom random = new SplittableRandom(seed);
 
   @Test
-  void replicasOfOneLogAreEqualAndInvariantsHold() {
+  void randomCommandsKeepReplicasEqualAndPreserveInvariants() {
     Map<Refusal, Integer> refused = new EnumMap<>(Refusal.class);
     int accepted = 0;
     for (int round = 0; round < 20; round++) {
@@ -56,8 +56,8 @@ class CatalogPropertyTest {
           follower.restore(snapshot);
         }
         assertThat(follower.snapshot()).as("seed %d", seed).isEqualTo(catalog.snapshot());
-        if (CatalogResult.decode(result) instanceof CatalogResult.Refused no) {
-          refused.merge(no.reason(), 1, Integer::sum);
+        if (CatalogResult.decode(result) instanceof CatalogResult.Refused refusal) {
+          refused.merge(refusal.reason(), 1, Integer::sum);
           assertThat(catalog.state()).isSameAs(before);
         } else {
           accepted++;
@@ -105,8 +105,8 @@ class CatalogPropertyTest {
   }
 
   private CatalogCommand pool(CatalogState state) {
-    List<String> some = new ArrayList<>(state.usable());
-    List<String> replicas = some.subList(0, Math.min(some.size(), 1 + random.nextInt(3)));
+    List<String> usable = new ArrayList<>(state.usable());
+    List<String> replicas = usable.subList(0, Math.min(usable.size(), 1 + random.nextInt(3)));
     return new CreatePool("p" + random.nextInt(3), "mmap", List.of(replicas, replicas));
   }
 
@@ -158,15 +158,15 @@ class CatalogPropertyTest {
     assertThat(ShardMap.decode(map.encode())).isEqualTo(map);
   }
 
-  /** Left alone, a cluster comes to rest with all its replicas where they belong. */
+  /** Runs all pending moves, and checks that every replica ends up where placement wants it. */
   private void settle(Catalog catalog) {
     long index = catalog.appliedIndex();
     int steps = 0;
     while (!catalog.state().isSettled()) {
       index++;
       Bytes result = catalog.apply(index, step(catalog.state()).encode());
-      if (CatalogResult.decode(result) instanceof CatalogResult.Refused no) {
-        throw new AssertionError("seed " + seed + ": " + no);
+      if (CatalogResult.decode(result) instanceof CatalogResult.Refused refusal) {
+        throw new AssertionError("seed " + seed + ": " + refusal);
       }
       steps++;
       assertThat(steps).as("seed %d", seed).isLessThan(1_000);

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.catalog;
 
 import static dev.quoin.kv.consensus.catalog.Samples.accepted;
-import static dev.quoin.kv.consensus.catalog.Samples.ask;
+import static dev.quoin.kv.consensus.catalog.Samples.execute;
 import static dev.quoin.kv.consensus.catalog.Samples.keyspace;
 import static dev.quoin.kv.consensus.catalog.Samples.register;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,15 +39,16 @@ import org.junit.jupiter.api.Test;
 class CatalogTest {
   private final Catalog catalog = Samples.catalog();
 
-  private void refused(CatalogCommand command, Refusal reason, String why) {
-    refused(catalog, command, reason, why);
+  private void assertRefused(CatalogCommand command, Refusal reason, String why) {
+    assertRefused(catalog, command, reason, why);
   }
 
-  /** A refusal changes nothing, and says why in words and as a failure. */
-  private static void refused(Catalog asked, CatalogCommand command, Refusal reason, String why) {
-    CatalogState before = asked.state();
-    CatalogResult result = ask(asked, command);
-    assertThat(asked.state()).isSameAs(before);
+  /** Asserts that a command is refused with this reason and message, and changes no state. */
+  private static void assertRefused(
+      Catalog target, CatalogCommand command, Refusal reason, String why) {
+    CatalogState before = target.state();
+    CatalogResult result = execute(target, command);
+    assertThat(target.state()).isSameAs(before);
     assertThat(result).isInstanceOf(CatalogResult.Refused.class);
     CatalogResult.Refused refused = (CatalogResult.Refused) result;
     assertThat(refused.reason()).as(refused.message()).isEqualTo(reason);
@@ -71,17 +72,17 @@ class CatalogTest {
   }
 
   @Test
-  void isBootstrappedOnce() {
+  void bootstrapInitializesTheCatalogAndCannotBeRepeated() {
     Catalog empty = new Catalog();
     assertThat(empty.state().isBootstrapped()).isFalse();
     assertThat(empty.state().nextMove(node -> true)).isEmpty();
-    refused(
+    assertRefused(
         empty,
         keyspace("users"),
         Refusal.NOT_BOOTSTRAPPED,
         "the cluster has not been bootstrapped yet");
     Bootstrap bootstrap = Samples.bootstrap(3, 2);
-    assertThat(ask(empty, bootstrap)).isEqualTo(new CatalogResult.Accepted(1, 0));
+    assertThat(execute(empty, bootstrap)).isEqualTo(new CatalogResult.Accepted(1, 0));
     CatalogState state = empty.state();
     assertThat(state.clusterId()).isEqualTo("sample");
     assertThat(state.featureLevel()).isEqualTo(Samples.LEVEL);
@@ -90,31 +91,38 @@ class CatalogTest {
     assertThat(state.keyspaces().get("default").number()).isEqualTo(1);
     assertThat(state.usable()).containsExactly("n1#1", "n2#1", "n3#1");
     assertThat(state.nextMove(node -> true)).isEmpty();
-    refused(
+    assertRefused(
         empty, bootstrap, Refusal.ALREADY_BOOTSTRAPPED, "cluster sample is already bootstrapped");
   }
 
   @Test
-  void aClusterThatMakesNoSenseIsNotMade() {
+  void bootstrapRejectsInvalidIdsNodesAndEndpoints() {
     Bootstrap good = Samples.bootstrap(3, 2);
     List<NewNode> twice = List.of(good.nodes().get(0), good.nodes().get(0));
     Catalog empty = new Catalog();
-    refused(empty, with(good, "a b", good.nodes(), good.catalog()), Refusal.INVALID, "\"a b\"");
-    refused(
+    assertRefused(
+        empty, with(good, "a b", good.nodes(), good.catalog()), Refusal.INVALID, "\"a b\"");
+    assertRefused(
         empty, with(good, "c", twice, good.catalog()), Refusal.INVALID, "duplicate node name n1");
-    refused(empty, with(good, "c", List.of(), good.catalog()), Refusal.INVALID, "nodes: 0");
-    refused(
+    assertRefused(empty, with(good, "c", List.of(), good.catalog()), Refusal.INVALID, "nodes: 0");
+    assertRefused(
         empty,
         with(good, "c", good.nodes(), List.of("n4#1")),
         Refusal.WRONG_STATE,
         "the replicas of catalog must be on distinct nodes among [n1#1, n2#1, n3#1], but are on"
             + " [n4#1]");
-    NewNode nowhere = new NewNode("n1", 1, 1, Map.of("native", new Endpoint("h", 0)));
-    refused(
-        empty, with(good, "c", List.of(nowhere), good.catalog()), Refusal.INVALID, "endpoint: h:0");
-    NewNode odd = new NewNode("n1", 1, 1, Map.of("a b", new Endpoint("h", 1)));
-    refused(
-        empty, with(good, "c", List.of(odd), good.catalog()), Refusal.INVALID, "protocol: \"a b\"");
+    NewNode portZero = new NewNode("n1", 1, 1, Map.of("native", new Endpoint("h", 0)));
+    assertRefused(
+        empty,
+        with(good, "c", List.of(portZero), good.catalog()),
+        Refusal.INVALID,
+        "endpoint: h:0");
+    NewNode badProtocol = new NewNode("n1", 1, 1, Map.of("a b", new Endpoint("h", 1)));
+    assertRefused(
+        empty,
+        with(good, "c", List.of(badProtocol), good.catalog()),
+        Refusal.INVALID,
+        "protocol: \"a b\"");
   }
 
   private static Bootstrap with(Bootstrap b, String id, List<NewNode> nodes, List<String> catalog) {
@@ -122,7 +130,7 @@ class CatalogTest {
   }
 
   @Test
-  void numbersOfKeyspacesAreNeverUsedAgain() {
+  void keyspaceNumbersAreNotReusedAfterADrop() {
     assertThat(accepted(catalog, keyspace("users"))).isEqualTo(2);
     assertThat(accepted(catalog, keyspace("carts"))).isEqualTo(3);
     assertThat(accepted(catalog, new DropKeyspace("carts"))).isEqualTo(3);
@@ -131,62 +139,63 @@ class CatalogTest {
     assertThat(state.keyspaces().keySet()).containsExactly("carts", "default", "users");
     assertThat(state.isDropped(3)).isTrue();
     assertThat(state.isDropped(4)).isFalse();
-    assertThat(state.isDropped(5)).as("not heard of yet").isFalse();
+    assertThat(state.isDropped(5)).as("not assigned yet").isFalse();
   }
 
   @Test
-  void keyspacesThatCannotBeAreRefused() {
+  void createAndDropKeyspaceRejectInvalidArguments() {
     RouteRule rule = RouteRule.whole();
-    refused(keyspace("default"), Refusal.EXISTS, "keyspace default already exists");
-    refused(keyspace("-x"), Refusal.INVALID, "keyspace: \"-x\"");
-    refused(new CreateKeyspace("k", "main", rule, 481, 1), Refusal.INVALID, "key limit: 481");
-    refused(new CreateKeyspace("k", "main", rule, 0, 1), Refusal.INVALID, "key limit: 0");
-    refused(
+    assertRefused(keyspace("default"), Refusal.EXISTS, "keyspace default already exists");
+    assertRefused(keyspace("-x"), Refusal.INVALID, "keyspace: \"-x\"");
+    assertRefused(new CreateKeyspace("k", "main", rule, 481, 1), Refusal.INVALID, "key limit: 481");
+    assertRefused(new CreateKeyspace("k", "main", rule, 0, 1), Refusal.INVALID, "key limit: 0");
+    assertRefused(
         new CreateKeyspace("k", "main", rule, 1, (16 << 20) + 1), Refusal.INVALID, "value limit");
-    refused(
+    assertRefused(
         new CreateKeyspace("k", "other", rule, 1, 1), Refusal.NOT_FOUND, "in pool other; choose");
-    refused(
+    assertRefused(
         new CreateKeyspace("k", "catalog", rule, 1, 1),
         Refusal.NOT_FOUND,
         "in pool catalog; choose");
-    refused(new DropKeyspace("carts"), Refusal.NOT_FOUND, "keyspace carts does not exist");
-    refused(
+    assertRefused(new DropKeyspace("carts"), Refusal.NOT_FOUND, "keyspace carts does not exist");
+    assertRefused(
         new DropKeyspace("default"),
         Refusal.INVALID,
         "keyspace default cannot be dropped because every cluster must have it");
     for (int i = 2; i <= ClusterCommands.MAX_KEYSPACES; i++) {
       accepted(catalog, keyspace("k" + i));
     }
-    refused(keyspace("more"), Refusal.LIMIT, "1024 keyspaces; the limit is 1024");
+    assertRefused(keyspace("more"), Refusal.LIMIT, "1024 keyspaces; the limit is 1024");
   }
 
   @Test
-  void poolsAreMadeOfNodesThatAreUp() {
+  void createPoolAddsGroupsAndRejectsInvalidArguments() {
     List<String> ids = List.of("n1#1", "n2#1");
     assertThat(accepted(catalog, new CreatePool("hot", "rocks", List.of(ids, ids)))).isEqualTo(3);
     assertThat(catalog.state().pools().get("hot").groups()).containsExactly(3L, 4L);
-    refused(
+    assertRefused(
         new CreatePool("hot", "rocks", List.of(ids)), Refusal.EXISTS, "pool hot already exists");
-    refused(
+    assertRefused(
         new CreatePool("catalog", "rocks", List.of(ids)),
         Refusal.EXISTS,
         "pool catalog already exists");
-    refused(new CreatePool("x", "", List.of(ids)), Refusal.INVALID, "engine: \"\"");
-    refused(new CreatePool("x", "rocks", List.of()), Refusal.INVALID, "shards: 0");
-    refused(new CreatePool("x", "rocks", List.of(List.of())), Refusal.INVALID, "replicas: 0");
-    refused(
+    assertRefused(new CreatePool("x", "", List.of(ids)), Refusal.INVALID, "engine: \"\"");
+    assertRefused(new CreatePool("x", "rocks", List.of()), Refusal.INVALID, "shards: 0");
+    assertRefused(new CreatePool("x", "rocks", List.of(List.of())), Refusal.INVALID, "replicas: 0");
+    assertRefused(
         new CreatePool("x", "rocks", List.of(List.of("n1#1", "n1#1"))),
         Refusal.WRONG_STATE,
         "distinct");
-    refused(new CreatePool("x", "rocks", List.of(List.of("n1#2"))), Refusal.WRONG_STATE, "[n1#2]");
+    assertRefused(
+        new CreatePool("x", "rocks", List.of(List.of("n1#2"))), Refusal.WRONG_STATE, "[n1#2]");
     for (int i = catalog.state().pools().size(); i < ClusterCommands.MAX_POOLS; i++) {
       accepted(catalog, new CreatePool("p" + i, "rocks", List.of(ids)));
     }
-    refused(new CreatePool("x", "rocks", List.of(ids)), Refusal.LIMIT, "64 pools");
+    assertRefused(new CreatePool("x", "rocks", List.of(ids)), Refusal.LIMIT, "64 pools");
   }
 
   @Test
-  void aNodeIsItselfWhileItHasItsDisk() {
+  void registeringWithTheSameDiskKeepsTheIncarnation() {
     assertThat(accepted(catalog, register("n1", 0, 1))).isEqualTo(1);
     long epoch = catalog.state().epoch();
     assertThat(accepted(catalog, register("n1", 0, 1))).as("repeated").isEqualTo(1);
@@ -199,13 +208,13 @@ class CatalogTest {
   }
 
   @Test
-  void aNodeThatLostItsDiskIsANewIncarnationAndTheOldOneIsToldSo() {
+  void registeringWithANewDiskSupersedesTheOldIncarnation() {
     accepted(catalog, register("n1", 0, 1));
     assertThat(accepted(catalog, register("n1", 0, 78))).isEqualTo(2);
     assertThat(stateOf("n1")).isEqualTo(NodeState.UP);
     assertThat(catalog.state().usable()).containsExactly("n1#2", "n2#1", "n3#1");
-    refused(register("n1", 1, 1), Refusal.SUPERSEDED, "node n1#1 was superseded by n1#2");
-    refused(register("n1", 2, 77), Refusal.SUPERSEDED, "node n1#2");
+    assertRefused(register("n1", 1, 1), Refusal.SUPERSEDED, "node n1#1 was superseded by n1#2");
+    assertRefused(register("n1", 2, 77), Refusal.SUPERSEDED, "node n1#2");
     Move move = catalog.state().nextMove(node -> true).orElseThrow();
     assertThat(move).isEqualTo(new Move(0, "n1#2", "n1#1"));
     assertThat(catalog.state().shardMap().pools().get("main").shards().get(0).replicas())
@@ -213,64 +222,68 @@ class CatalogTest {
   }
 
   @Test
-  void registrationsThatMakeNoSenseAreRefused() {
-    refused(register("n9", 3, 7), Refusal.NOT_FOUND, "node n9#3 is not a member of cluster sample");
-    refused(register("n9", 0, 0), Refusal.INVALID, "disk: 0");
-    refused(register("n 9", 0, 7), Refusal.INVALID, "node: \"n 9\"");
-    refused(new RegisterNode("n9", 0, 7, 0, Map.of()), Refusal.FEATURE_LEVEL, "feature level 0");
+  void registerNodeRejectsInvalidArguments() {
+    assertRefused(
+        register("n9", 3, 7), Refusal.NOT_FOUND, "node n9#3 is not a member of cluster sample");
+    assertRefused(register("n9", 0, 0), Refusal.INVALID, "disk: 0");
+    assertRefused(register("n 9", 0, 7), Refusal.INVALID, "node: \"n 9\"");
+    assertRefused(
+        new RegisterNode("n9", 0, 7, 0, Map.of()), Refusal.FEATURE_LEVEL, "feature level 0");
     for (int i = 4; i <= NodeCommands.MAX_NODES; i++) {
       accepted(catalog, register("n" + i, 0, i));
     }
-    refused(register("more", 0, 7), Refusal.LIMIT, "1024 nodes");
+    assertRefused(register("more", 0, 7), Refusal.LIMIT, "1024 nodes");
   }
 
   @Test
-  void aNodeComesAndGoes() {
+  void nodeIsAdmittedDrainedAndRemovedOnlyInThatOrder() {
     assertThat(accepted(catalog, register("n4", 0, 4))).isEqualTo(1);
     assertThat(stateOf("n4")).isEqualTo(NodeState.JOINING);
     assertThat(catalog.state().nextMove(node -> true)).isEmpty();
-    refused(new DrainNode("n4", true), Refusal.WRONG_STATE, "n4 is JOINING");
+    assertRefused(new DrainNode("n4", true), Refusal.WRONG_STATE, "n4 is JOINING");
     accepted(catalog, new AdmitNode("n4"));
     accepted(catalog, new AdmitNode("n4"));
     assertThat(stateOf("n4")).isEqualTo(NodeState.UP);
-    refused(new RemoveNode("n4"), Refusal.WRONG_STATE, "drain it first");
-    carryOutMoves();
+    assertRefused(new RemoveNode("n4"), Refusal.WRONG_STATE, "drain it first");
+    runMoves();
     assertThat(held("n4")).isNotEmpty();
     accepted(catalog, new DrainNode("n4", false));
     accepted(catalog, new DrainNode("n4", false));
-    refused(new RemoveNode("n4"), Refusal.WRONG_STATE, "node n4 holds replicas of");
-    carryOutMoves();
+    assertRefused(new RemoveNode("n4"), Refusal.WRONG_STATE, "node n4 holds replicas of");
+    runMoves();
     accepted(catalog, new RemoveNode("n4"));
     long epoch = catalog.state().epoch();
     accepted(catalog, new RemoveNode("n4"));
     assertThat(catalog.state().epoch()).as("repeated").isEqualTo(epoch);
     assertThat(catalog.state().shardMap().nodes().keySet()).containsExactly("n1", "n2", "n3");
-    refused(register("n4", 1, 4), Refusal.REMOVED, "node n4#1 was removed");
-    refused(new AdmitNode("n4"), Refusal.REMOVED, "node n4#1 was removed");
-    refused(new DrainNode("n4", false), Refusal.WRONG_STATE, "n4 is REMOVED");
+    assertRefused(register("n4", 1, 4), Refusal.REMOVED, "node n4#1 was removed");
+    assertRefused(new AdmitNode("n4"), Refusal.REMOVED, "node n4#1 was removed");
+    assertRefused(new DrainNode("n4", false), Refusal.WRONG_STATE, "n4 is REMOVED");
     assertThat(accepted(catalog, register("n4", 0, 5))).as("with an empty disk").isEqualTo(2);
     assertThat(stateOf("n4")).isEqualTo(NodeState.JOINING);
     accepted(catalog, new RemoveNode("n4"));
-    refused(
+    assertRefused(
         new RemoveNode("n5"),
         Refusal.NOT_FOUND,
         "node n5 is not among the known nodes [n1, n2, n3, n4]");
   }
 
   @Test
-  void copiesAreNotGivenUpUnlessForced() {
-    refused(new DrainNode("n1", false), Refusal.TOO_FEW_NODES, "draining n1 would leave 2 nodes");
+  void drainBelowTheReplicaCountRequiresForce() {
+    assertRefused(
+        new DrainNode("n1", false), Refusal.TOO_FEW_NODES, "draining n1 would leave 2 nodes");
     accepted(catalog, new DrainNode("n1", true));
     accepted(catalog, new DrainNode("n2", true));
-    refused(new DrainNode("n3", true), Refusal.TOO_FEW_NODES, "draining n3 would leave 0 nodes");
+    assertRefused(
+        new DrainNode("n3", true), Refusal.TOO_FEW_NODES, "draining n3 would leave 0 nodes");
     accepted(catalog, new AdmitNode("n2"));
     assertThat(catalog.state().usable()).containsExactly("n2#1", "n3#1");
-    carryOutMoves();
+    runMoves();
     assertThat(held("n1")).isEmpty();
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n2#1", "n3#1");
   }
 
-  private void carryOutMoves() {
+  private void runMoves() {
     Optional<Move> next = catalog.state().nextMove(node -> true);
     while (next.isPresent()) {
       Move move = next.get();
@@ -286,40 +299,41 @@ class CatalogTest {
   }
 
   @Test
-  void aReplicaMovesInTwoSteps() {
+  void moveAddsTheNewReplicaBeforeRemovingTheOldOne() {
     accepted(catalog, register("n4", 0, 4));
     accepted(catalog, new AdmitNode("n4"));
     Move move = new Move(1, "n4#1", "n2#1");
     accepted(catalog, new StartMove(move));
     accepted(catalog, new StartMove(move));
     assertThat(catalog.state().nextMove(node -> true)).as("one at a time").isEmpty();
-    refused(
+    assertRefused(
         new StartMove(new Move(2, "n4#1", "n2#1")),
         Refusal.WRONG_STATE,
         "another move is in progress: ");
-    refused(
+    assertRefused(
         new FinishStep(1, Stage.REMOVING),
         Refusal.WRONG_STATE,
         "group 1 has no move in stage REMOVING");
-    refused(
+    assertRefused(
         new FinishStep(2, Stage.ADDING),
         Refusal.WRONG_STATE,
         "group 2 has no move in stage ADDING");
     accepted(catalog, new FinishStep(1, Stage.ADDING));
     assertThat(catalog.state().groups().get(1L).replicas())
         .containsExactly("n1#1", "n2#1", "n3#1", "n4#1");
-    refused(new FinishStep(1, Stage.ADDING), Refusal.WRONG_STATE, "REMOVING");
-    refused(new AbandonMove(1), Refusal.WRONG_STATE, "its current move is");
+    assertRefused(new FinishStep(1, Stage.ADDING), Refusal.WRONG_STATE, "REMOVING");
+    assertRefused(new AbandonMove(1), Refusal.WRONG_STATE, "its current move is");
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n1#1", "n3#1", "n4#1");
     assertThat(catalog.state().groups().get(1L).originalMembers())
         .containsExactly("n1#1", "n2#1", "n3#1");
     assertThat(catalog.state().moves()).isEmpty();
-    refused(new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "its current move is none");
+    assertRefused(
+        new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "its current move is none");
   }
 
   @Test
-  void whoComesBackToAGroupIsAnotherMember() {
+  void nodeThatRejoinsAGroupGetsANewMemberId() {
     accepted(catalog, register("n4", 0, 4));
     accepted(catalog, new AdmitNode("n4"));
     assertThat(catalog.state().member(1, "n2#1")).isEqualTo(new NodeId("n2#1"));
@@ -341,57 +355,58 @@ class CatalogTest {
   }
 
   @Test
-  void aMoveCanBeGivenUpBeforeItsReplicaIsThere() {
+  void abandonedMoveLeavesTheReplicasUnchanged() {
     accepted(catalog, register("n4", 0, 4));
     accepted(catalog, new AdmitNode("n4"));
     accepted(catalog, new StartMove(new Move(1, "n4#1", "n2#1")));
     accepted(catalog, new DrainNode("n4", false));
-    refused(new RemoveNode("n4"), Refusal.WRONG_STATE, "is part of a move");
+    assertRefused(new RemoveNode("n4"), Refusal.WRONG_STATE, "is part of a move");
     accepted(catalog, new AbandonMove(1));
     accepted(catalog, new RemoveNode("n4"));
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n1#1", "n2#1", "n3#1");
   }
 
   @Test
-  void movesThatCannotBeAreRefused() {
+  void startMoveRejectsInvalidGroupsNodesAndReplicaCounts() {
     accepted(catalog, register("n4", 0, 4));
-    refused(new StartMove(new Move(9, "n1#1", null)), Refusal.NOT_FOUND, "group 9 does not exist");
-    refused(
+    assertRefused(
+        new StartMove(new Move(9, "n1#1", null)), Refusal.NOT_FOUND, "group 9 does not exist");
+    assertRefused(
         new StartMove(new Move(1, "n4#1", "n1#1")),
         Refusal.WRONG_STATE,
         "add a replica of group 1 on n4#1");
-    refused(
+    assertRefused(
         new StartMove(new Move(1, "n1#1", "n2#1")),
         Refusal.WRONG_STATE,
         "add a replica of group 1 on n1#1");
     accepted(catalog, new AdmitNode("n4"));
-    refused(
+    assertRefused(
         new StartMove(new Move(1, "n4#1", "n9#1")), Refusal.WRONG_STATE, "has no replica on n9#1");
-    refused(new StartMove(new Move(1, "n4#1", null)), Refusal.WRONG_STATE, "with 4 replicas");
+    assertRefused(new StartMove(new Move(1, "n4#1", null)), Refusal.WRONG_STATE, "with 4 replicas");
     accepted(catalog, new StartMove(new Move(1, null, "n1#1")));
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
     accepted(catalog, new StartMove(new Move(1, null, "n2#1")));
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
-    refused(new StartMove(new Move(1, null, "n3#1")), Refusal.WRONG_STATE, "with 0 replicas");
+    assertRefused(new StartMove(new Move(1, null, "n3#1")), Refusal.WRONG_STATE, "with 0 replicas");
   }
 
   @Test
-  void theFeatureLevelRisesWhenAllNodesUnderstand() {
-    refused(new RaiseFeatureLevel(0), Refusal.INVALID, "feature level: 0");
-    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n1 supports");
+  void featureLevelRisesOnlyWhenEveryNodeSupportsTheNewLevel() {
+    assertRefused(new RaiseFeatureLevel(0), Refusal.INVALID, "feature level: 0");
+    assertRefused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n1 supports");
     for (int i = 1; i <= 3; i++) {
       accepted(catalog, new RegisterNode("n" + i, 0, i, 2, Samples.endpoints("n" + i)));
     }
     accepted(catalog, register("n4", 0, 4));
-    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n4 supports");
+    assertRefused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n4 supports");
     accepted(catalog, new RemoveNode("n4"));
     assertThat(accepted(catalog, new RaiseFeatureLevel(2))).isEqualTo(2);
     assertThat(catalog.state().featureLevel()).isEqualTo(2);
-    refused(register("n5", 0, 5), Refusal.FEATURE_LEVEL, "upgrade the node");
+    assertRefused(register("n5", 0, 5), Refusal.FEATURE_LEVEL, "upgrade the node");
   }
 
   @Test
-  void theShardMapTellsClientsAll() {
+  void shardMapListsClusterIdEpochAndReplicas() {
     ShardMap map = catalog.state().shardMap();
     assertThat(map.clusterId()).isEqualTo("sample");
     assertThat(map.epoch()).isEqualTo(catalog.state().epoch());
@@ -403,7 +418,7 @@ class CatalogTest {
   }
 
   @Test
-  void theLogIsAppliedInOrderAndOnlyWhatIsUnderstood() {
+  void applyRejectsStaleIndexesAndUnknownCommands() {
     long before = catalog.appliedIndex();
     assertThatThrownBy(() -> catalog.apply(before, keyspace("x").encode()))
         .hasMessage("index: " + before + " (expected: > " + before + ")");

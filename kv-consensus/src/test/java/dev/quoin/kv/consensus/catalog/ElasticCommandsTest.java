@@ -57,7 +57,7 @@ class ElasticCommandsTest {
   }
 
   private Refusal refusal(CatalogCommand command) {
-    return ((CatalogResult.Refused) Samples.ask(catalog, command)).reason();
+    return ((CatalogResult.Refused) Samples.execute(catalog, command)).reason();
   }
 
   private List<Long> shards() {
@@ -65,7 +65,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void onlyTheLatestAttemptFinishesASplit() {
+  void onlyTheLatestAttemptCanFinishASplit() {
     apply(START);
     assertThat(refusal(START)).isEqualTo(Refusal.WRONG_STATE);
     long first = apply(new RenewSplit(3));
@@ -86,7 +86,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void aRecoveryCancelsASplitAndKeepsTheOrderOfTheGroups() {
+  void groupRecoveryCancelsASplitAndKeepsTheShardOrder() {
     apply(START);
     long attempt = apply(new RenewSplit(3));
     assertThat(refusal(new RecoverGroup(0, "n1", List.of()))).isEqualTo(Refusal.WRONG_STATE);
@@ -100,7 +100,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void aNodeKeepsItsTraitsWhenItRegistersAgain() {
+  void nodeKeepsItsZoneAndFlagsWhenRegisteringAgain() {
     apply(new SetZone("n1", "a"));
     apply(new SetLost("n1", true));
     apply(new SetMaintenance("n1", true));
@@ -111,7 +111,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void aMeasurementAppliesOnlyToTheQuotaThatItWasMadeFor() {
+  void quotaMeasurementIsIgnoredAfterTheLimitChanges() {
     apply(Samples.keyspace("events"));
     apply(new SetQuota("events", 100));
     apply(new JudgeQuota(2, 100, true));

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** A small cluster, and how its catalog is asked. */
+/** Sample catalogs and commands. */
 final class Samples {
   static final int LEVEL = 1;
 
@@ -53,17 +53,17 @@ final class Samples {
   /** A catalog of three nodes and two shards. */
   static Catalog catalog() {
     Catalog catalog = new Catalog();
-    ask(catalog, bootstrap(3, 2));
+    execute(catalog, bootstrap(3, 2));
     return catalog;
   }
 
-  static CatalogResult ask(Catalog catalog, CatalogCommand command) {
+  static CatalogResult execute(Catalog catalog, CatalogCommand command) {
     return CatalogResult.decode(catalog.apply(catalog.appliedIndex() + 1, command.encode()));
   }
 
-  /** Returns the number a command answers, which must be accepted. */
+  /** Applies a command that must be accepted, and returns the number in its result. */
   static long accepted(Catalog catalog, CatalogCommand command) {
-    CatalogResult result = ask(catalog, command);
+    CatalogResult result = execute(catalog, command);
     if (result instanceof CatalogResult.Accepted accepted) {
       return accepted.number();
     }

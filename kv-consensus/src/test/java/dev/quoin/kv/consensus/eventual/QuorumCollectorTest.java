@@ -13,45 +13,45 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** While n4 takes the place of n1, a majority is one of those before and of those after. */
+/** While n4 replaces n1, a quorum needs a majority of both the old and the new members. */
 class QuorumCollectorTest {
   private static final Members MEMBERS =
       new Members(List.of("n1#1", "n2#1", "n3#1"), List.of("n2#1", "n3#1", "n4#1"));
 
-  private final Map<String, CompletableFuture<String>> asked = new HashMap<>();
+  private final Map<String, CompletableFuture<String>> responses = new HashMap<>();
   private CompletableFuture<Map<String, String>> votes = new CompletableFuture<>();
 
   @BeforeEach
-  void ask() {
-    MEMBERS.all().forEach(id -> asked.put(id, new CompletableFuture<>()));
-    votes = QuorumCollector.of(7, MEMBERS, asked);
+  void sendRequests() {
+    MEMBERS.all().forEach(id -> responses.put(id, new CompletableFuture<>()));
+    votes = QuorumCollector.of(7, MEMBERS, responses);
   }
 
-  private void answer(String id) {
-    asked.get(id).complete("from " + id);
+  private void respond(String id) {
+    responses.get(id).complete("from " + id);
   }
 
   @Test
-  void theNewReplicaAndTheOldOneAreNoMajority() {
-    answer("n1#1");
-    answer("n4#1");
+  void oldAndNewReplicaAloneAreNoQuorumDuringAMove() {
+    respond("n1#1");
+    respond("n4#1");
     assertThat(votes).isNotDone();
-    answer("n2#1");
+    respond("n2#1");
     assertThat(votes.join()).containsOnlyKeys("n1#1", "n2#1", "n4#1");
   }
 
   @Test
-  void thoseWhoStayAreOne() {
-    answer("n2#1");
-    answer("n3#1");
+  void twoUnmovedReplicasFormAQuorumDuringAMove() {
+    respond("n2#1");
+    respond("n3#1");
     assertThat(votes.join()).containsEntry("n3#1", "from n3#1");
   }
 
   @Test
-  void withoutOneNothingHasHappened() {
-    answer("n2#1");
+  void missingQuorumFailsAsUnavailableAndNotApplied() {
+    respond("n2#1");
     for (String id : List.of("n1#1", "n3#1", "n4#1")) {
-      asked.get(id).completeExceptionally(new IllegalStateException("gone"));
+      responses.get(id).completeExceptionally(new IllegalStateException("gone"));
     }
     assertThat(votes.handle((answers, failure) -> cause(failure)).join())
         .isInstanceOfSatisfying(

@@ -50,9 +50,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simplest client of a {@link GroupOfThree}: asks one node after the other until its time is
- * up. Its writes belong to a session, one after the other, so that one of unknown fate is sent
- * again.
+ * A minimal client of a {@link GroupOfThree}, which retries on random nodes until its deadline.
+ * Writes are serialized in one session, so that it can safely resend a write that is in doubt.
  */
 final class GroupKv implements Kv {
   private static final int KEYSPACE = 1;
@@ -60,7 +59,7 @@ final class GroupKv implements Kv {
 
   private static final long AVOID_NANOS = 1_000_000_000;
 
-  /** How long one node is waited for before another one is asked. */
+  /** The timeout of one attempt. */
   private static final long ATTEMPT_NANOS = 500_000_000;
 
   private final GroupOfThree group;
@@ -68,10 +67,10 @@ final class GroupKv implements Kv {
   private final long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   private final Object writing = new Object();
   private long sequence;
-  private volatile @Nullable TestNode silent;
+  private volatile @Nullable TestNode timedOut;
   private volatile long avoidedUntil;
 
-  /** Up to where this session has seen; of whoever has the monitor of this. */
+  /** The highest log index that this session has seen. */
   private long seen;
 
   GroupKv(GroupOfThree group, List<String> known) {
@@ -87,27 +86,27 @@ final class GroupKv implements Kv {
     seen = Math.max(seen, index);
   }
 
-  /** One way of asking a node. */
+  /** A request to one node. */
   private interface Attempt<T> {
     CompletableFuture<T> at(TestNode node, long deadlineNanos);
   }
 
-  /** Asks until there is an answer, or the time is up. */
-  private <T> T ask(long deadlineNanos, boolean write, Attempt<T> attempt) {
+  /** Retries until an attempt succeeds or the deadline passes. */
+  private <T> T retry(long deadlineNanos, boolean write, Attempt<T> attempt) {
     boolean inDoubt = false;
-    KvException last = KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there");
+    KvException last = KvException.notApplied(ErrorCode.UNAVAILABLE, "no node is available");
     while (deadlineNanos - System.nanoTime() > 0) {
       TestNode node = choose(write);
       if (node != null) {
         long until = Math.min(deadlineNanos, System.nanoTime() + ATTEMPT_NANOS);
         CompletableFuture<T> answer = new CompletableFuture<>();
-        // A node that is held still holds up whoever calls it.
+        // Asynchronous, because a paused node blocks its caller.
         Platform.system().scheduler().execute(() -> call(node, until, attempt, answer));
         try {
           return answer.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
           inDoubt |= write;
-          silent = node;
+          timedOut = node;
           avoidedUntil = System.nanoTime() + AVOID_NANOS;
         } catch (InterruptedException e) {
           throw new AssertionError(e);
@@ -141,20 +140,20 @@ final class GroupKv implements Kv {
                 });
   }
 
-  /** Returns any node that is known, or for a write the one it sends it on to. */
+  /** Returns a random known node or, for a write, that node's leader. */
   private @Nullable TestNode choose(boolean write) {
     String name = known.get(ThreadLocalRandom.current().nextInt(known.size()));
     TestNode node = group.node(name);
     NodeId leader = node == null || !write ? null : node.replica.member().leader();
     if (leader == null) {
-      return write ? null : heard(node);
+      return write ? null : unlessAvoided(node);
     }
-    return group.isReached(name, leader.name()) ? heard(group.node(leader.name())) : null;
+    return group.canReach(name, leader.name()) ? unlessAvoided(group.node(leader.name())) : null;
   }
 
-  /** Leaves a node alone for a while that did not answer, if there are others. */
-  private @Nullable TestNode heard(@Nullable TestNode node) {
-    boolean avoided = node == silent && known.size() > 1 && avoidedUntil - System.nanoTime() > 0;
+  /** Returns null for a node that recently timed out, unless it is the only known node. */
+  private @Nullable TestNode unlessAvoided(@Nullable TestNode node) {
+    boolean avoided = node == timedOut && known.size() > 1 && avoidedUntil - System.nanoTime() > 0;
     return avoided ? null : node;
   }
 
@@ -197,7 +196,7 @@ final class GroupKv implements Kv {
 
     @Override
     public AsyncKeyspace async() {
-      throw new UnsupportedOperationException("only calls that block");
+      throw new UnsupportedOperationException("only blocking calls are supported");
     }
 
     private <T extends Response> T read(Query query, ReadOptions options, Class<T> type) {
@@ -205,7 +204,7 @@ final class GroupKv implements Kv {
           options.consistency() == null ? Consistency.LINEARIZABLE : options.consistency();
       long least = seen();
       ReadResult reading =
-          ask(
+          retry(
               System.nanoTime() + timeout.toNanos(),
               false,
               (node, until) -> node.replica.read(query, level, least, until));
@@ -226,7 +225,7 @@ final class GroupKv implements Kv {
 
     private Result submit(long deadline, Submission submission) {
       Applied applied =
-          ask(deadline, true, (node, until) -> node.replica.submit(submission, until));
+          retry(deadline, true, (node, until) -> node.replica.submit(submission, until));
       saw(applied.index());
       if (applied.result() instanceof Result.Refused refused) {
         throw new KvException(refused.code(), refused.outcome(), refused.message());

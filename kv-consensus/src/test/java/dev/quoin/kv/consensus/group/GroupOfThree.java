@@ -17,18 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group on three nodes whose disks are in memory and lose power when a node is killed: a store
- * without servers and clients between it and its tests.
+ * One group on three nodes, without servers or a transport for clients. The disks are in memory,
+ * and lose power when a node is killed.
  */
 final class GroupOfThree implements ReplicatedStore {
   private static final int SNAPSHOT_EVERY = 200;
 
-  /** What is around a node, in one of its lives. */
-  private record Surroundings(CrashableFiles disk, PausablePlatform world, FaultyPeers peers) {}
+  /** The fault injectors of a node, from one start to the next crash. */
+  private record Environment(CrashableFiles disk, PausablePlatform process, FaultyPeers peers) {}
 
   private final LoopbackTransport network = LoopbackTransport.in(Platform.system());
   private final ConcurrentHashMap<String, TestNode> nodes = new ConcurrentHashMap<>();
-  private final Map<String, Surroundings> surroundings = new ConcurrentHashMap<>();
+  private final Map<String, Environment> environments = new ConcurrentHashMap<>();
   private final Map<String, CrashableFiles> disks = new ConcurrentHashMap<>();
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
 
@@ -37,27 +37,27 @@ final class GroupOfThree implements ReplicatedStore {
   }
 
   private void start(NodeId id, CrashableFiles disk) {
-    PausablePlatform world = new PausablePlatform(Platform.system().withFiles(disk));
+    PausablePlatform process = new PausablePlatform(Platform.system().withFiles(disk));
     FaultyPeers peers = new FaultyPeers(network.peer(), Platform.system().random());
-    surroundings.put(id.name(), new Surroundings(disk, world, peers));
-    new TestNode(id, Path.of("/data"), world.platform(), peers, nodes, SNAPSHOT_EVERY).connect();
+    environments.put(id.name(), new Environment(disk, process, peers));
+    new TestNode(id, Path.of("/data"), process.platform(), peers, nodes, SNAPSHOT_EVERY).connect();
   }
 
-  private Surroundings around(String node) {
-    Surroundings found = surroundings.get(node);
+  private Environment environment(String node) {
+    Environment found = environments.get(node);
     if (found == null) {
       throw new IllegalArgumentException("node: " + node + " (expected: " + nodes() + ")");
     }
     return found;
   }
 
-  /** Returns a node as a client finds it, or null if nobody is there. */
+  /** Returns a node, or null if it is not running. */
   @Nullable TestNode node(String name) {
     return nodes.get(name);
   }
 
-  /** Whether one node can reach the other, or itself. */
-  boolean isReached(String from, String to) {
+  /** Returns whether one node can reach another, or itself. */
+  boolean canReach(String from, String to) {
     return nodes.containsKey(to) && (from.equals(to) || !(cut.contains(from) || cut.contains(to)));
   }
 
@@ -81,13 +81,13 @@ final class GroupOfThree implements ReplicatedStore {
     return new GroupKv(this, List.of(node));
   }
 
-  /** The power goes: what was not synced may be lost. */
+  /** Simulates a power loss, which may lose unsynced writes. */
   @Override
   public void kill(String node) {
-    Surroundings around = around(node);
-    around.peers.lose(100, 100);
-    disks.put(node, around.disk.afterPowerLoss(Platform.system().random().nextLong()));
-    around.world.resume();
+    Environment environment = environment(node);
+    environment.peers.lose(100, 100);
+    disks.put(node, environment.disk.afterPowerLoss(Platform.system().random().nextLong()));
+    environment.process.resume();
     TestNode killed = nodes.get(node);
     if (killed != null) {
       killed.kill();
@@ -105,23 +105,23 @@ final class GroupOfThree implements ReplicatedStore {
   @Override
   public void cut(String node) {
     cut.add(node);
-    around(node).peers.lose(100, 100);
+    environment(node).peers.lose(100, 100);
   }
 
   @Override
   public void heal(String node) {
-    around(node).peers.lose(0, 0);
+    environment(node).peers.lose(0, 0);
     cut.remove(node);
   }
 
   @Override
   public void pause(String node) {
-    around(node).world.pause();
+    environment(node).process.pause();
   }
 
   @Override
   public void resume(String node) {
-    around(node).world.resume();
+    environment(node).process.resume();
   }
 
   @Override

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three replicas of one group, as real as they are on three machines but for the network. */
+/** Tests three replicas of one group with production parts, on a loopback network. */
 class GroupReplicaTest {
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
@@ -43,7 +43,7 @@ class GroupReplicaTest {
   private int snapshotEvery = 10_000;
 
   @AfterEach
-  void everybodyIsWell() {
+  void checkFailuresAndClose() {
     List<TestNode> left = List.copyOf(nodes.values());
     assertThat(left).allSatisfy(node -> assertThat(node.failures).isEmpty());
     left.forEach(TestNode::close);
@@ -74,7 +74,7 @@ class GroupReplicaTest {
     return nodes.values().stream().filter(node -> node != leader).findFirst().orElseThrow();
   }
 
-  /** Returns the follower that is not this one. */
+  /** Returns the follower other than {@code other}. */
   private TestNode follower(TestNode other) throws Exception {
     TestNode leader = leader();
     return nodes.values().stream()
@@ -100,7 +100,7 @@ class GroupReplicaTest {
     return node.replica.submit(Submission.of(put), deadline());
   }
 
-  /** Writes again where the leader has just changed: twice the same is the same. */
+  /** Retries after a leader change, which is safe because the write is idempotent. */
   private Applied write(String key, String value) throws Exception {
     while (true) {
       try {
@@ -124,7 +124,7 @@ class GroupReplicaTest {
   }
 
   @Test
-  void whatOneWritesAllRead() throws Exception {
+  void leaderWriteIsReadableEverywhereAndFollowerRejectsWrites() throws Exception {
     startAll();
     Applied written = write("k", "v1");
     assertThat(read(leader(), "k", Consistency.LINEARIZABLE, 0)).isEqualTo("v1");
@@ -140,7 +140,7 @@ class GroupReplicaTest {
   }
 
   @Test
-  void aRestartedNodeGoesOnWhereItWas() throws Exception {
+  void restartedFollowerKeepsItsDataAndCatchesUp() throws Exception {
     startAll();
     for (int i = 0; i < 50; i++) {
       write("k" + i, "before");
@@ -151,13 +151,13 @@ class GroupReplicaTest {
     for (int i = 25; i < 75; i++) {
       write("k" + i, "after");
     }
-    TestNode back = start(id);
-    assertThat(read(back, "k74", Consistency.LINEARIZABLE, 0)).isEqualTo("after");
-    assertThat(read(back, "k24", Consistency.EVENTUAL, 0)).isEqualTo("before");
+    TestNode restarted = start(id);
+    assertThat(read(restarted, "k74", Consistency.LINEARIZABLE, 0)).isEqualTo("after");
+    assertThat(read(restarted, "k24", Consistency.EVENTUAL, 0)).isEqualTo("before");
   }
 
-  /** Returns a follower that was away for so long that it had to take the state of another one. */
-  private TestNode backWithAnotherState() throws Exception {
+  /** Returns a follower that was down for so long that it had to install a snapshot. */
+  private TestNode followerRestoredFromSnapshot() throws Exception {
     snapshotEvery = 100;
     startAll();
     write("old", "old");
@@ -167,33 +167,33 @@ class GroupReplicaTest {
     for (int i = 0; i < 500; i++) {
       write("k" + i % 50, "v" + i);
     }
-    TestNode back = start(id);
-    assertThat(read(back, "k49", Consistency.LINEARIZABLE, 0)).isEqualTo("v499");
-    return back;
+    TestNode restarted = start(id);
+    assertThat(read(restarted, "k49", Consistency.LINEARIZABLE, 0)).isEqualTo("v499");
+    return restarted;
   }
 
   @Test
-  void whoeverComesBackTooLateTakesTheStateOver() throws Exception {
-    TestNode back = backWithAnotherState();
-    assertThat(read(back, "old", Consistency.EVENTUAL, 0)).isEqualTo("old");
-    assertThat(back.replica.status().catchingUp()).isFalse();
+  void followerBehindTheCompactedLogInstallsASnapshot() throws Exception {
+    TestNode restarted = followerRestoredFromSnapshot();
+    assertThat(read(restarted, "old", Consistency.EVENTUAL, 0)).isEqualTo("old");
+    assertThat(restarted.replica.status().catchingUp()).isFalse();
     write("new", "new");
-    assertThat(read(back, "new", Consistency.LINEARIZABLE, 0)).isEqualTo("new");
+    assertThat(read(restarted, "new", Consistency.LINEARIZABLE, 0)).isEqualTo("new");
   }
 
   @Test
-  void anEngineThatHasLostWhatWasDurableIsRefused() throws Exception {
-    TestNode back = backWithAnotherState();
-    back.close();
-    removeAll(directory.resolve(back.id.name()).resolve("groups"));
-    assertThatThrownBy(() -> start(back.id))
+  void startFailsIfTheEngineLostSyncedEntries() throws Exception {
+    TestNode restarted = followerRestoredFromSnapshot();
+    restarted.close();
+    removeAll(directory.resolve(restarted.id.name()).resolve("groups"));
+    assertThatThrownBy(() -> start(restarted.id))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("the engine ends at entry 0 but had synced entry 5");
   }
 
-  /** With the leader's disk all would be lost that only its state had. */
+  /** Otherwise, losing the leader's disk would lose committed writes. */
   @Test
-  void whoeverHasYetToTakeTheStateOverCountsForNothing() throws Exception {
+  void followerAwaitingASnapshotDoesNotCountTowardsTheQuorum() throws Exception {
     snapshotEvery = 100;
     startAll();
     TestNode stopped = follower();
@@ -204,23 +204,23 @@ class GroupReplicaTest {
     for (int i = 0; i < 500; i++) {
       write("k" + i % 50, "v" + i);
     }
-    nodes.values().forEach(node -> node.hidesState = true);
+    nodes.values().forEach(node -> node.rejectsSnapshots = true);
     TestNode leader = leader();
-    TestNode back = start(id);
-    Awaits.until(() -> back.replica.status().catchingUp());
-    follower(back).close();
+    TestNode restarted = start(id);
+    Awaits.until(() -> restarted.replica.status().catchingUp());
+    follower(restarted).close();
     CompletableFuture<Applied> write = put(leader, "new", "new");
-    int refusals = leader.refusals.get();
-    Awaits.until(() -> leader.refusals.get() > refusals + 3);
+    int rejectedSnapshots = leader.rejectedSnapshots.get();
+    Awaits.until(() -> leader.rejectedSnapshots.get() > rejectedSnapshots + 3);
     assertThat(write).isNotDone();
-    leader.hidesState = false;
+    leader.rejectsSnapshots = false;
     write("newer", "newer");
-    assertThat(read(back, "newer", Consistency.LINEARIZABLE, 0)).isEqualTo("newer");
-    assertThat(read(back, "k49", Consistency.EVENTUAL, 0)).isEqualTo("v499");
+    assertThat(read(restarted, "newer", Consistency.LINEARIZABLE, 0)).isEqualTo("newer");
+    assertThat(read(restarted, "k49", Consistency.EVENTUAL, 0)).isEqualTo("v499");
   }
 
   @Test
-  void anotherOneLeadsWhenTheLeaderIsGone() throws Exception {
+  void newLeaderAcceptsWritesAfterTheOldLeaderStops() throws Exception {
     startAll();
     write("k", "v1");
     leader().close();

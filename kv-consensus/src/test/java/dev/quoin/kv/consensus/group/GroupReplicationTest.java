@@ -4,7 +4,7 @@ import dev.quoin.kv.tck.replication.ReplicatedStore;
 import dev.quoin.kv.tck.replication.ReplicationTck;
 import java.nio.file.Path;
 
-/** A single group keeps the promises of a cluster, on disks that lose power. */
+/** Runs the replication kit against a single group, on disks that lose power. */
 class GroupReplicationTest extends ReplicationTck {
   @Override
   protected ReplicatedStore open(Path directory) {

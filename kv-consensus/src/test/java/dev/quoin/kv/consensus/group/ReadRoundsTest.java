@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rounds of real members, whose peers' standings the test supplies. */
+/** Runs read rounds on real group members. The test supplies the responses of their peers. */
 class ReadRoundsTest implements GroupPeers {
   private record Call(String node, int groups, CompletableFuture<List<Standing>> response) {
     void respond(Standing standing) {
@@ -60,7 +60,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void aFollowerAsksOnlyItsLeader() {
+  void followerConfirmsAReadWithOnlyItsLeader() {
     CompletableFuture<Long> index = rounds.confirm(follower);
     assertThat(calls).extracting(Call::node).containsExactly(leader.self().name());
     calls.get(0).respond(leading);
@@ -68,7 +68,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void aLeaderNeedsOneFollowerOfItsTermAndMembership() {
+  void leaderConfirmsAReadWithOneFollowerOfSameTermAndMembers() {
     CompletableFuture<Long> index = rounds.confirm(leader);
     calls.get(0).respond(new Standing(leading.term() + 1, leading.membershipIndex(), 0));
     assertThat(index).isNotDone();
@@ -82,14 +82,14 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void aPeerThatHasSteppedDownConfirmsNothing() {
+  void readIsUnconfirmedIfTheLeaderHasSteppedDown() {
     CompletableFuture<Long> index = rounds.confirm(follower);
     calls.get(0).respond(following);
     assertThat(index).isCompletedWithValue(ReadRounds.UNCONFIRMED);
   }
 
   @Test
-  void aResponseCountsOnlyForRoundsThatBeganBeforeItsRequest() {
+  void responseConfirmsOnlyReadsThatBeganBeforeItsRequest() {
     List<CompletableFuture<Long>> early = new ArrayList<>();
     rounds.together(
         () -> early.addAll(List.of(rounds.confirm(follower), rounds.confirm(follower))));
@@ -104,7 +104,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void aSilentLeaderFailsTheWaitingRoundsToo() {
+  void leaderTimeoutAlsoFailsQueuedReadRounds() {
     List<CompletableFuture<Long>> both =
         List.of(rounds.confirm(follower), rounds.confirm(follower));
     calls

@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** A node with one replica of group 1, real but for the network, which stays within the process. */
+/** A node with one replica of group 1, built from production parts on a loopback network. */
 final class TestNode implements GroupPeers, AutoCloseable {
   static final List<NodeId> MEMBERS =
       List.of(new NodeId("a#1"), new NodeId("b#1"), new NodeId("c#1"));
@@ -60,11 +60,11 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private final Endpoint endpoint;
   private volatile boolean closed;
 
-  /** Whether it hands its state to nobody. */
-  volatile boolean hidesState;
+  /** Whether this node rejects requests for a snapshot. */
+  volatile boolean rejectsSnapshots;
 
-  /** How often it was asked for its state in vain. */
-  final AtomicInteger refusals = new AtomicInteger();
+  /** The number of snapshot requests that this node has rejected. */
+  final AtomicInteger rejectedSnapshots = new AtomicInteger();
 
   TestNode(
       NodeId id,
@@ -142,7 +142,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
     nodes.put(id.name(), this);
   }
 
-  /** Makes links both ways between this node and those that are there. */
+  /** Links this node with all running nodes in both directions, and starts its replica. */
   void connect() {
     for (TestNode other : nodes.values()) {
       if (other != this) {
@@ -151,7 +151,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
       }
     }
     replica.start().join();
-    tickOn();
+    tickPeriodically();
   }
 
   private static void link(TestNode from, TestNode to) {
@@ -162,59 +162,58 @@ final class TestNode implements GroupPeers, AutoCloseable {
             from.peers.link(to.endpoint, "", from.id.name())));
   }
 
-  private void tickOn() {
+  private void tickPeriodically() {
     if (!closed) {
       replica.tick();
-      Platform.system().scheduler().schedule(this::tickOn, java.time.Duration.ofMillis(10));
+      Platform.system()
+          .scheduler()
+          .schedule(this::tickPeriodically, java.time.Duration.ofMillis(10));
     }
   }
 
-  /**
-   * Asks another node, if it is there. Each side runs on threads of its own, so that one that is
-   * held still holds up nobody else.
-   */
-  private <T> CompletableFuture<T> ask(
-      String node, Function<GroupReplica, CompletableFuture<T>> question) {
+  /** Calls another node. Each side uses its own threads, so that a paused node blocks no other. */
+  private <T> CompletableFuture<T> call(
+      String node, Function<GroupReplica, CompletableFuture<T>> request) {
     TestNode other = nodes.get(node);
     if (other == null) {
       return CompletableFuture.failedFuture(
-          KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there: " + node));
+          KvException.notApplied(ErrorCode.UNAVAILABLE, "node is not running: " + node));
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    other.platform.scheduler().execute(() -> tell(question.apply(other.replica), answer));
-    // One that has lost its power never answers.
+    other.platform.scheduler().execute(() -> respond(request.apply(other.replica), answer));
+    // A node that has lost power never responds.
     return answer.orTimeout(2, TimeUnit.SECONDS);
   }
 
-  private <T> void tell(CompletableFuture<T> asked, CompletableFuture<T> answer) {
+  private <T> void respond(CompletableFuture<T> result, CompletableFuture<T> answer) {
     var unused =
-        asked.whenCompleteAsync(
+        result.whenCompleteAsync(
             (value, failure) -> {
               if (failure == null) {
                 answer.complete(value);
               } else {
-                answer.completeExceptionally(known(failure));
+                answer.completeExceptionally(toKvException(failure));
               }
             },
             platform.scheduler()::execute);
   }
 
-  private static KvException known(Throwable failure) {
+  private static KvException toKvException(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof KvException told
-        ? told
+    return cause instanceof KvException known
+        ? known
         : KvException.notApplied(ErrorCode.INTERNAL, String.valueOf(cause), cause);
   }
 
   @Override
   public CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos) {
-    return ask(node, GroupReplica::readIndex);
+    return call(node, GroupReplica::readIndex);
   }
 
   @Override
   public CompletableFuture<List<Standing>> standings(
       String node, List<Long> groups, long deadlineNanos) {
-    return ask(
+    return call(
         node,
         other ->
             CompletableFuture.completedFuture(
@@ -227,32 +226,32 @@ final class TestNode implements GroupPeers, AutoCloseable {
       @Override
       public CompletableFuture<SnapshotManifest> open(long index) {
         TestNode other = nodes.get(node);
-        if (other != null && other.hidesState) {
-          other.refusals.incrementAndGet();
+        if (other != null && other.rejectsSnapshots) {
+          other.rejectedSnapshots.incrementAndGet();
           return CompletableFuture.failedFuture(
-              KvException.notApplied(ErrorCode.UNSUPPORTED, "it hides its state"));
+              KvException.notApplied(ErrorCode.UNSUPPORTED, "snapshots are disabled"));
         }
-        return ask(node, replica -> replica.snapshots().open(index));
+        return call(node, replica -> replica.snapshots().open(index));
       }
 
       @Override
       public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location place) {
-        return ask(node, other -> other.snapshots().read(place));
+        return call(node, other -> other.snapshots().read(place));
       }
 
       @Override
       public CompletableFuture<Difference> compare(long index) {
-        return ask(node, other -> other.snapshots().compare(index));
+        return call(node, other -> other.snapshots().compare(index));
       }
 
       @Override
       public CompletableFuture<DifferencePage> page(DifferencePage.Location place) {
-        return ask(node, other -> other.snapshots().page(place));
+        return call(node, other -> other.snapshots().page(place));
       }
     };
   }
 
-  /** Ends it although its disk is gone. */
+  /** Stops the node after a power loss, when closing its parts may fail. */
   void kill() {
     leave();
     for (AutoCloseable part : List.<AutoCloseable>of(replica, driver, peers, physical)) {

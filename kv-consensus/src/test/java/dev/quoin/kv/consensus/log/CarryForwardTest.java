@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.log.LogWorld.Seen;
+import dev.quoin.kv.consensus.log.TestLog.Contents;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
@@ -28,22 +28,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Making room at the beginning of the log. */
+/** Tests log compaction, which copies live records to the end of the log and drops its start. */
 class CarryForwardTest {
   @TempDir Path scratch;
 
   private final FaultyFiles files = new FaultyFiles(Platform.system().files());
-  private LogWorld world;
+  private TestLog store;
 
   @BeforeEach
   void open() {
-    world = new LogWorld(files, scratch.resolve("log"));
+    store = new TestLog(files, scratch.resolve("log"));
   }
 
   @AfterEach
   void close() {
     files.heal();
-    world.close();
+    store.close();
   }
 
   private void reopen() {
@@ -52,7 +52,7 @@ class CarryForwardTest {
   }
 
   private GroupLog group(long number) {
-    return world.log.group(number);
+    return store.log.group(number);
   }
 
   private static Bytes data(long index) {
@@ -65,7 +65,7 @@ class CarryForwardTest {
     }
   }
 
-  private static SnapshotMetadata mark(long index, int term) {
+  private static SnapshotMetadata snapshot(long index, int term) {
     return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
   }
 
@@ -78,65 +78,65 @@ class CarryForwardTest {
   }
 
   @Test
-  void aQuietGroupPinsNothing() {
+  void idleGroupDoesNotPreventLogCompaction() {
     group(1).saveIdentity(utf8("quiet"));
     group(1).saveTerm(4, utf8("vote"));
     append(group(1), 4, 1, 3);
-    Seen quiet = world.seen().get(1L);
+    Contents quiet = store.contents().get(1L);
     for (long index = 1; index <= 2000; index++) {
       append(group(2), 1, index, index);
       if (index % 10 == 0) {
-        group(2).saveSnapshotMetadata(mark(index, 1));
+        group(2).saveSnapshotMetadata(snapshot(index, 1));
         group(2).appliedDurably(index);
-        world.carryAll();
-        assertThat(world.log.bytes()).isLessThan(2 * LogWorld.TARGET_BYTES);
-        assertThat(world.physical.diskBytes())
-            .isLessThan(2 * LogWorld.TARGET_BYTES + 8 * LogWorld.FILE_BYTES);
+        store.compactFully();
+        assertThat(store.log.bytes()).isLessThan(2 * TestLog.TARGET_BYTES);
+        assertThat(store.physical.diskBytes())
+            .isLessThan(2 * TestLog.TARGET_BYTES + 8 * TestLog.FILE_BYTES);
       }
     }
-    assertThat(world.seen().get(1L)).isEqualTo(quiet);
+    assertThat(store.contents().get(1L)).isEqualTo(quiet);
     reopen();
-    assertThat(world.seen().get(1L)).isEqualTo(quiet);
+    assertThat(store.contents().get(1L)).isEqualTo(quiet);
   }
 
   @Test
-  void whatNobodyAppliedIsCarriedOnlyWhereItPays() {
+  void compactionCopiesLiveEntriesOnlyIfEnoughSpaceIsFreed() {
     append(group(1), 1, 1, 200);
-    long first = world.physical.firstPosition();
-    world.carryAll();
-    assertThat(world.physical.firstPosition()).isEqualTo(first);
+    long first = store.physical.firstPosition();
+    store.compactFully();
+    assertThat(store.physical.firstPosition()).isEqualTo(first);
     append(group(2), 1, 1, 600);
-    group(2).saveSnapshotMetadata(mark(600, 1));
+    group(2).saveSnapshotMetadata(snapshot(600, 1));
     group(2).appliedDurably(600);
-    world.carryAll();
-    assertThat(world.physical.firstPosition()).isGreaterThan(first);
-    assertThat(world.log.bytes()).isLessThan(4 * 200 * 230L);
+    store.compactFully();
+    assertThat(store.physical.firstPosition()).isGreaterThan(first);
+    assertThat(store.log.bytes()).isLessThan(4 * 200 * 230L);
     assertThat(group(1).entries(1, 200).map(LoggedEntry::data))
         .containsExactlyElementsOf(
             LongStream.rangeClosed(1, 200).mapToObj(CarryForwardTest::data).toList());
-    Map<Long, Seen> seen = world.seen();
+    Map<Long, Contents> contents = store.contents();
     reopen();
-    assertThat(world.seen()).isEqualTo(seen);
+    assertThat(store.contents()).isEqualTo(contents);
   }
 
   @Test
-  void aFailureWhileRoomIsMadeStopsTheLog() {
+  void syncFailureDuringCompactionStopsTheLog() {
     append(group(1), 1, 1, 1);
     append(group(2), 1, 1, 200);
-    group(2).saveSnapshotMetadata(mark(200, 1));
+    group(2).saveSnapshotMetadata(snapshot(200, 1));
     group(2).appliedDurably(200);
     files.fail(FileOperation.SYNC);
-    refused(ErrorCode.IO_ERROR, world::carryAll, "injected");
+    refused(ErrorCode.IO_ERROR, store::compactFully, "injected");
     files.heal();
-    refused(ErrorCode.IO_ERROR, world::carryAll, "an earlier write failed");
-    assertThat(world.failures).hasSize(1);
+    refused(ErrorCode.IO_ERROR, store::compactFully, "an earlier write failed");
+    assertThat(store.failures).hasSize(1);
     reopen();
-    world.carryAll();
+    store.compactFully();
     assertThat(group(1).entry(1).data()).isEqualTo(data(1));
   }
 
   @Test
-  void entriesAreReadWhileTheyAreCarried() throws Exception {
+  void entriesStayReadableDuringCompaction() throws Exception {
     append(group(1), 1, 1, 5);
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -159,24 +159,24 @@ class CarryForwardTest {
             });
     reader.start();
     reading.await();
-    long first = world.physical.firstPosition();
+    long first = store.physical.firstPosition();
     for (long index = 1; index <= 3000; index++) {
       append(group(2), 1, index, index);
       if (index % 50 == 0) {
-        group(2).saveSnapshotMetadata(mark(index, 1));
+        group(2).saveSnapshotMetadata(snapshot(index, 1));
         group(2).appliedDurably(index);
-        world.carryAll();
+        store.compactFully();
       }
     }
     done.set(true);
     reader.join();
     assertThat(failure.get()).isNull();
-    assertThat(world.physical.firstPosition()).isGreaterThan(first);
+    assertThat(store.physical.firstPosition()).isGreaterThan(first);
   }
 
   @Test
-  void groupsWriteWhileTheyAreCarried() throws Exception {
-    SplittableRandom random = new SplittableRandom(Seeds.next("groupsWriteWhileTheyAreCarried"));
+  void writesDuringCompactionAreNotLost() throws Exception {
+    SplittableRandom random = new SplittableRandom(Seeds.next("writesDuringCompactionAreNotLost"));
     LogModel model = new LogModel(Map.of());
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -185,7 +185,7 @@ class CarryForwardTest {
             () -> {
               try {
                 for (int step = 0; step < 6000; step++) {
-                  model.draw(random).on(world.log);
+                  model.draw(random).on(store.log);
                 }
               } catch (Throwable e) {
                 failure.set(e);
@@ -194,45 +194,45 @@ class CarryForwardTest {
               }
             });
     writer.start();
-    long first = world.physical.firstPosition();
+    long first = store.physical.firstPosition();
     while (!done.get()) {
-      world.log.compact();
+      store.log.compact();
     }
     writer.join();
     assertThat(failure.get()).isNull();
-    assertThat(world.physical.firstPosition()).isGreaterThan(first);
-    assertThat(world.seen()).isEqualTo(model.seen());
+    assertThat(store.physical.firstPosition()).isGreaterThan(first);
+    assertThat(store.contents()).isEqualTo(model.contents());
     reopen();
-    assertThat(world.seen()).isEqualTo(model.seen());
+    assertThat(store.contents()).isEqualTo(model.contents());
   }
 
   @Test
-  void anEntryThatIsReplacedWhileItIsCarriedStaysReplaced() {
-    AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
+  void compactionDoesNotRestoreAConcurrentlyReplacedEntry() {
+    AtomicReference<Runnable> duringRead = new AtomicReference<>(() -> {});
     PhysicalLog hooked =
         (PhysicalLog)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PhysicalLog.class},
                 (proxy, method, arguments) -> {
-                  Object result = method.invoke(world.physical, arguments);
+                  Object result = method.invoke(store.physical, arguments);
                   if (method.getName().equals("read")) {
-                    meanwhile.getAndSet(() -> {}).run();
+                    duringRead.getAndSet(() -> {}).run();
                   }
                   return result;
                 });
-    SharedLog log = SharedLog.open(hooked, LogWorld.TARGET_BYTES, SharedLogListener.NONE);
+    SharedLog log = SharedLog.open(hooked, TestLog.TARGET_BYTES, SharedLogListener.NONE);
     append(log.group(1), 1, 1, 1);
     append(log.group(2), 1, 1, 200);
-    log.group(2).saveSnapshotMetadata(mark(200, 1));
+    log.group(2).saveSnapshotMetadata(snapshot(200, 1));
     log.group(2).appliedDurably(200);
-    meanwhile.set(
+    duringRead.set(
         () -> {
           log.group(1).truncateFrom(1);
           log.group(1).append(1, 2, 1, utf8("another"));
         });
     while (log.compact()) {
-      // Until there is nothing to do.
+      // Each call performs one step.
     }
     LoggedEntry another = new LoggedEntry(1, 2, 1, utf8("another"));
     assertThat(log.group(1).entry(1)).isEqualTo(another);

@@ -8,21 +8,22 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class EntryIndexTest {
-  private record Place(long position, int term, int bytes) {}
+  private record Location(long position, int term, int bytes) {}
 
   @Test
-  void anyHistoryMatchesAMap() {
+  void entryIndexMatchesATreeMapUnderRandomOperations() {
     SplittableRandom random = new SplittableRandom(Seeds.next("EntryIndexTest"));
     EntryIndex run = new EntryIndex(1);
-    TreeMap<Long, Place> model = new TreeMap<>();
+    TreeMap<Long, Location> model = new TreeMap<>();
     long first = 1;
     long next = 1;
     for (int step = 0; step < 20_000; step++) {
       int dice = random.nextInt(1000);
       if (dice < 900) {
-        Place place = new Place(random.nextLong(), random.nextInt(), random.nextInt() >>> 1);
-        run.add(place.position(), place.term(), place.bytes());
-        model.put(next++, place);
+        Location location =
+            new Location(random.nextLong(), random.nextInt(), random.nextInt() >>> 1);
+        run.add(location.position(), location.term(), location.bytes());
+        model.put(next++, location);
       } else if (dice < 960) {
         long index = first + random.nextLong(next - first + 2) - 1;
         run.truncateFrom(index);
@@ -36,7 +37,7 @@ class EntryIndexTest {
         next = Math.max(next, first);
       } else if (next > first) {
         long index = first + random.nextLong(next - first);
-        Place moved = new Place(random.nextLong(), run.term(index), run.bytes(index));
+        Location moved = new Location(random.nextLong(), run.term(index), run.bytes(index));
         run.move(index, moved.position());
         model.put(index, moved);
       }
@@ -45,10 +46,11 @@ class EntryIndexTest {
       assertThat(run.contains(first - 1) || run.contains(next)).isFalse();
       long probe = next > first ? first + random.nextLong(next - first) : 0;
       if (probe > 0) {
-        assertThat(new Place(run.position(probe), run.term(probe), run.bytes(probe)))
+        assertThat(new Location(run.position(probe), run.term(probe), run.bytes(probe)))
             .isEqualTo(model.get(probe));
       }
     }
-    model.forEach((index, place) -> assertThat(run.position(index)).isEqualTo(place.position()));
+    model.forEach(
+        (index, location) -> assertThat(run.position(index)).isEqualTo(location.position()));
   }
 }

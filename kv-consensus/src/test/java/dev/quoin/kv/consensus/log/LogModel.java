@@ -8,111 +8,116 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** What the groups of a node must show, told without a log; and what is done to them at random. */
+/** An in-memory model of a shared log, and a generator of random operations on it. */
 final class LogModel {
-  /** A step of a history: done to the model when it was drawn, and to a log when it is told to. */
+  /** An operation that is already applied to the model, and that the test applies to a log. */
   interface Step {
     void on(SharedLog log);
   }
 
   private static final int GROUPS = 4;
 
-  /** Writes at first and then no more: what it has stands at the beginning of the log. */
+  /** A group that stops writing early, so that its records stay at the start of the log. */
   private static final long QUIET = 4;
 
-  private final Map<Long, LogWorld.Seen> groups = new TreeMap<>();
+  private final Map<Long, TestLog.Contents> groups = new TreeMap<>();
   private int drawn;
   private int number;
 
-  LogModel(Map<Long, LogWorld.Seen> seen) {
-    groups.putAll(seen);
+  LogModel(Map<Long, TestLog.Contents> contents) {
+    groups.putAll(contents);
   }
 
-  Map<Long, LogWorld.Seen> seen() {
+  Map<Long, TestLog.Contents> contents() {
     return new TreeMap<>(groups);
   }
 
-  /** Draws a step that changes something, or perhaps nothing. */
+  /** Applies a random operation, which may have no effect, to the model and returns it. */
   Step draw(SplittableRandom random) {
     drawn++;
     long group = 1L + random.nextInt(drawn < 30 ? GROUPS : GROUPS - 1);
-    LogWorld.Seen seen = groups.getOrDefault(group, new LogWorld.Seen(GroupState.EMPTY, List.of()));
-    GroupState state = seen.state();
-    long last = lastOf(seen);
+    TestLog.Contents contents =
+        groups.getOrDefault(group, new TestLog.Contents(GroupState.EMPTY, List.of()));
+    GroupState state = contents.state();
+    long last = lastOf(contents);
     int dice = random.nextInt(100);
     if (dice < 62) {
-      return append(group, seen, last + 1, random);
+      return append(group, contents, last + 1, random);
     } else if (dice < 69) {
-      return term(group, seen, random);
+      return term(group, contents, random);
     } else if (dice < 76 && last > state.snapshot().index()) {
       long from = state.snapshot().index() + 1 + random.nextLong(last - state.snapshot().index());
-      put(group, state, seen.entries().stream().filter(entry -> entry.index() < from).toList());
+      put(group, state, contents.entries().stream().filter(entry -> entry.index() < from).toList());
       return log -> log.group(group).truncateFrom(from);
     } else if (dice < 85) {
-      return mark(group, seen, random);
+      return snapshot(group, contents, random);
     } else if (dice < 96) {
       long applied = Math.max(0, last + 3 - random.nextInt(12));
       if (applied > state.applied()) {
-        put(group, state.withApplied(applied), seen.entries());
+        put(group, state.withApplied(applied), contents.entries());
       }
       return log -> log.group(group).appliedDurably(applied);
     } else if (dice < 97 && group != QUIET) {
       groups.remove(group);
       return log -> log.forget(group);
     }
-    Bytes who = bytes(random, 1 + random.nextInt(20));
-    put(group, state.withIdentity(who).withMembers(state.members()), seen.entries());
-    return log -> log.group(group).saveIdentity(who);
+    Bytes identity = bytes(random, 1 + random.nextInt(20));
+    put(group, state.withIdentity(identity).withMembers(state.members()), contents.entries());
+    return log -> log.group(group).saveIdentity(identity);
   }
 
-  private Step append(long group, LogWorld.Seen seen, long index, SplittableRandom random) {
-    int term = seen.state().term();
+  private Step append(long group, TestLog.Contents contents, long index, SplittableRandom random) {
+    int term = contents.state().term();
     int kind = random.nextInt(256);
     Bytes data = bytes(random, random.nextInt(10) == 0 ? 3000 : random.nextInt(300));
-    List<LoggedEntry> entries = new ArrayList<>(seen.entries());
+    List<LoggedEntry> entries = new ArrayList<>(contents.entries());
     entries.add(new LoggedEntry(index, term, kind, data));
-    put(group, seen.state(), entries);
+    put(group, contents.state(), entries);
     return log -> log.group(group).append(index, term, kind, data);
   }
 
-  private Step term(long group, LogWorld.Seen seen, SplittableRandom random) {
+  private Step term(long group, TestLog.Contents contents, SplittableRandom random) {
     Bytes vote = random.nextBoolean() ? bytes(random, 5) : null;
-    boolean votes = seen.state().vote() == null && seen.state().term() > 0 && random.nextBoolean();
-    int term = seen.state().term() + (votes ? 0 : 1 + random.nextInt(3));
-    put(group, seen.state().withTerm(term, vote), seen.entries());
+    boolean votes =
+        contents.state().vote() == null && contents.state().term() > 0 && random.nextBoolean();
+    int term = contents.state().term() + (votes ? 0 : 1 + random.nextInt(3));
+    put(group, contents.state().withTerm(term, vote), contents.entries());
     return log -> log.group(group).saveTerm(term, vote);
   }
 
-  private Step mark(long group, LogWorld.Seen seen, SplittableRandom random) {
-    GroupState state = seen.state();
+  private Step snapshot(long group, TestLog.Contents contents, SplittableRandom random) {
+    GroupState state = contents.state();
     long index = state.snapshot().index() + 1 + random.nextInt(8);
-    LoggedEntry there =
-        seen.entries().stream().filter(entry -> entry.index() == index).findAny().orElse(null);
-    boolean foreign = there == null || random.nextInt(4) == 0;
-    int term = there == null ? state.term() : there.term() + (foreign ? 1 : 0);
-    SnapshotMetadata mark =
+    LoggedEntry existing =
+        contents.entries().stream().filter(entry -> entry.index() == index).findAny().orElse(null);
+    boolean foreign = existing == null || random.nextInt(4) == 0;
+    int term = existing == null ? state.term() : existing.term() + (foreign ? 1 : 0);
+    SnapshotMetadata snapshot =
         new SnapshotMetadata(index, term, bytes(random, 9), List.of(bytes(random, 4)));
     put(
         group,
-        state.withSnapshotMetadata(mark, foreign ? index : state.discarded()),
-        seen.entries());
-    return log -> log.group(group).saveSnapshotMetadata(mark);
+        state.withSnapshotMetadata(snapshot, foreign ? index : state.discarded()),
+        contents.entries());
+    return log -> log.group(group).saveSnapshotMetadata(snapshot);
   }
 
   private void put(long group, GroupState state, List<LoggedEntry> entries) {
     long base = Math.max(state.discarded(), Math.min(state.snapshot().index(), state.applied()));
-    LogWorld.Seen next =
-        new LogWorld.Seen(state, entries.stream().filter(entry -> entry.index() > base).toList());
-    if (next.equals(new LogWorld.Seen(GroupState.EMPTY, List.of()))) {
+    TestLog.Contents next =
+        new TestLog.Contents(
+            state, entries.stream().filter(entry -> entry.index() > base).toList());
+    if (next.equals(new TestLog.Contents(GroupState.EMPTY, List.of()))) {
       groups.remove(group);
     } else {
       groups.put(group, next);
     }
   }
 
-  private static long lastOf(LogWorld.Seen seen) {
-    int size = seen.entries().size();
-    return size == 0 ? seen.state().snapshot().index() : seen.entries().get(size - 1).index();
+  private static long lastOf(TestLog.Contents contents) {
+    int size = contents.entries().size();
+    return size == 0
+        ? contents.state().snapshot().index()
+        : contents.entries().get(size - 1).index();
   }
 
   private Bytes bytes(SplittableRandom random, int length) {

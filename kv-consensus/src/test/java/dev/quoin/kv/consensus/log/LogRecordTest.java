@@ -51,7 +51,7 @@ class LogRecordTest {
   }
 
   @Test
-  void goldenRecords() {
+  void logRecordsEncodeToGoldenBytesAndBack() {
     goldens()
         .forEach(
             (golden, record) -> {
@@ -62,10 +62,10 @@ class LogRecordTest {
   }
 
   @Test
-  void whateverIsReadIsARecordOrRefused() {
+  void mutatedLogRecordsRoundTripOrAreRejected() {
     SplittableRandom random = new SplittableRandom(Seeds.next("LogRecordTest"));
     List<String> goldens = List.copyOf(goldens().keySet());
-    int taken = 0;
+    int decoded = 0;
     int refused = 0;
     for (int round = 0; round < 20_000; round++) {
       byte[] mutated = HexFormat.of().parseHex(goldens.get(round % goldens.size()));
@@ -75,13 +75,13 @@ class LogRecordTest {
       try {
         LogRecord record = LogRecord.decode(Bytes.copyOf(mutated));
         assertThat(Bytes.copyOf(encode(record))).isEqualTo(Bytes.copyOf(mutated));
-        taken++;
+        decoded++;
       } catch (KvException e) {
         assertThat(e.code()).isIn(ErrorCode.INVALID_ARGUMENT, ErrorCode.FORMAT_TOO_NEW);
         refused++;
       }
     }
-    assertThat(taken).isPositive();
+    assertThat(decoded).isPositive();
     assertThat(refused).isPositive();
   }
 }

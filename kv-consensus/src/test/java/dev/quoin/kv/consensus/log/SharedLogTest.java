@@ -8,7 +8,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.log.LogWorld.Seen;
+import dev.quoin.kv.consensus.log.TestLog.Contents;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
@@ -27,17 +27,17 @@ class SharedLogTest {
   @TempDir Path scratch;
 
   private final FaultyFiles files = new FaultyFiles(Platform.system().files());
-  private LogWorld world;
+  private TestLog store;
 
   @BeforeEach
   void open() {
-    world = new LogWorld(files, scratch.resolve("log"));
+    store = new TestLog(files, scratch.resolve("log"));
   }
 
   @AfterEach
   void close() {
     files.heal();
-    world.close();
+    store.close();
   }
 
   private void reopen() {
@@ -46,7 +46,7 @@ class SharedLogTest {
   }
 
   private GroupLog group(long number) {
-    return world.log.group(number);
+    return store.log.group(number);
   }
 
   private static Bytes data(long index) {
@@ -59,7 +59,7 @@ class SharedLogTest {
     }
   }
 
-  private static SnapshotMetadata mark(long index, int term) {
+  private static SnapshotMetadata snapshot(long index, int term) {
     return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
   }
 
@@ -72,37 +72,37 @@ class SharedLogTest {
   }
 
   @Test
-  void whatGroupsWroteIsThereAfterAReopening() {
+  void groupStateAndEntriesSurviveReopening() {
     group(1).saveIdentity(utf8("me"));
     group(1).saveMembers(utf8("we"));
     group(1).saveTerm(3, utf8("you"));
     append(group(1), 3, 1, 20);
-    group(1).saveSnapshotMetadata(mark(12, 3));
+    group(1).saveSnapshotMetadata(snapshot(12, 3));
     group(1).appliedDurably(7);
     append(group(-2), 1, 1, 3);
     group(-2).truncateFrom(2);
     group(-2).append(2, 2, 255, Bytes.EMPTY);
-    Map<Long, Seen> seen = world.seen();
-    assertThat(seen.keySet()).containsExactly(-2L, 1L);
-    assertThat(seen.get(1L).state())
-        .isEqualTo(new GroupState(3, utf8("you"), utf8("me"), utf8("we"), mark(12, 3), 0, 7));
-    assertThat(seen.get(1L).entries()).hasSize(13);
-    assertThat(seen.get(1L).entries().get(0)).isEqualTo(new LoggedEntry(8, 3, 1, data(8)));
-    assertThat(seen.get(-2L).entries())
+    Map<Long, Contents> contents = store.contents();
+    assertThat(contents.keySet()).containsExactly(-2L, 1L);
+    assertThat(contents.get(1L).state())
+        .isEqualTo(new GroupState(3, utf8("you"), utf8("me"), utf8("we"), snapshot(12, 3), 0, 7));
+    assertThat(contents.get(1L).entries()).hasSize(13);
+    assertThat(contents.get(1L).entries().get(0)).isEqualTo(new LoggedEntry(8, 3, 1, data(8)));
+    assertThat(contents.get(-2L).entries())
         .containsExactly(
             new LoggedEntry(1, 1, 1, data(1)), new LoggedEntry(2, 2, 255, Bytes.EMPTY));
     for (int i = 0; i < 3; i++) {
       reopen();
-      assertThat(world.seen()).isEqualTo(seen);
+      assertThat(store.contents()).isEqualTo(contents);
       assertThat(group(1).lastIndex()).isEqualTo(20);
       assertThat(group(1).term(20)).isEqualTo(3);
     }
   }
 
   @Test
-  void entriesAreKeptForTheEngineBeyondTheTrimMark() {
+  void entriesBelowASnapshotAreKeptUntilDurablyApplied() {
     append(group(1), 1, 1, 10);
-    group(1).saveSnapshotMetadata(mark(8, 1));
+    group(1).saveSnapshotMetadata(snapshot(8, 1));
     assertThat(group(1).firstIndex()).isEqualTo(1);
     assertThat(group(1).entries(1, 8).map(LoggedEntry::index))
         .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
@@ -121,24 +121,24 @@ class SharedLogTest {
   }
 
   @Test
-  void aSnapshotFromElsewhereVoidsWhatMayBeAnotherHistory() {
+  void snapshotThatDoesNotMatchTheLogDiscardsCoveredEntries() {
     append(group(1), 1, 1, 10);
-    group(1).saveSnapshotMetadata(mark(8, 2));
+    group(1).saveSnapshotMetadata(snapshot(8, 2));
     assertThat(group(1).firstIndex()).isEqualTo(9);
     assertThat(group(1).lastIndex()).isEqualTo(10);
-    group(1).saveSnapshotMetadata(mark(50, 2));
+    group(1).saveSnapshotMetadata(snapshot(50, 2));
     assertThat(group(1).firstIndex()).isEqualTo(51);
     assertThat(group(1).lastIndex()).isEqualTo(50);
     append(group(1), 2, 51, 52);
-    Map<Long, Seen> seen = world.seen();
+    Map<Long, Contents> contents = store.contents();
     reopen();
-    assertThat(world.seen()).isEqualTo(seen);
+    assertThat(store.contents()).isEqualTo(contents);
     refused(ErrorCode.NOT_FOUND, () -> group(1).entry(50), "has entries 51 to 52");
   }
 
   @Test
-  void whatBreaksTheRulesStopsTheLog() {
-    List<ThrowingCallable> breaches =
+  void raftInvariantViolationStopsTheLog() {
+    List<ThrowingCallable> violations =
         List.of(
             () -> group(1).append(5, 1, 1, Bytes.EMPTY),
             () -> group(1).append(3, 1, 1, Bytes.EMPTY),
@@ -146,54 +146,54 @@ class SharedLogTest {
             () -> group(1).saveTerm(1, null),
             () -> group(1).saveTerm(2, utf8("another")),
             () -> group(1).saveTerm(2, null),
-            () -> group(1).saveSnapshotMetadata(mark(2, 1)));
+            () -> group(1).saveSnapshotMetadata(snapshot(2, 1)));
     append(group(1), 1, 1, 3);
-    group(1).saveSnapshotMetadata(mark(2, 1));
+    group(1).saveSnapshotMetadata(snapshot(2, 1));
     group(1).saveTerm(2, utf8("one"));
-    Map<Long, Seen> seen = world.seen();
-    for (ThrowingCallable breach : breaches) {
-      refused(ErrorCode.INTERNAL, breach, "group 1");
+    Map<Long, Contents> contents = store.contents();
+    for (ThrowingCallable violation : violations) {
+      refused(ErrorCode.INTERNAL, violation, "group 1");
       refused(ErrorCode.INTERNAL, () -> append(group(2), 1, 1, 1), "an earlier write failed");
-      assertThatThrownBy(world.log::sync)
+      assertThatThrownBy(store.log::sync)
           .extracting(e -> ((KvException) e).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
-      assertThat(world.failures).hasSize(1);
-      assertThat(world.seen()).isEqualTo(seen);
+      assertThat(store.failures).hasSize(1);
+      assertThat(store.contents()).isEqualTo(contents);
       reopen();
-      assertThat(world.seen()).isEqualTo(seen);
+      assertThat(store.contents()).isEqualTo(contents);
     }
   }
 
   @Test
-  void whatIsTheSameIsNotWrittenAgain() {
+  void savingUnchangedStateWritesNothing() {
     group(1).saveIdentity(utf8("me"));
     group(1).saveMembers(utf8("we"));
     group(1).saveTerm(3, null);
     group(1).saveTerm(3, utf8("you"));
     group(1).appliedDurably(7);
     reopen();
-    long written = world.log.written();
+    long written = store.log.written();
     group(1).saveIdentity(utf8("me"));
     group(1).saveMembers(utf8("we"));
     group(1).saveTerm(3, utf8("you"));
     group(1).appliedDurably(7);
     group(1).truncateFrom(1);
-    assertThat(world.log.written()).isEqualTo(written);
+    assertThat(store.log.written()).isEqualTo(written);
   }
 
   @Test
-  void afterAFailedSyncNothingGoesOn() {
+  void failedSyncBlocksWritesUntilReopening() {
     append(group(1), 1, 1, 3);
     files.fail(FileOperation.SYNC);
-    refused(ErrorCode.IO_ERROR, world.log::sync, "injected");
+    refused(ErrorCode.IO_ERROR, store.log::sync, "injected");
     files.heal();
     assertStopped();
   }
 
   @Test
-  void afterAFailedAppendNothingGoesOnForAnyGroup() {
+  void failedAppendBlocksWritesOfAllGroupsUntilReopening() {
     append(group(1), 1, 1, 3);
-    world.log.sync();
+    store.log.sync();
     files.fail(FileOperation.WRITE);
     refused(ErrorCode.IO_ERROR, () -> group(2).saveTerm(1, null), "injected");
     files.heal();
@@ -202,25 +202,25 @@ class SharedLogTest {
   }
 
   private void assertStopped() {
-    assertThat(world.failures).hasSize(1);
+    assertThat(store.failures).hasSize(1);
     refused(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier write failed");
     refused(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier write failed");
     refused(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, () -> world.log.forget(1), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, world.log::compact, "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, world.log::sync, "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, world.log::written, "an earlier write failed");
-    assertThat(world.failures).hasSize(1);
+    refused(ErrorCode.IO_ERROR, () -> store.log.forget(1), "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, store.log::compact, "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, store.log::sync, "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, store.log::written, "an earlier write failed");
+    assertThat(store.failures).hasSize(1);
     assertThat(group(1).entries(1, 3)).hasSize(3);
     reopen();
     assertThat(group(1).lastIndex()).isEqualTo(3);
     append(group(1), 1, 4, 4);
-    world.log.sync();
+    store.log.sync();
   }
 
   @Test
-  void whatIsTooLongIsRefusedAndHarmsNothing() {
-    byte[] tooLong = new byte[world.physical.maxRecordBytes()];
+  void oversizedRecordIsRejectedWithoutStoppingTheLog() {
+    byte[] tooLong = new byte[store.physical.maxRecordBytes()];
     refused(ErrorCode.TOO_LARGE, () -> group(1).append(1, 1, 1, Bytes.copyOf(tooLong)), "record: ");
     Bytes field = Bytes.copyOf(new byte[LogRecord.MAX_FIELD_BYTES + 1]);
     refused(ErrorCode.TOO_LARGE, () -> group(1).saveIdentity(field), "65537");
@@ -230,27 +230,27 @@ class SharedLogTest {
         ErrorCode.TOO_LARGE,
         () -> new SnapshotMetadata(1, 1, Bytes.EMPTY, List.of(chunk)),
         "1 chunks totaling 4194305 bytes");
-    assertThat(world.failures).isEmpty();
+    assertThat(store.failures).isEmpty();
     assertThat(group(1).isFresh()).isTrue();
     append(group(1), 1, 1, 1);
-    assertThat(world.failures).isEmpty();
+    assertThat(store.failures).isEmpty();
   }
 
   @Test
-  void aForgottenGroupBeginsAnew() {
+  void forgottenGroupRestartsWithEmptyState() {
     GroupLog former = group(1);
     former.saveTerm(7, utf8("x"));
     append(former, 7, 1, 5);
     append(group(2), 1, 1, 1);
-    world.log.forget(1);
-    world.log.forget(3);
+    store.log.forget(1);
+    store.log.forget(3);
     refused(
         ErrorCode.CLOSED, () -> former.append(6, 7, 1, Bytes.EMPTY), "removed from the shared log");
     refused(ErrorCode.NOT_FOUND, () -> former.entry(5), "entry 5");
-    assertThat(world.failures).isEmpty();
-    assertThat(world.log.groups()).containsExactly(2L);
+    assertThat(store.failures).isEmpty();
+    assertThat(store.log.groups()).containsExactly(2L);
     reopen();
-    assertThat(world.log.groups()).containsExactly(2L);
+    assertThat(store.log.groups()).containsExactly(2L);
     group(1).saveTerm(1, null);
     append(group(1), 1, 1, 2);
     reopen();
@@ -259,44 +259,44 @@ class SharedLogTest {
   }
 
   @Test
-  void damageIsToldByPosition() {
+  void openRejectsMalformedRecordsAndUnknownRecordTypes() {
     append(group(1), 1, 1, 2);
-    for (String strange : List.of("", "\u0000\u0001", "\u0002\u0001\u0000", "\u0004\u0001x")) {
+    for (String malformed : List.of("", "\u0000\u0001", "\u0002\u0001\u0000", "\u0004\u0001x")) {
       CrashableFiles disk = new CrashableFiles();
-      try (LogWorld other = new LogWorld(disk)) {
-        other.physical.append(ByteBuffer.wrap(utf8(strange).toByteArray()));
+      try (TestLog other = new TestLog(disk)) {
+        other.physical.append(ByteBuffer.wrap(utf8(malformed).toByteArray()));
       }
-      refused(ErrorCode.DAMAGED, () -> new LogWorld(disk.afterKill()), "at position");
+      refused(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "at position");
     }
     CrashableFiles newer = new CrashableFiles();
-    try (LogWorld other = new LogWorld(newer)) {
+    try (TestLog other = new TestLog(newer)) {
       other.physical.append(ByteBuffer.wrap(new byte[] {5, 1}));
     }
-    refused(ErrorCode.FORMAT_TOO_NEW, () -> new LogWorld(newer.afterKill()), "type: 5");
+    refused(ErrorCode.FORMAT_TOO_NEW, () -> new TestLog(newer.afterKill()), "type: 5");
   }
 
   @Test
-  void aMissingEntryIsDamage() {
+  void openReportsAMissingEntryAsDamage() {
     CrashableFiles disk = new CrashableFiles();
-    try (LogWorld other = new LogWorld(disk)) {
+    try (TestLog other = new TestLog(disk)) {
       other.log.group(1).append(1, 1, 1, data(1));
       other.physical.append(LogRecord.entry(1, new LoggedEntry(3, 1, 1, data(3))));
     }
-    refused(ErrorCode.DAMAGED, () -> new LogWorld(disk.afterKill()), "entry 2 is missing");
-    CrashableFiles short1 = new CrashableFiles();
-    try (LogWorld other = new LogWorld(short1)) {
-      GroupState state = GroupState.EMPTY.withSnapshotMetadata(mark(4, 1), 0).withApplied(2);
+    refused(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "entry 2 is missing");
+    CrashableFiles truncated = new CrashableFiles();
+    try (TestLog other = new TestLog(truncated)) {
+      GroupState state = GroupState.EMPTY.withSnapshotMetadata(snapshot(4, 1), 0).withApplied(2);
       other.physical.append(LogRecord.state(1, state));
       other.physical.append(LogRecord.entry(1, new LoggedEntry(3, 1, 1, data(3))));
     }
-    refused(ErrorCode.DAMAGED, () -> new LogWorld(short1.afterKill()), "entry 4 is missing");
+    refused(ErrorCode.DAMAGED, () -> new TestLog(truncated.afterKill()), "entry 4 is missing");
   }
 
   @Test
-  void aTargetThatIsTooSmallIsRefused() {
+  void openRejectsATargetSizeBelowTheMinimum() {
     refused(
         ErrorCode.INVALID_ARGUMENT,
-        () -> SharedLog.open(world.physical, 100, SharedLogListener.NONE),
+        () -> SharedLog.open(store.physical, 100, SharedLogListener.NONE),
         "targetBytes: 100");
   }
 }

@@ -21,11 +21,11 @@ class PeerCallsTest {
   private static final int ECHO = 100;
   private static final Bytes HELLO = Bytes.utf8("hello");
 
-  private final Pair pair = new Pair();
-  private final long soon = pair.in(Duration.ofSeconds(1));
+  private final PeerPair pair = new PeerPair();
+  private final long soon = pair.deadlineIn(Duration.ofSeconds(1));
 
   @Test
-  void everyCallHasItsAnswer() {
+  void concurrentCallsEachReceiveTheirOwnResponse() {
     pair.a.serve(ECHO, (from, request) -> completedFuture(Bytes.utf8(from).concat(request)));
     pair.b.serve(ECHO, (from, request) -> completedFuture(Bytes.utf8(from).concat(request)));
     Bytes large = Bytes.copyOf(new byte[PeerCalls.MAX_BYTES - 1]);
@@ -40,7 +40,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void aFailureIsTheCallersAsItIs() {
+  void remoteFailureReachesTheCallerWithCodeAndOutcome() {
     pair.b.serve(
         ECHO,
         (from, request) ->
@@ -68,7 +68,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void aPeerThatIsClosingIsUnavailable() {
+  void callToAClosedPeerFailsAsUnavailable() {
     pair.b.serve(
         ECHO,
         (from, request) ->
@@ -84,7 +84,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void whatDidNotLeaveIsNotApplied() {
+  void callThatWasNeverSentFailsAsNotApplied() {
     Bytes tooLarge = Bytes.copyOf(new byte[PeerCalls.MAX_BYTES + 1]);
     assertFailed(pair.a.call("c", ECHO, HELLO, soon), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(pair.a.call("b", ECHO, tooLarge, soon), ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
@@ -99,7 +99,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void whatLeftAndHasNoAnswerInTimeIsInDoubt() {
+  void sentCallThatTimesOutFailsAsInDoubt() {
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
     pair.b.serve(
         ECHO,
@@ -108,68 +108,75 @@ class PeerCallsTest {
           return answers.get(answers.size() - 1);
         });
     CompletableFuture<Bytes> late = pair.a.call("b", ECHO, HELLO, soon);
-    CompletableFuture<Bytes> patient =
-        pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofSeconds(9)));
+    CompletableFuture<Bytes> longTimeout =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofSeconds(9)));
     pair.time.advance(Duration.ofMillis(999));
     pair.a.tick();
     assertThat(late).isNotDone();
     pair.time.advance(Duration.ofMillis(1));
     pair.a.tick();
     assertFailed(late, ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
-    assertThat(patient).isNotDone();
+    assertThat(longTimeout).isNotDone();
     answers.forEach(answer -> answer.complete(HELLO));
     pair.time.run();
-    assertThat(patient).isCompletedWithValue(HELLO);
+    assertThat(longTimeout).isCompletedWithValue(HELLO);
   }
 
   @Test
-  void aNodeThatIsThereMayTakeItsTimeAndOneThatIsGoneIsNotWaitedFor() {
-    letPass(Duration.ofMillis(50));
+  void callWaitsForASlowPeerButFailsWhenThePeerIsGone() {
+    advance(Duration.ofMillis(50));
     CompletableFuture<Bytes> answer = new CompletableFuture<>();
     pair.b.serve(ECHO, (from, request) -> answer);
-    CompletableFuture<Bytes> slow = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
-    letPass(Duration.ofSeconds(10));
+    CompletableFuture<Bytes> slow =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofMinutes(1)));
+    advance(Duration.ofSeconds(10));
     assertThat(slow).isNotDone();
     answer.complete(HELLO);
-    letPass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
     assertThat(slow).isCompletedWithValue(HELLO);
 
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
-    CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
-    letPass(Duration.ofSeconds(10));
+    CompletableFuture<Bytes> lost =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofMinutes(1)));
+    advance(Duration.ofSeconds(10));
     pair.listenerOfB.close();
-    letPass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     assertThat(lost).isNotDone();
-    letPass(Duration.ofMillis(700));
+    advance(Duration.ofMillis(700));
     assertFailed(lost, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
   }
 
   @Test
-  void aCallFailsIfItsNodeRestartsBeforeTheFirstProbe() {
+  void callFailsIfThePeerRestartsBeforeTheFirstProbe() {
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
-    CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
+    CompletableFuture<Bytes> lost =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofMinutes(1)));
     // To the caller, a node that only answers probes looks the same as one that has restarted.
-    letPass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     assertThat(lost).isNotDone();
-    letPass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     assertFailed(lost, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
   }
 
   @Test
-  void whoHasBegunAnewIsNotWaitedForThoughItSpeaks() {
-    letPass(Duration.ofMillis(50));
+  void pendingCallFailsWhenAProbeShowsThatThePeerRestarted() {
+    advance(Duration.ofMillis(50));
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
-    CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
-    letPass(Duration.ofSeconds(2));
+    CompletableFuture<Bytes> lost =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofMinutes(1)));
+    advance(Duration.ofSeconds(2));
     assertThat(lost).isNotDone();
-    pair.a.received("b", Pair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
+    pair.a.received(
+        "b", PeerPair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
     assertFailed(lost, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    CompletableFuture<Bytes> next = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofSeconds(1)));
-    pair.a.received("b", Pair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
+    CompletableFuture<Bytes> next =
+        pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofSeconds(1)));
+    pair.a.received(
+        "b", PeerPair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
     assertThat(next).isNotDone();
   }
 
-  private void letPass(Duration time) {
+  private void advance(Duration time) {
     for (long millis = 0; millis < time.toMillis(); millis += 50) {
       pair.time.advance(Duration.ofMillis(50));
       pair.a.tick();
@@ -179,7 +186,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void whoIsGivenUpHasItsCallsInDoubt() {
+  void disconnectAndCloseFailPendingCallsAsInDoubt() {
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
     CompletableFuture<Bytes> call = pair.a.call("b", ECHO, HELLO, soon);
     pair.a.disconnect("c");
@@ -193,7 +200,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void callsUnderWayAreBoundedOnBothSides() {
+  void inFlightCallsAreLimitedOnCallerAndReceiver() {
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
     pair.b.serve(
         ECHO,
@@ -207,10 +214,10 @@ class PeerCallsTest {
     assertFailed(pair.a.call("b", ECHO, HELLO, soon), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     pair.time.advance(Duration.ofSeconds(1));
     pair.a.tick();
-    long later = pair.in(Duration.ofSeconds(1));
-    CompletableFuture<Bytes> turnedAway = pair.a.call("b", ECHO, HELLO, later);
+    long later = pair.deadlineIn(Duration.ofSeconds(1));
+    CompletableFuture<Bytes> rejected = pair.a.call("b", ECHO, HELLO, later);
     pair.time.run();
-    assertFailed(turnedAway, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertFailed(rejected, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     answers.get(0).complete(HELLO);
     CompletableFuture<Bytes> served = pair.a.call("b", ECHO, HELLO, later);
     pair.time.run();
@@ -220,7 +227,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void whatIsLongHasALinkOfItsOwn() {
+  void largeRequestUsesTheBulkLink() {
     List<String> sent = new ArrayList<>();
     pair.a.connect("c", link("urgent", sent), link("bulk", sent));
     assertThat(pair.a.call("c", ECHO, HELLO, soon)).isNotDone();
@@ -241,27 +248,27 @@ class PeerCallsTest {
   }
 
   @Test
-  void whatCannotBeReadIsDropped() {
-    pair.a.received("b", Pair.CHANNEL, Bytes.EMPTY);
-    pair.a.received("b", Pair.CHANNEL, Bytes.utf8("what is this?"));
+  void malformedMessagesAndUnmatchedRepliesAreDropped() {
+    pair.a.received("b", PeerPair.CHANNEL, Bytes.EMPTY);
+    pair.a.received("b", PeerPair.CHANNEL, Bytes.utf8("what is this?"));
     Bytes newer = Bytes.copyOf(new byte[] {9, 1, 1, 1});
-    pair.a.received("b", Pair.CHANNEL, newer);
-    Bytes answerToNobody = Bytes.copyOf(new byte[] {1, 2, 1, 1});
-    pair.a.received("b", Pair.CHANNEL, answerToNobody);
+    pair.a.received("b", PeerPair.CHANNEL, newer);
+    Bytes unmatchedReply = Bytes.copyOf(new byte[] {1, 2, 1, 1});
+    pair.a.received("b", PeerPair.CHANNEL, unmatchedReply);
     assertThat(pair.time.waiting()).isZero();
   }
 
   @Test
-  void aReplyIsSentOnceItsLinkIsBack() {
+  void replyIsSentAfterTheLinkReconnects() {
     pair.b.serve(ECHO, (from, request) -> completedFuture(request));
     pair.b.disconnect("a");
     CompletableFuture<Bytes> call = pair.a.call("b", ECHO, HELLO, soon);
-    letPass(Duration.ofMillis(200));
+    advance(Duration.ofMillis(200));
     assertThat(call).isNotDone();
 
     PeerLink link = pair.transport.link(pair.listenerOfA.endpoint(), "", "b");
     pair.b.connect("a", link, link);
-    letPass(Duration.ofMillis(50));
+    advance(Duration.ofMillis(50));
 
     assertThat(call).isCompletedWithValue(HELLO);
   }

@@ -48,32 +48,32 @@ class ShardCallsTest {
       new DifferencePage(
           utf8("z"), List.of(new Stored(utf8("k"), Bytes.EMPTY)), utf8("1234"), -7, 900);
 
-  private final Pair pair = new Pair();
+  private final PeerPair pair = new PeerPair();
   private final ShardCalls calls = new ShardCalls(pair.a, pair.time);
-  private final Replica replica = new Replica();
-  private final long soon = pair.in(Duration.ofSeconds(1));
+  private final StubShard replica = new StubShard();
+  private final long soon = pair.deadlineIn(Duration.ofSeconds(1));
 
   ShardCallsTest() {
     ShardService.start(pair.b, pair.time, group -> group == GROUP ? replica : null, Runnable::run);
   }
 
-  /** Answers what it is told to, and keeps what it was asked. */
-  private static final class Replica implements LocalShard {
-    final List<Object> asked = new ArrayList<>();
+  /** A stub that returns preset results and records the arguments of its calls. */
+  private static final class StubShard implements LocalShard {
+    final List<Object> received = new ArrayList<>();
     CompletableFuture<Applied> applied = new CompletableFuture<>();
     CompletableFuture<ReadResult> reading = new CompletableFuture<>();
     CompletableFuture<Long> index = completedFuture(77L);
 
     @Override
     public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
-      asked.addAll(List.of(submission, deadlineNanos));
+      received.addAll(List.of(submission, deadlineNanos));
       return applied;
     }
 
     @Override
     public CompletableFuture<ReadResult> read(
         Query query, Consistency consistency, long seen, long deadlineNanos) {
-      asked.addAll(List.of(query, consistency, seen, deadlineNanos));
+      received.addAll(List.of(query, consistency, seen, deadlineNanos));
       return reading;
     }
 
@@ -89,7 +89,7 @@ class ShardCallsTest {
 
     @Override
     public void traced(TracedEntry entry) {
-      asked.add(entry);
+      received.add(entry);
     }
 
     @Override
@@ -112,7 +112,7 @@ class ShardCallsTest {
 
         @Override
         public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
-          asked.add(location);
+          received.add(location);
           return completedFuture(PAGE);
         }
       };
@@ -120,10 +120,10 @@ class ShardCallsTest {
   }
 
   @Test
-  void aCommandIsCarriedOutThereWithTheTimeThatIsLeft() {
+  void submitForwardsTheCommandAndDeadlineAndReturnsTheResult() {
     CompletableFuture<Applied> call = calls.submit("b", GROUP, PUT, soon);
     pair.time.run();
-    assertThat(replica.asked).containsExactly(PUT, soon);
+    assertThat(replica.received).containsExactly(PUT, soon);
     Applied applied = new Applied(40, new Result.Written(new Version(40, 1)));
     replica.applied.complete(applied);
     pair.time.run();
@@ -131,7 +131,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void aRefusalOfACommandKeepsItsOutcome() {
+  void failedSubmitIsNotAppliedIfRejectedAndInDoubtOnTimeout() {
     CompletableFuture<Applied> refused = calls.submit("b", GROUP, PUT, soon);
     CompletableFuture<Applied> elsewhere = calls.submit("b", GROUP + 1, PUT, soon);
     replica.applied.completeExceptionally(
@@ -147,21 +147,21 @@ class ShardCallsTest {
   }
 
   @Test
-  void aTraceGoesWithItsCommandAndWithWordOfAnEntry() {
+  void traceContextIsForwardedWithCommandsAndEntries() {
     Submission traced = new Submission(9, 2, 1, new Command.Traced(PUT.command(), "00-a-b-01 c=d"));
     CompletableFuture<Applied> call = calls.submit("b", GROUP, traced, soon);
     TracedEntry entry = new TracedEntry(-7, List.of("00-a-b-01", "00-c-d-01 é=f"));
     calls.traced("b", GROUP, entry);
     pair.time.run();
-    assertThat(replica.asked).containsExactly(traced, soon, entry);
+    assertThat(replica.received).containsExactly(traced, soon, entry);
     assertThat(call).isNotDone();
   }
 
   @Test
-  void aNodeThatKnowsNothingOfTracesIsSentTheCommandAlone() {
+  void submitDropsTheTraceIfThePeerDoesNotSupportTracing() {
     PeerService refusing =
         (from, request) -> {
-          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "a request of no kind");
+          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
         };
     pair.b.serve(Kind.SUBMIT_TRACED, refusing);
     pair.b.serve(Kind.TRACED_ENTRY, refusing);
@@ -171,12 +171,12 @@ class ShardCallsTest {
     CompletableFuture<Applied> call = calls.submit("b", GROUP, traced, soon);
     calls.traced("b", GROUP, new TracedEntry(1, List.of("00-a-b-01")));
     pair.time.run();
-    assertThat(replica.asked).containsExactly(PUT, soon);
+    assertThat(replica.received).containsExactly(PUT, soon);
     assertThat(call).isCompletedWithValue(applied);
   }
 
   @Test
-  void everyAnswerOfAReadComesBackAsItWas() {
+  void everyReadResponseTypeRoundTripsBetweenPeers() {
     Entry one = new Entry(utf8("a"), utf8("1"), new Version(300, 2));
     Entry other = new Entry(utf8("b"), Bytes.EMPTY, new Version(1, 0));
     for (Response response :
@@ -206,12 +206,12 @@ class ShardCallsTest {
       pair.time.run();
       assertThat(call).isCompletedWithValue(new ReadResult(41, response));
     }
-    assertThat(replica.asked.subList(0, 4))
+    assertThat(replica.received.subList(0, 4))
         .containsExactly(COUNT, Consistency.SEQUENTIAL, 40L, soon);
   }
 
   @Test
-  void aReadThatFailsChangedNothing() {
+  void timedOutReadFailsAsNotApplied() {
     CompletableFuture<ReadResult> lost =
         calls.read("b", GROUP, COUNT, Consistency.LINEARIZABLE, 0, soon);
     pair.time.advance(Duration.ofSeconds(1));
@@ -220,7 +220,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void theIndexOfAReadComesFromTheLeader() {
+  void readIndexReturnsTheRemoteIndexOrFailure() {
     CompletableFuture<Long> index = calls.readIndex("b", GROUP, soon);
     pair.time.run();
     assertThat(index).isCompletedWithValue(77L);
@@ -233,7 +233,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void aSnapshotIsReadOverTheWire() {
+  void snapshotManifestAndChunkAreFetchedFromAPeer() {
     SnapshotPeer peer = calls.snapshots("b", GROUP);
     CompletableFuture<SnapshotManifest> manifest = peer.open(30);
     SnapshotChunk.Location location = new SnapshotChunk.Location(5, 0, 0, 2);
@@ -245,7 +245,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void aDifferenceIsReadOverTheWire() {
+  void snapshotDifferenceAndPageAreFetchedFromAPeer() {
     SnapshotPeer peer = calls.snapshots("b", GROUP);
     CompletableFuture<Difference> difference = peer.compare(30);
     DifferencePage.Location location = new DifferencePage.Location(6, 9, "d1", utf8("a"));
@@ -254,11 +254,11 @@ class ShardCallsTest {
     assertThat(difference)
         .isCompletedWithValue(new Difference(6, 30, 1_000, List.of("d1", "meta")));
     assertThat(page).isCompletedWithValue(PAGE);
-    assertThat(replica.asked).containsExactly(location);
+    assertThat(replica.received).containsExactly(location);
   }
 
   @Test
-  void anAnswerThatCannotBeReadIsOfTheWorstOutcome() {
+  void malformedReplyIsInDoubtForWritesAndNotAppliedForReads() {
     pair.b.serve(Kind.SUBMIT, (from, request) -> completedFuture(Bytes.EMPTY));
     pair.b.serve(Kind.READ, (from, request) -> completedFuture(utf8("?")));
     CompletableFuture<Applied> write = calls.submit("b", GROUP, PUT, soon);
@@ -270,7 +270,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void onlyAnswersOfQueriesHaveAForm() {
+  void readResultCodecRejectsNonQueryResponses() {
     ReadResult reading = new ReadResult(1, Response.Done.INSTANCE);
     assertThatThrownBy(() -> ReadResultCodec.encode(reading))
         .isInstanceOf(IllegalArgumentException.class);
@@ -289,12 +289,12 @@ class ShardCallsTest {
             Consistency.SEQUENTIAL,
             soon);
     pair.time.run();
-    assertThat(replica.asked).containsExactly(COUNT, Consistency.SEQUENTIAL, 4L, soon);
+    assertThat(replica.received).containsExactly(COUNT, Consistency.SEQUENTIAL, 4L, soon);
     assertThat(call.join()).containsExactly(null, result);
   }
 
   @Test
-  void standingsArriveInTheOrderOfTheirGroups() {
+  void standingsAreReturnedInTheOrderOfTheRequestedGroups() {
     var call = calls.standings("b", List.of(GROUP + 1, GROUP), soon);
     pair.time.run();
     assertThat(call).isCompletedWithValue(List.of(Standing.NONE, replica.standing()));

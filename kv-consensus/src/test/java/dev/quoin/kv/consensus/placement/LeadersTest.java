@@ -33,7 +33,7 @@ class LeadersTest {
     return nodes;
   }
 
-  /** Hands over until there is nothing to gain; returns how often. */
+  /** Applies handovers until the leaders are balanced, and returns their number. */
   private static int settle(
       List<PlacedGroup> groups, Map<Long, String> leaders, Collection<String> nodes) {
     int steps = 0;
@@ -41,7 +41,7 @@ class LeadersTest {
         next != null;
         next = Leaders.next(groups, leaders, Topology.of(nodes, Placement.COPIES))) {
       assertThat(leaders.put(next.group(), next.node())).isNotEqualTo(next.node());
-      assertThat(steps++).as("it goes on for ever: %s", next).isLessThan(1_000);
+      assertThat(steps++).as("balancing does not converge: %s", next).isLessThan(1_000);
     }
     return steps;
   }
@@ -54,7 +54,7 @@ class LeadersTest {
   }
 
   @Test
-  void fromWhateverLeadersTheNodesComeToLeadEvenly() {
+  void balancingEvensOutLeadersFromAnyInitialAssignment() {
     long seed = Seeds.next("LeadersTest");
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
@@ -75,7 +75,7 @@ class LeadersTest {
   }
 
   @Test
-  void noHandoverIsInVainAndTheCatalogStaysIfItCan() {
+  void balancingUsesMinimalHandoversAndKeepsTheCatalogLeader() {
     List<PlacedGroup> groups = place(13, nodes(3));
     Map<Long, String> leaders = new TreeMap<>();
     groups.forEach(group -> leaders.put(group.group(), "n1"));
@@ -84,8 +84,8 @@ class LeadersTest {
   }
 
   @Test
-  void leadershipGoesThroughAChainWhereItMust() {
-    // n1 leads two; n3 can take over from n2 only, which then has to take over from n1.
+  void balancingChainsHandoversWhenNoDirectOneExists() {
+    // n1 leads two groups. n3 can replace only n2, which must then replace n1.
     List<PlacedGroup> groups =
         List.of(
             new PlacedGroup(1, "p", List.of("n1", "n2")),
@@ -97,7 +97,7 @@ class LeadersTest {
   }
 
   @Test
-  void whoCannotLeadIsRelievedAndTheOthersKeepTheirs() {
+  void balancingMovesOnlyTheLeadershipsOfAnExcludedNode() {
     List<PlacedGroup> groups = place(12, nodes(3));
     Map<Long, String> leaders = new TreeMap<>();
     groups.forEach(group -> leaders.put(group.group(), "n1"));
@@ -107,7 +107,7 @@ class LeadersTest {
   }
 
   @Test
-  void whoIsAboutToGoIsRelievedByTheOneThatLeadsLeast() {
+  void leavingNodeHandsLeadershipToTheLeastLoadedNode() {
     List<PlacedGroup> groups = place(2, nodes(3));
     Map<Long, String> leaders = Map.of(0L, "n1", 1L, "n2");
     assertThat(Leaders.next(groups, leaders, Topology.of(nodes(3), Placement.COPIES))).isNull();
@@ -116,7 +116,7 @@ class LeadersTest {
   }
 
   @Test
-  void nothingIsHandedOverWhereNobodyIsThereOrNobodyLeads() {
+  void noHandoverIsProposedWithoutNodesOrLeaders() {
     List<PlacedGroup> groups = place(12, nodes(3));
     assertThat(Leaders.next(groups, Map.of(1L, "n1"), Topology.of(Set.of(), Placement.COPIES)))
         .isNull();

@@ -54,48 +54,49 @@ class PlacementTest {
     return changed;
   }
 
-  private static void assertSound(String as, List<PlacedGroup> groups, Collection<String> nodes) {
+  private static void assertValid(
+      String label, List<PlacedGroup> groups, Collection<String> nodes) {
     for (PlacedGroup group : groups) {
-      assertThat(group.replicas()).as(as).doesNotHaveDuplicates();
-      assertThat(group.replicas()).as(as).hasSize(Math.min(COPIES, nodes.size()));
-      assertThat(nodes).as(as).containsAll(group.replicas());
+      assertThat(group.replicas()).as(label).doesNotHaveDuplicates();
+      assertThat(group.replicas()).as(label).hasSize(Math.min(COPIES, nodes.size()));
+      assertThat(nodes).as(label).containsAll(group.replicas());
     }
-    assertEven(as, groups, nodes);
+    assertEven(label, groups, nodes);
     Set<String> pools = new HashSet<>();
     groups.forEach(group -> pools.add(group.pool()));
     for (String pool : pools) {
-      assertEven(as, groups.stream().filter(g -> g.pool().equals(pool)).toList(), nodes);
+      assertEven(label, groups.stream().filter(g -> g.pool().equals(pool)).toList(), nodes);
     }
   }
 
-  private static void assertEven(String as, List<PlacedGroup> groups, Collection<String> nodes) {
+  private static void assertEven(String label, List<PlacedGroup> groups, Collection<String> nodes) {
     Map<String, Integer> loads = new HashMap<>();
     nodes.forEach(node -> loads.put(node, 0));
     groups.forEach(g -> g.replicas().forEach(node -> loads.merge(node, 1, Integer::sum)));
     int spread = Collections.max(loads.values()) - Collections.min(loads.values());
-    assertThat(spread).as("%s: %s", as, loads).isLessThanOrEqualTo(1);
+    assertThat(spread).as("%s: %s", label, loads).isLessThanOrEqualTo(1);
   }
 
   @Test
-  void aNewPoolIsSpreadEvenly() {
+  void replicasOfANewPoolAreSpreadEvenly() {
     for (int nodes = 1; nodes <= 9; nodes++) {
       for (int shards : new int[] {1, 2, 12, 64}) {
         List<PlacedGroup> placed =
             Placement.place(fresh("p", 1, shards), Topology.of(nodes(nodes), COPIES));
-        assertSound(nodes + " nodes, " + shards + " shards", placed, nodes(nodes));
+        assertValid(nodes + " nodes, " + shards + " shards", placed, nodes(nodes));
         assertThat(Placement.moves(placed, Topology.of(nodes(nodes), COPIES))).isEmpty();
       }
     }
   }
 
   @Test
-  void withoutNodesNothingIsPlaced() {
+  void noReplicasArePlacedWithoutNodes() {
     assertThat(Placement.place(fresh("p", 1, 1), Topology.of(Set.of(), COPIES)))
         .containsExactly(new PlacedGroup(1, "p", List.of()));
   }
 
   @Test
-  void theOrderInWhichThingsAreGivenIsNothing() {
+  void placementDoesNotDependOnInputOrder() {
     List<PlacedGroup> groups = fresh("p", 1, 40);
     List<String> nodes = new ArrayList<>(nodes(7));
     List<PlacedGroup> placed = Placement.place(groups, Topology.of(nodes, COPIES));
@@ -104,11 +105,8 @@ class PlacementTest {
     assertThat(Placement.place(groups, Topology.of(nodes, COPIES))).isEqualTo(placed);
   }
 
-  /**
-   * A pool that is even gives an added node its share, from others to it, and moves nothing else.
-   */
   @Test
-  void anAddedNodeGetsItsShareAndNothingElseMoves() {
+  void addedNodeGetsItsShareOfReplicasAndNothingElseMoves() {
     for (int nodes = 3; nodes <= 12; nodes++) {
       for (int shards : new int[] {12, 50}) {
         List<PlacedGroup> placed =
@@ -123,7 +121,7 @@ class PlacementTest {
   }
 
   @Test
-  void whatARemovedNodeHeldIsSpreadAndHardlyAnythingElseMoves() {
+  void removingANodeMovesFewReplicasBesidesItsOwn() {
     int lost = 0;
     int moved = 0;
     for (int nodes = 4; nodes <= 12; nodes++) {
@@ -139,12 +137,12 @@ class PlacementTest {
         }
       }
     }
-    // Evenness may take a move more: 7 of 1,681 here.
+    // Rebalancing may take an extra move: 7 of 1,681 here.
     assertThat(moved).isBetween(lost, lost + lost / 200);
   }
 
   @Test
-  void groupsWithTheFewestUsableReplicasAreMendedFirst() {
+  void groupsWithTheFewestUsableReplicasAreRepairedFirst() {
     List<PlacedGroup> groups =
         List.of(
             new PlacedGroup(1, "p", List.of("n1#1", "n2#1", "gone#1")),
@@ -156,7 +154,7 @@ class PlacementTest {
   }
 
   @Test
-  void withFewerNodesThanCopiesThereAreFewerReplicas() {
+  void replicaCountFollowsTheNodeCountBelowTheReplicationFactor() {
     List<PlacedGroup> placed = Placement.place(fresh("p", 1, 4), Topology.of(nodes(3), COPIES));
     List<Move> moves = Placement.moves(placed, Topology.of(nodes(2), COPIES));
     assertThat(moves).hasSize(4);
@@ -171,7 +169,7 @@ class PlacementTest {
   }
 
   @Test
-  void surplusReplicasGoFromTheFullestNode() {
+  void surplusReplicaIsRemovedFromAMostLoadedNode() {
     List<PlacedGroup> groups =
         List.of(
             new PlacedGroup(1, "p", List.of("n1#1", "n2#1", "n3#1", "n4#1")),
@@ -184,55 +182,52 @@ class PlacementTest {
         .isNotEqualTo("n3#1");
   }
 
-  /**
-   * Nodes come, go and come back under another incarnation while moves are carried out one at a
-   * time, each planned anew: the end is sound, and takes hardly more moves than were planned first.
-   */
+  /** Adds and removes random nodes, and plans again after every single move. */
   @Test
-  void movesOneAtATimeArriveWhereThePlanDid() {
+  void replanningAfterEachMoveConvergesWithFewExtraMoves() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
-    int plannedInAll = 0;
-    int carriedOutInAll = 0;
+    int totalPlanned = 0;
+    int totalExecuted = 0;
     for (int round = 0; round < 40; round++) {
-      String as = "seed " + seed + ", round " + round;
+      String label = "seed " + seed + ", round " + round;
       List<PlacedGroup> groups = fresh("catalog", 0, 1);
       groups.addAll(fresh("main", 1, 1 + random.nextInt(20)));
       groups.addAll(fresh("other", 100, random.nextInt(20)));
       Set<String> nodes = nodes(1 + random.nextInt(6));
       for (int change = 0; change < 8; change++) {
         int planned = Placement.moves(groups, Topology.of(nodes, COPIES)).size();
-        int carriedOut = 0;
+        int executed = 0;
         List<Move> left = Placement.moves(groups, Topology.of(nodes, COPIES));
         while (!left.isEmpty()) {
           groups = apply(groups, left.get(0));
-          carriedOut++;
+          executed++;
           left = Placement.moves(groups, Topology.of(nodes, COPIES));
-          assertThat(carriedOut).as(as).isLessThanOrEqualTo(planned + 10);
+          assertThat(executed).as(label).isLessThanOrEqualTo(planned + 10);
         }
-        plannedInAll += planned;
-        carriedOutInAll += carriedOut;
-        assertSound(as, groups, nodes);
+        totalPlanned += planned;
+        totalExecuted += executed;
+        assertValid(label, groups, nodes);
         String node = "n" + (1 + random.nextInt(8)) + "#" + (1 + random.nextInt(2));
         if (!nodes.remove(node) || nodes.isEmpty()) {
           nodes.add(node);
         }
       }
     }
-    // A plan that is made anew in the middle may be a move longer, once in a few hundred changes.
-    assertThat(carriedOutInAll)
-        .as("seed %d, planned %d", seed, plannedInAll)
-        .isBetween(plannedInAll - plannedInAll / 50, plannedInAll + plannedInAll / 50);
+    // Planning again may add a move, about once in a few hundred changes.
+    assertThat(totalExecuted)
+        .as("seed %d, planned %d", seed, totalPlanned)
+        .isBetween(totalPlanned - totalPlanned / 50, totalPlanned + totalPlanned / 50);
   }
 
   @Test
-  void aMoveMovesSomething() {
+  void moveRejectsMissingOrIdenticalNodes() {
     assertThatThrownBy(() -> new Move(1, null, null)).hasMessageContaining("group 1");
     assertThatThrownBy(() -> new Move(1, "n1", "n1")).hasMessageContaining("from n1 to n1");
   }
 
   @Test
-  void movesSpreadReplicasOverTheZonesAndCrowdNone() {
+  void movesSpreadReplicasWithinThePerZoneLimit() {
     SplittableRandom random = new SplittableRandom(1);
     for (int round = 0; round < 300; round++) {
       Set<String> nodes = nodes(5 + random.nextInt(6));

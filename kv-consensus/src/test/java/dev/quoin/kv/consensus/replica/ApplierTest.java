@@ -70,7 +70,7 @@ class ApplierTest {
   }
 
   @Test
-  void entriesThatWaitTogetherAreOneBatch() {
+  void queuedEntriesAreAppliedInBatches() {
     for (int i = 0; i < 100; i++) {
       commit(entry("k" + i, "v"));
     }
@@ -89,7 +89,7 @@ class ApplierTest {
   }
 
   @Test
-  void whatNobodyWaitsForIsLeftToTheNextTick() {
+  void applyIsDeferredToTheNextTickUnlessAReadIsWaiting() {
     commit(entry("a", "1"));
     assertThat(group.scheduler.size()).isZero();
     CompletableFuture<Long> reader = group.replica.sequential(1, Long.MAX_VALUE);
@@ -105,11 +105,11 @@ class ApplierTest {
     commit(entry("a", "3"));
     commit(entry("a", "4"));
     group.scheduler.runAll();
-    assertThat(reader).as("an entry that came later than its reader").isCompletedWithValue(4L);
+    assertThat(reader).as("an entry committed after the read began").isCompletedWithValue(4L);
   }
 
   @Test
-  void whatOutgrowsTheMemoryIsReadFromTheLog() {
+  void entriesBeyondTheMemoryLimitAreReadFromTheLog() {
     CompletableFuture<Result> own = group.submit(TestGroup.put("own", 20_000));
     group.loop.runAll();
     group.commitAll();
@@ -124,7 +124,7 @@ class ApplierTest {
   }
 
   @Test
-  void entriesWithoutCommandsAreReadAndPassedBy() {
+  void entriesWithoutCommandsAdvanceTheAppliedIndex() {
     commit(entry("a", "1"));
     commit(null);
     commit(null);
@@ -142,7 +142,7 @@ class ApplierTest {
   }
 
   @Test
-  void theGapIsReplayedAtStart() {
+  void unappliedEntriesAreReplayedFromTheLogAtStartup() {
     for (int i = 0; i < 30; i++) {
       commit(i % 7 == 3 ? null : entry("k" + i, "v"));
     }
@@ -161,7 +161,7 @@ class ApplierTest {
   }
 
   @Test
-  void theEngineIsSyncedNowAndThenAndTheLogIsTold() {
+  void engineIsSyncedByTimeOrSizeAndTheLogIsNotified() {
     commit(entry("a", "1"));
     group.settle();
     group.replica.tick();
@@ -171,19 +171,19 @@ class ApplierTest {
     group.replica.tick();
     group.settle();
     assertThat(group.replica.durableIndex()).isEqualTo(1);
-    assertThat(group.cutBelow).isEqualTo(1);
+    assertThat(group.truncatedUpTo).isEqualTo(1);
     long syncs = files.count(FileOperation.SYNC);
     group.clock.forwardMillis(1000);
     group.replica.tick();
     group.settle();
-    assertThat(files.count(FileOperation.SYNC)).as("nothing new, nothing to sync").isEqualTo(syncs);
+    assertThat(files.count(FileOperation.SYNC)).as("no sync without new entries").isEqualTo(syncs);
     commit(entry("b", "v".repeat(100_000)));
     group.settle();
-    assertThat(group.replica.durableIndex()).as("synced for its bytes").isEqualTo(2);
+    assertThat(group.replica.durableIndex()).as("synced because of the byte limit").isEqualTo(2);
   }
 
   @Test
-  void aFailureOfTheEngineStopsTheReplicaAndIsTold() {
+  void engineWriteFailureStopsTheReplicaAndIsReported() {
     CompletableFuture<Result> before = group.submit(TestGroup.put("a", "1"));
     group.run();
     files.fail(FileOperation.WRITE);
@@ -209,7 +209,7 @@ class ApplierTest {
   }
 
   @Test
-  void aFailedSyncStopsTheReplica() {
+  void failedEngineSyncStopsTheReplica() {
     commit(entry("a", "1"));
     group.settle();
     files.fail(FileOperation.SYNC);
@@ -218,12 +218,12 @@ class ApplierTest {
     group.settle();
     assertThat(group.failures).hasSize(1);
     assertThat(group.replica.durableIndex()).isZero();
-    assertThat(group.cutBelow).isZero();
+    assertThat(group.truncatedUpTo).isZero();
     assertThatThrownBy(engine::close).isInstanceOf(KvException.class);
   }
 
   @Test
-  void anEntryThatCannotBeReadStopsTheReplica() {
+  void malformedEntryStopsTheReplica() {
     commit(Bytes.utf8("no entry at all"));
     CompletableFuture<Long> read = group.replica.sequential(1, Long.MAX_VALUE / 2);
     group.settle();
@@ -232,7 +232,7 @@ class ApplierTest {
   }
 
   @Test
-  void anotherStateTakesThePlaceOfThisOneBetweenTwoBatches() {
+  void snapshotReplacesTheStateMachineBetweenBatches() {
     List<Bytes> entries = new ArrayList<>();
     for (int i = 1; i <= 10; i++) {
       entries.add(entry("k" + i, "v"));
@@ -263,7 +263,7 @@ class ApplierTest {
     engine = ahead;
     assertThat(replaced).isCompleted();
     assertThat(group.replica.appliedIndex()).isEqualTo(8);
-    assertThat(group.cutBelow).as("what is installed is durable").isEqualTo(8);
+    assertThat(group.truncatedUpTo).as("an installed snapshot is durable").isEqualTo(8);
     assertThat(read).isCompletedWithValue(8L);
     for (int i = 3; i <= 10; i++) {
       group.replica.committed(i, entries.get(i - 1), null);
@@ -276,14 +276,14 @@ class ApplierTest {
   }
 
   @Test
-  void aStateThatWasReachedMeanwhileIsNotWanted() {
+  void snapshotIsSkippedIfItsIndexIsAlreadyApplied() {
     commit(entry("a", "1"));
     group.settle();
     CompletableFuture<Void> done =
         group.replica.replace(
             1,
             () -> {
-              throw new AssertionError("it was reached without");
+              throw new AssertionError("the snapshot must not be installed");
             });
     group.settle();
     assertThat(group.failures).isEmpty();
@@ -291,7 +291,7 @@ class ApplierTest {
   }
 
   @Test
-  void aReadOfTheStateThatIsReplacedMeanwhileMayBeRepeated() {
+  void readDuringASnapshotInstallFailsAsRetryable() {
     commit(entry("a", "1"));
     group.settle();
     StorageEngine old = engine;
@@ -314,8 +314,8 @@ class ApplierTest {
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.isRetryable()).isTrue());
   }
 
-  /** An engine that refuses batches while its disk is full. */
-  private static StorageEngine filling(StorageEngine engine, AtomicBoolean full) {
+  /** Wraps an engine so that it rejects batches while {@code full} is set. */
+  private static StorageEngine withFullDisk(StorageEngine engine, AtomicBoolean full) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             ApplierTest.class.getClassLoader(),
@@ -333,10 +333,10 @@ class ApplierTest {
   }
 
   @Test
-  void whatTheEngineHasNoRoomForIsAppliedOnceThereIsSome() {
+  void entryBlockedByAFullDiskIsAppliedOnceSpaceIsFree() {
     AtomicBoolean full = new AtomicBoolean();
     group.replica.close();
-    group = TestGroup.of(filling(engine, full), OPTIONS);
+    group = TestGroup.of(withFullDisk(engine, full), OPTIONS);
     group.write(new Command.RegisterSession(7));
     group.write(TestGroup.put("a", "1"));
     group.run();

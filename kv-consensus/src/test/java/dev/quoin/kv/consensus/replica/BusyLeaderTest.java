@@ -57,7 +57,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void laterWritesSeePostponedOnesAndTheLastWritesThemAll() {
+  void postponedWritesAreVisibleToLaterWritesAndFlushedWhenIdle() {
     group.write(TestGroup.put("a", "1"));
     CompletableFuture<Result> second = commitBefore(TestGroup.putIfAbsent("a", "2"));
     var unused = commitBefore(TestGroup.put("b", "3"));
@@ -71,7 +71,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void evenAnEventualReadSeesAWriteThatHasReturned() {
+  void eventualReadSeesAnAcknowledgedPostponedWrite() {
     postponeOnePut();
     CompletableFuture<Long> read = group.replica.eventual(LATER);
     assertThat(read).isNotDone();
@@ -81,7 +81,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void aNewWatchStartsAfterAWriteThatHasReturned() {
+  void newWatchStartsAfterAnAcknowledgedPostponedWrite() {
     postponeOnePut();
     var start =
         group.replica.changes(
@@ -91,7 +91,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void aBatchIsWrittenInTimeEvenIfTheNextEntryNeverCommits() {
+  void postponedBatchIsWrittenEvenIfTheNextEntryNeverCommits() {
     postponeOnePut();
     group.clock.forwardMillis(100);
     group.settle();
@@ -99,14 +99,14 @@ class BusyLeaderTest {
   }
 
   @Test
-  void otherCommandsAreWrittenAtOnce() {
+  void sessionRegistrationIsAppliedWithoutPostponement() {
     group.write(new Command.RegisterSession(7));
     var unused = commitBefore(TestGroup.put("a", "1"));
     assertThat(group.replica.appliedIndex()).isEqualTo(1);
   }
 
   @Test
-  void writesShareACommandOnlyFromItsFeatureLevel() {
+  void writesAreCombinedOnlyFromTheRequiredFeatureLevel() {
     for (int level :
         List.of(Feature.COMBINED_WRITES.level() - 1, Feature.COMBINED_WRITES.level())) {
       group.featureLevel = level;

@@ -36,11 +36,11 @@ class ExpiryKeeperTest {
     engine.close();
   }
 
-  private void put(String key, long livesMillis) {
-    group.write(new PutOperation(1, utf8(key), utf8("v"), Condition.ALWAYS, -livesMillis));
+  private void put(String key, long ttlMillis) {
+    group.write(new PutOperation(1, utf8(key), utf8("v"), Condition.ALWAYS, -ttlMillis));
   }
 
-  private void pass(int seconds) {
+  private void advance(int seconds) {
     for (int i = 0; i < seconds; i++) {
       group.clock.forwardMillis(1_000);
       group.run();
@@ -59,7 +59,7 @@ class ExpiryKeeperTest {
   }
 
   @Test
-  void staleRecordsAreRemovedOnceAllNodesKnowTheCommand() {
+  void staleExpiryRecordsAreRemovedOnlyFromTheirFeatureLevel() {
     group.featureLevel = Feature.STALE_RECORDS.level() - 1;
     group.replica.leading(true);
     for (int i = 0; i < 2_500; i++) {
@@ -69,19 +69,19 @@ class ExpiryKeeperTest {
     put("live", 200_000);
     group.run();
     int entries = group.log.size();
-    pass(3);
+    advance(3);
     assertThat(group.log).hasSize(entries);
     assertThat(stored("d0")).isEqualTo(2_501);
 
     group.featureLevel = Feature.STALE_RECORDS.level();
-    pass(2);
+    advance(2);
     assertThat(stored("d0")).isOne();
-    pass(210);
+    advance(210);
     assertThat(stored("d1")).isZero();
   }
 
   @Test
-  void aRecordThatIsNeededAgainSurvivesItsProposedRemoval() {
+  void reusedExpiryRecordSurvivesAProposedRemoval() {
     group.replica.leading(true);
     put("k", 200_000);
     group.write(TestGroup.put("k", "without expiry"));
@@ -98,22 +98,22 @@ class ExpiryKeeperTest {
   }
 
   @Test
-  void theLeaderGivesSpaceBackThroughTheLog() {
+  void leaderDeletesExpiredEntriesThroughTheLog() {
     group.replica.leading(true);
     for (int i = 0; i < 2_500; i++) {
       put("k" + i, 10_000);
     }
     put("later", 200_000);
     group.run();
-    pass(5);
+    advance(5);
     assertThat(stored("d1")).isEqualTo(2_501);
-    pass(10);
+    advance(10);
     assertThat(stored("d1")).isOne();
     assertThat(stored("d0")).isOne();
     int entries = group.log.size();
-    pass(60);
+    advance(60);
     assertThat(group.log).as("nothing is due").hasSize(entries);
-    pass(140);
+    advance(140);
     assertThat(stored("d1")).isZero();
     assertThat(stored("d0")).isZero();
   }

@@ -24,7 +24,7 @@ class LockWaitQueueTest {
   private TestGroup group;
 
   @BeforeEach
-  void holdAKey() {
+  void lockAKey() {
     engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
     group = TestGroup.of(engine, ReplicaOptions.defaults());
     group.replica.leading(true);
@@ -43,7 +43,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void aResolveJoinsTheNextEntry() {
+  void transactionResolveIsBatchedWithTheNextEntry() {
     group.write(new Command.Resolve(FIRST, 1));
     group.run();
     assertThat(group.log).hasSize(1);
@@ -54,7 +54,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void aResolveIsProposedAloneAfterAWhile() {
+  void transactionResolveIsProposedAloneAfterADelay() {
     group.write(new Command.Resolve(FIRST, 1));
     group.clock.forwardMillis(25);
     group.run();
@@ -62,7 +62,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void aWaitingWriteStaysOutOfTheLogUntilItsKeyIsFree() {
+  void writeToALockedKeyWaitsUntilTheTransactionIsResolved() {
     CompletableFuture<Result> put = group.submit(TestGroup.put("k", "later"));
     for (int i = 0; i < 5; i++) {
       group.settle();
@@ -76,7 +76,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void aRepeatedPreparePassesThoseWhoWaitForIt() {
+  void repeatedPrepareBypassesTransactionsWaitingForItsLock() {
     CompletableFuture<Result> second = group.submit(prepare(SECOND));
     group.run();
     CompletableFuture<Result> repeated = group.submit(prepare(FIRST));

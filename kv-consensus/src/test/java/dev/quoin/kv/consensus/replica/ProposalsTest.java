@@ -66,7 +66,7 @@ class ProposalsTest {
   }
 
   @Test
-  void commandsOfOneTurnBecomeOneEntryAndHaveResultsOfTheirOwn() {
+  void commandsOfOneTurnShareAnEntryAndGetSeparateResults() {
     CompletableFuture<Result> first = group.submit(TestGroup.putIfAbsent("a", "1"));
     CompletableFuture<Result> second = group.submit(TestGroup.putIfAbsent("a", "2"));
     CompletableFuture<Result> third = group.submit(TestGroup.put("b", "3"));
@@ -81,16 +81,16 @@ class ProposalsTest {
   }
 
   @Test
-  void whatComesWhileEnoughIsUnderWayIsCombined() {
+  void commandsAreBatchedWhileTheInFlightLimitIsReached() {
     List<CompletableFuture<Result>> all = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       all.add(group.submit(TestGroup.put("k" + i, "v")));
       group.loop.runAll();
     }
-    assertThat(group.log).as("as many entries as may be under way").hasSize(2);
+    assertThat(group.log).as("the limit of in-flight entries").hasSize(2);
     group.commitAll();
     group.loop.runAll();
-    assertThat(group.log).as("the rest, before anything is applied").hasSize(3);
+    assertThat(group.log).as("the rest is proposed before anything is applied").hasSize(3);
     assertThat(entry(3).submissions()).hasSize(48);
     assertThat(all.get(0)).isNotDone();
     group.run();
@@ -98,7 +98,7 @@ class ProposalsTest {
   }
 
   @Test
-  void entriesAreBoundedInBytesAndALargeCommandIsAlone() {
+  void entrySizeIsBoundedAndALargeCommandGetsItsOwnEntry() {
     int mib = 1 << 20;
     List<CompletableFuture<Result>> all = new ArrayList<>();
     all.add(group.submit(TestGroup.put("a", "small")));
@@ -115,7 +115,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatCannotBeAppliedIsNotProposed() {
+  void invalidOrOversizedCommandIsRejectedBeforeProposal() {
     Bytes key = Bytes.copyOf(new byte[481]);
     assertFailed(
         group.submit(new DeleteOperation(1, key, Condition.ALWAYS)),
@@ -134,7 +134,7 @@ class ProposalsTest {
   }
 
   @Test
-  void admissionIsByCountAndGivenBackByResults() {
+  void pendingCommandLimitRejectsExcessAndIsReleasedByResults() {
     for (int round = 0; round < 3; round++) {
       List<CompletableFuture<Result>> all = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
@@ -149,14 +149,14 @@ class ProposalsTest {
   }
 
   @Test
-  void admissionIsByBytesAndGivenBackWhateverTheEnd() {
+  void pendingByteLimitRejectsExcessAndIsReleasedOnAnyFailure() {
     int large = 12 << 20;
     for (int round = 0; round < 4; round++) {
-      CompletableFuture<Result> let = group.submit(TestGroup.put("a", large));
+      CompletableFuture<Result> admitted = group.submit(TestGroup.put("a", large));
       assertFailed(
           group.submit(TestGroup.put("b", large)), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
       switch (round) {
-        case 0 -> let.cancel(false);
+        case 0 -> admitted.cancel(false);
         case 1 -> group.clock.forwardMillis(2_000);
         case 2 -> {
           group.settle();
@@ -169,21 +169,21 @@ class ProposalsTest {
         }
       }
       group.settle();
-      assertThat(let).isDone();
+      assertThat(admitted).isDone();
     }
     group.run();
-    assertThat(group.replica.appliedIndex()).as("what was in doubt happened").isEqualTo(1);
+    assertThat(group.replica.appliedIndex()).as("the in-doubt command was applied").isEqualTo(1);
     assertThat(group.submit(TestGroup.put("c", large))).isNotDone();
     assertFailed(
         group.submit(TestGroup.put("d", large)), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
   }
 
   private static KvException unavailable() {
-    return KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody leads");
+    return KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader");
   }
 
   @Test
-  void whatWasNotProposedIsNotAppliedAndWhatMayHaveBeenIsInDoubt() {
+  void rejectedProposalIsNotAppliedAndUncertainOneIsInDoubt() {
     CompletableFuture<Result> one = group.submit(TestGroup.put("a", "1"));
     group.settle();
     CompletableFuture<Result> two = group.submit(TestGroup.put("b", "1"));
@@ -197,32 +197,32 @@ class ProposalsTest {
   }
 
   @Test
-  void aDeadlineDropsWhatIsNotProposedAndNothingElse() {
-    List<CompletableFuture<Result>> under = new ArrayList<>();
+  void deadlineDropsQueuedCommandsButProposedOnesStillApply() {
+    List<CompletableFuture<Result>> inFlight = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      under.add(group.submit(TestGroup.put("under" + i, "v")));
+      inFlight.add(group.submit(TestGroup.put("under" + i, "v")));
       group.settle();
     }
-    CompletableFuture<Result> waits = group.submit(TestGroup.put("waits", "v"));
+    CompletableFuture<Result> queued = group.submit(TestGroup.put("waits", "v"));
     group.settle();
     assertThat(group.log).hasSize(2);
     group.clock.forwardMillis(999);
     group.replica.tick();
     group.settle();
-    assertThat(waits).isNotDone();
+    assertThat(queued).isNotDone();
     group.clock.forwardMillis(1);
     group.replica.tick();
     group.settle();
-    assertFailed(waits, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    assertFailed(under.get(0), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
+    assertFailed(queued, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertFailed(inFlight.get(0), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
     group.run();
-    assertThat(group.value("under0")).as("what was proposed happens").isEqualTo("v");
+    assertThat(group.value("under0")).as("a proposed command is still applied").isEqualTo("v");
     assertThat(group.value("waits")).isNull();
     assertThat(group.log).hasSize(2);
   }
 
   @Test
-  void itIsToldHowFarOneMustSeeToSeeIt() {
+  void failedConditionStillReturnsItsLogIndex() {
     group.write(TestGroup.put("a", "1"));
     group.run();
     CompletableFuture<Applied> refused =
@@ -233,10 +233,10 @@ class ProposalsTest {
   }
 
   @Test
-  void whatItsCallerGaveUpIsNotProposed() {
-    CompletableFuture<Applied> given =
+  void cancelledCommandIsNotProposed() {
+    CompletableFuture<Applied> cancelled =
         group.replica.submit(Submission.of(TestGroup.put("a", "1")), Long.MAX_VALUE);
-    given.cancel(false);
+    cancelled.cancel(false);
     CompletableFuture<Result> other = group.submit(TestGroup.put("b", "1"));
     group.run();
     assertThat(other).isCompleted();
@@ -244,7 +244,7 @@ class ProposalsTest {
   }
 
   @Test
-  void timestampsGrowAndAreNeverBelowTheGroupsLast() {
+  void entryTimestampsIncreaseEvenIfTheLocalClockIsBehind() {
     long future = HybridLogicalClock.at(group.clock.wallMillis() + 5_000);
     Bytes foreign =
         EntryCodec.encode(future, List.of(Submission.of(TestGroup.put("a", "1"))), 0, false);
@@ -260,7 +260,7 @@ class ProposalsTest {
   }
 
   @Test
-  void aReplicaThatEndsTellsEverybodyWhatIsKnown() {
+  void closeFailsProposedCommandsInDoubtAndOthersNotApplied() {
     CompletableFuture<Result> applied = group.submit(TestGroup.put("a", "1"));
     group.run();
     CompletableFuture<Result> proposed = group.submit(TestGroup.put("b", "1"));
@@ -283,7 +283,7 @@ class ProposalsTest {
   }
 
   @Test
-  void theOldestSessionMakesRoomForAnother() {
+  void oldestSessionIsEvictedAtTheSessionLimit() {
     group.replica.leading(true);
     group.write(new Command.RegisterSession(1));
     group.run();
@@ -304,7 +304,7 @@ class ProposalsTest {
   }
 
   @Test
-  void idleSessionsAreEndedThroughTheLog() {
+  void leaderExpiresIdleSessionsThroughTheLog() {
     group.replica.leading(true);
     group.write(new Command.RegisterSession(1));
     group.write(new Command.RegisterSession(2));
@@ -335,7 +335,7 @@ class ProposalsTest {
         .isInstanceOfSatisfying(
             Result.Refused.class, r -> assertThat(r.outcome()).isEqualTo(Outcome.IN_DOUBT));
     assertThat(kept.join())
-        .as("the answer of the first attempt")
+        .as("the result of the first attempt")
         .isInstanceOf(Result.Written.class);
     assertThat(group.value("a")).isEqualTo("1");
     group.replica.tick();

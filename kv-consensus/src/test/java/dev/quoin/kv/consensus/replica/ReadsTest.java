@@ -53,14 +53,14 @@ class ReadsTest {
   }
 
   @Test
-  void readsThatArriveDuringARoundShareTheNext() {
+  void readsArrivingDuringAQuorumRoundShareTheNextRound() {
     CompletableFuture<Long> first = linearizable();
     CompletableFuture<Long> late = linearizable();
     CompletableFuture<Long> later = linearizable();
-    assertThat(group.rounds).as("never two at once").hasSize(1);
+    assertThat(group.rounds).as("one round at a time").hasSize(1);
     group.rounds.get(0).complete(0L);
     assertThat(first).isCompletedWithValue(0L);
-    assertThat(late).as("the round began before it came").isNotDone();
+    assertThat(late).as("the round began before this read").isNotDone();
     assertThat(group.rounds).hasSize(2);
     group.rounds.get(1).complete(0L);
     assertThat(late).isCompleted();
@@ -70,7 +70,7 @@ class ReadsTest {
   }
 
   @Test
-  void aReadWaitsUntilWhatTheRoundSawIsApplied() {
+  void linearizableReadWaitsUntilItsReadIndexIsApplied() {
     group.write(TestGroup.put("a", "1"));
     group.loop.runAll();
     group.commitAll();
@@ -85,14 +85,14 @@ class ReadsTest {
   }
 
   @Test
-  void aFailedRoundFailsItsReadsAloneAndTheNextOneGoesOn() {
+  void failedQuorumRoundFailsOnlyItsOwnReads() {
     CompletableFuture<Long> first = linearizable();
     group.settle();
     CompletableFuture<Long> second = linearizable();
     group
         .rounds
         .get(0)
-        .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody leads"));
+        .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader"));
     assertFailed(first, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     group.settle();
     group.rounds.get(1).completeExceptionally(new IllegalStateException("odd"));
@@ -100,7 +100,7 @@ class ReadsTest {
   }
 
   @Test
-  void deadlinesEndReadsWhereverTheyWait() {
+  void deadlineFailsReadsAtEveryWaitingStage() {
     CompletableFuture<Long> inRound = linearizable();
     group.settle();
     CompletableFuture<Long> waiting = linearizable();
@@ -115,7 +115,7 @@ class ReadsTest {
     }
     CompletableFuture<Long> next = linearizable();
     group.settle();
-    assertThat(group.rounds).as("the old round is still under way").hasSize(1);
+    assertThat(group.rounds).as("the old round is still in flight").hasSize(1);
     group.rounds.get(0).complete(0L);
     group.settle();
     group.rounds.get(1).complete(0L);
@@ -123,7 +123,7 @@ class ReadsTest {
   }
 
   @Test
-  void aSessionSeesWhatItHasSeen() {
+  void sequentialReadWaitsUntilTheRequestedIndexIsApplied() {
     CompletableFuture<Long> second = sequential(2);
     CompletableFuture<Long> first = sequential(1);
     assertThat(sequential(0)).isCompletedWithValue(0L);
@@ -136,7 +136,7 @@ class ReadsTest {
   }
 
   @Test
-  void howManyWaitIsBounded() {
+  void readsBeyondTheWaitingLimitFailAsOverloaded() {
     List<CompletableFuture<Long>> waiting = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       waiting.add(sequential(1));
@@ -155,7 +155,7 @@ class ReadsTest {
   }
 
   @Test
-  void aReplicaThatEndsFailsItsReads() {
+  void closeFailsWaitingReads() {
     CompletableFuture<Long> inRound = linearizable();
     group.settle();
     CompletableFuture<Long> waiting = linearizable();
@@ -166,6 +166,6 @@ class ReadsTest {
       assertFailed(read, ErrorCode.CLOSED, Outcome.NOT_APPLIED);
     }
     group.rounds.get(0).complete(0L);
-    assertThat(sequential(0)).as("what is applied stays applied").isCompleted();
+    assertThat(sequential(0)).as("a read of an applied index still succeeds").isCompleted();
   }
 }

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real threads: many callers, a loop of its own, applying on a pool. */
+/** Runs a replica on real threads: several callers, a loop thread, and a pool for applying. */
 class ReplicaConcurrencyTest {
   private static final int CALLERS = 4;
   private static final int WRITES = 500;
 
   @TempDir Path directory;
 
-  /** Commits everything at once, on the loop, as a group of one would. */
-  private static final class Sole implements ReplicaLog, ReplicaListener {
+  /** Commits each proposal immediately on the loop, as a single-member group would. */
+  private static final class InstantLog implements ReplicaLog, ReplicaListener {
     final List<Bytes> log = new ArrayList<>();
     final AtomicReference<@Nullable Replica> replica = new AtomicReference<>();
     final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -44,14 +44,14 @@ class ReplicaConcurrencyTest {
         log.add(payload);
         index = log.size();
       }
-      of().committed(index, payload, entry);
+      replica().committed(index, payload, entry);
     }
 
     CompletableFuture<Long> round() {
-      return CompletableFuture.completedFuture(of().committedIndex());
+      return CompletableFuture.completedFuture(replica().committedIndex());
     }
 
-    private Replica of() {
+    private Replica replica() {
       return java.util.Objects.requireNonNull(replica.get());
     }
 
@@ -70,27 +70,27 @@ class ReplicaConcurrencyTest {
   }
 
   @Test
-  void everybodySeesWhatWasAcknowledgedBeforeHeAsked() throws Exception {
+  void concurrentCallersReadTheirOwnAcknowledgedWrites() throws Exception {
     Platform platform = Platform.system();
     ExecutorService loop = Executors.newSingleThreadExecutor();
     ExecutorService callers = Executors.newFixedThreadPool(CALLERS + 1);
     try (StorageEngine engine = Worlds.Engine.MMAP.open(directory.resolve("e"), platform)) {
-      Sole sole = new Sole();
+      InstantLog instant = new InstantLog();
       Replica replica =
           new Replica(
               KeyspaceStateMachine.open(engine, Durability.BUFFERED),
               new ReplicaParts(
-                  sole,
-                  sole::propose,
-                  sole::round,
+                  instant,
+                  instant::propose,
+                  instant::round,
                   loop,
                   platform.scheduler()::execute,
                   HistoryBudget.defaults(platform.clock()),
                   platform,
                   ReplicaOptions.defaults(),
-                  sole,
+                  instant,
                   () -> Feature.LATEST_LEVEL));
-      sole.replica.set(replica);
+      instant.replica.set(replica);
       AtomicInteger running = new AtomicInteger(CALLERS);
       List<CompletableFuture<Void>> all = new ArrayList<>();
       for (int c = 0; c < CALLERS; c++) {
@@ -114,8 +114,8 @@ class ReplicaConcurrencyTest {
               },
               callers));
       CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
-      assertThat(sole.failure.get()).isNull();
-      assertThat(sole.log.size()).isLessThanOrEqualTo(CALLERS * WRITES);
+      assertThat(instant.failure.get()).isNull();
+      assertThat(instant.log.size()).isLessThanOrEqualTo(CALLERS * WRITES);
       CompletableFuture<Applied> closing =
           replica.submit(Submission.of(TestGroup.put("z", "z")), deadline());
       replica.close();

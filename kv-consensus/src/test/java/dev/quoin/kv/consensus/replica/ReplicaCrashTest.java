@@ -31,9 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A replica whose machine loses power or is killed at any moment, and which then applies the log
- * again from where its engine was left, however often that happens: it becomes what a replica is
- * that was never stopped, and never needs an entry that it had called durable.
+ * Crashes a replica at random points, and replays the log from its engine's applied index. The
+ * replica must end in the same state as one that never crashed, and must never read an entry that
+ * it has reported as durable.
  */
 class ReplicaCrashTest {
   private static final Path DIRECTORY = Path.of("/replica");
@@ -86,7 +86,7 @@ class ReplicaCrashTest {
     };
   }
 
-  /** Goes on from where the disk was left; ends at the end of the log, or when the power goes. */
+  /** Applies the rest of the log to the engine on this disk, unless the power is lost first. */
   private static void run(
       Worlds.Engine kind,
       CrashableFiles files,
@@ -98,7 +98,7 @@ class ReplicaCrashTest {
     try {
       TestGroup group = new TestGroup(engine, OPTIONS, log);
       assertThat(group.replica.appliedIndex()).isGreaterThanOrEqualTo(durable[0]);
-      group.cutBelow = durable[0];
+      group.truncatedUpTo = durable[0];
       long at = group.replica.appliedIndex();
       while (at < log.size() && group.failures.isEmpty()) {
         long to = Math.min(log.size(), at + 1 + random.nextInt(8));
@@ -114,12 +114,12 @@ class ReplicaCrashTest {
         group.clock.forwardMillis(random.nextInt(2));
         group.replica.tick();
         group.settle();
-        durable[0] = group.cutBelow;
+        durable[0] = group.truncatedUpTo;
         at = to;
       }
       group.replica.committedTo(log.size());
       group.settle();
-      durable[0] = Math.max(durable[0], group.cutBelow);
+      durable[0] = Math.max(durable[0], group.truncatedUpTo);
       if (!files.isLost()) {
         assertThat(group.failures).isEmpty();
         assertThat(group.replica.appliedIndex()).isEqualTo(log.size());
@@ -130,7 +130,7 @@ class ReplicaCrashTest {
     }
   }
 
-  private static void runUntilThePowerGoes(
+  private static void runUntilPowerLoss(
       Worlds.Engine kind,
       CrashableFiles files,
       List<@Nullable Bytes> log,
@@ -145,7 +145,7 @@ class ReplicaCrashTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereverItStopsItBecomesTheSame(Worlds.Engine kind) {
+  void replayAfterRandomCrashesReachesTheSameState(Worlds.Engine kind) {
     long seed = Seeds.next("crashes of a replica on " + kind);
     SplittableRandom random = new SplittableRandom(seed);
     List<@Nullable Bytes> log = log(random);
@@ -160,7 +160,7 @@ class ReplicaCrashTest {
       long[] durable = new long[1];
       for (int crash = random.nextInt(3); crash >= 0; crash--) {
         files.losePowerAt(files.operations() + 1 + random.nextLong(whole.operations()));
-        runUntilThePowerGoes(kind, files, log, durable, random);
+        runUntilPowerLoss(kind, files, log, durable, random);
         files =
             random.nextInt(3) == 0 ? files.afterKill() : files.afterPowerLoss(random.nextLong());
       }
@@ -169,7 +169,7 @@ class ReplicaCrashTest {
     }
   }
 
-  /** What one batch for each entry makes of the log. */
+  /** Returns the expected content, by applying each entry in its own batch. */
   private static List<String> reference(Worlds.Engine kind, List<@Nullable Bytes> log) {
     CrashableFiles files = new CrashableFiles();
     try (StorageEngine engine = kind.open(DIRECTORY, Platform.system().withFiles(files))) {

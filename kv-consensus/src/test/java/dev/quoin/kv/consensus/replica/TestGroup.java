@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of one replica whose log is a list: entries are committed when the test says so. All of
- * it on the test's thread.
+ * A single replica whose log is a list. The test decides when entries commit, and everything runs
+ * on the test's thread.
  */
 final class TestGroup implements ReplicaListener {
   final Worlds.HandClock clock = new Worlds.HandClock();
@@ -37,7 +37,7 @@ final class TestGroup implements ReplicaListener {
   final Replica replica;
   int reads;
   int featureLevel = Feature.LATEST_LEVEL;
-  long cutBelow;
+  long truncatedUpTo;
   long committed;
 
   TestGroup(StorageEngine engine, ReplicaOptions options, List<@Nullable Bytes> log) {
@@ -64,11 +64,11 @@ final class TestGroup implements ReplicaListener {
     return new TestGroup(engine, options, new ArrayList<>());
   }
 
-  /** Refuses what a log that was cut as far as it may be does not have any more. */
+  /** Rejects reads of the entries that a real log could already have dropped. */
   private final class ListLog implements ReplicaLog {
     @Override
     public @Nullable Bytes read(long index) {
-      if (index <= cutBelow) {
+      if (index <= truncatedUpTo) {
         throw KvException.notApplied(ErrorCode.NOT_FOUND, "entry " + index + " was cut");
       }
       reads++;
@@ -77,7 +77,7 @@ final class TestGroup implements ReplicaListener {
 
     @Override
     public void appliedDurably(long index) {
-      cutBelow = index;
+      truncatedUpTo = index;
     }
   }
 
@@ -102,7 +102,7 @@ final class TestGroup implements ReplicaListener {
     batches.add(entries);
   }
 
-  /** Commits what was proposed; the pending entries are those of the log's end. */
+  /** Commits the pending entries, which are the last ones in the log. */
   void commitAll() {
     int from = log.size() - pending.size();
     for (int i = 0; i < pending.size(); i++) {
@@ -115,7 +115,7 @@ final class TestGroup implements ReplicaListener {
     committed = log.size();
   }
 
-  /** Gives everybody turns until nobody has anything to do. */
+  /** Ticks the replica, and runs the loop and the scheduler until both are idle. */
   void settle() {
     replica.tick();
     while (loop.runAll() || scheduler.size() > 0) {
@@ -141,9 +141,9 @@ final class TestGroup implements ReplicaListener {
     CompletableFuture<Applied> applied = replica.submit(submission, clock.nanos() + 1_000_000_000L);
     var unused =
         applied.whenComplete(
-            (what, failure) -> {
+            (done, failure) -> {
               if (failure == null) {
-                result.complete(what.result());
+                result.complete(done.result());
               } else {
                 result.completeExceptionally(failure);
               }

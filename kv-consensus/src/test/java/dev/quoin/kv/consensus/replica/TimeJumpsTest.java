@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lease keeps the time that it has left when another group brings its group's time forward. */
+/** A lease keeps its remaining time when another group advances its group's clock. */
 class TimeJumpsTest {
   private static final long DAY_MILLIS = 86_400_000;
 
@@ -34,7 +34,7 @@ class TimeJumpsTest {
     lease("over", 1, 1_000);
     lease("short", 2, 5_000);
     lease("long", 3, 10_000);
-    pass(2_000);
+    advance(2_000);
     group.replica.protectLeases();
     tomorrow = group.clock.wallMillis() + DAY_MILLIS;
   }
@@ -54,35 +54,35 @@ class TimeJumpsTest {
   }
 
   /** Writes afterwards, because reads here see the time of the last entry. */
-  private void pass(long millis) {
+  private void advance(long millis) {
     group.replica.now();
     group.clock.forwardMillis(millis);
     group.write(TestGroup.put("other", "v"));
     group.run();
   }
 
-  private void assertEachKeepsItsTime() {
+  private void assertLeasesKeepTheirTimeLeft() {
     group.run();
     assertThat(HybridLogicalClock.millis(group.replica.now())).isGreaterThanOrEqualTo(tomorrow);
     assertThat(group.value("over")).isNull();
     assertThat(group.value("short")).isNotNull();
-    pass(5_000);
+    advance(5_000);
     assertThat(group.value("short")).isNull();
     assertThat(group.value("long")).isNotNull();
-    pass(5_000);
+    advance(5_000);
     assertThat(group.value("long")).isNull();
   }
 
   @Test
-  void byATransaction() {
+  void leasesKeepTheirTimeLeftWhenATransactionAdvancesTheClock() {
     group.write(new Command.Resolve(new TransactionId(1, 1), HybridLogicalClock.at(tomorrow)));
     group.write(TestGroup.put("other", "v"));
-    assertEachKeepsItsTime();
+    assertLeasesKeepTheirTimeLeft();
   }
 
   @Test
-  void byABackup() {
+  void leasesKeepTheirTimeLeftWhenABackupAdvancesTheClock() {
     var unused = group.replica.advance(tomorrow, tomorrow, group.clock.nanos() + 1_000_000_000L);
-    assertEachKeepsItsTime();
+    assertLeasesKeepTheirTimeLeft();
   }
 }

@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.cluster.node.World;
+import dev.quoin.kv.consensus.cluster.node.TestCluster;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever carries out a transaction over two groups dies at each of its steps. */
+/** The coordinator of a transaction over two groups dies before or after the decision. */
 final class AbandonedTransactionsTest {
   private static final long HOLDER = 1;
   private static final long DECIDER = 2;
@@ -33,27 +33,27 @@ final class AbandonedTransactionsTest {
     return new PutOperation(1, Bytes.utf8("k"), Bytes.utf8(value), Condition.ALWAYS, 0);
   }
 
-  private static Result submit(World world, long group, Command command) {
-    return world
+  private static Result submit(TestCluster cluster, long group, Command command) {
+    return cluster
         .nodes
         .get("n1")
         .shard(group)
-        .submit(Submission.of(command), World.deadline())
+        .submit(Submission.of(command), TestCluster.deadline())
         .join()
         .result();
   }
 
-  private void prepare(World world) throws Exception {
-    world.startAll();
-    world.awaitLeaders();
-    world.putAll("n1", "before");
+  private void prepare(TestCluster cluster) throws Exception {
+    cluster.startAll();
+    cluster.awaitLeaders();
+    cluster.putAll("n1", "before");
     Command prepare = new Command.Prepare(id, DECIDER, List.of(), List.of(put("after")), false);
-    assertThat(submit(world, HOLDER, prepare)).isInstanceOf(Result.Transacted.class);
+    assertThat(submit(cluster, HOLDER, prepare)).isInstanceOf(Result.Transacted.class);
   }
 
-  private Result decide(World world) {
+  private Result decide(TestCluster cluster) {
     return submit(
-        world,
+        cluster,
         DECIDER,
         new Command.Decide(
             id,
@@ -67,23 +67,25 @@ final class AbandonedTransactionsTest {
   }
 
   @Test
-  void whatNobodyDecidedIsGivenUpForGood() throws Exception {
-    try (World world = new World(directory, 3, 2)) {
-      prepare(world);
-      // Waits until the key is no longer held.
-      assertThat(submit(world, HOLDER, put("other"))).isInstanceOf(Result.Written.class);
-      assertThat(decide(world)).isEqualTo(new Result.Aborted());
-      assertThat(world.getAll("n2")).containsExactly("other", "before");
+  void abandonedTransactionIsAbortedIfUndecided() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 2)) {
+      prepare(cluster);
+      // Waits until the key is unlocked.
+      assertThat(submit(cluster, HOLDER, put("other"))).isInstanceOf(Result.Written.class);
+      assertThat(decide(cluster)).isEqualTo(new Result.Aborted());
+      assertThat(cluster.getAll("n2")).containsExactly("other", "before");
     }
   }
 
   @Test
-  void whatWasDecidedIsDoneEverywhere() throws Exception {
-    try (World world = new World(directory, 3, 2)) {
-      prepare(world);
-      assertThat(decide(world)).isInstanceOf(Result.Decided.class);
-      Awaits.until("all of it is done", () -> world.getAll("n2").equals(List.of("after", "after")));
-      assertThat(submit(world, HOLDER, put("later"))).isInstanceOf(Result.Written.class);
+  void abandonedTransactionIsCommittedEverywhereIfDecided() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 2)) {
+      prepare(cluster);
+      assertThat(decide(cluster)).isInstanceOf(Result.Decided.class);
+      Awaits.until(
+          "both groups have committed",
+          () -> cluster.getAll("n2").equals(List.of("after", "after")));
+      assertThat(submit(cluster, HOLDER, put("later"))).isInstanceOf(Result.Written.class);
     }
   }
 }

@@ -16,7 +16,7 @@ class LeadershipHandoverTest {
   private static final NodeId C = new NodeId("c#1").joined(9);
   private final Map<String, NodeHeartbeat> present = new TreeMap<>();
 
-  private void says(String node, int incarnation, boolean leaving, int leads) {
+  private void heartbeat(String node, int incarnation, boolean leaving, int leads) {
     Map<Long, Integer> led = new TreeMap<>();
     for (long group = 1; group <= leads; group++) {
       led.put(group, 1);
@@ -27,9 +27,9 @@ class LeadershipHandoverTest {
   }
 
   @Test
-  void whoeverKeepsUpAndLeadsLeastIsTheHeir() {
-    says("b", 1, false, 5);
-    says("c", 1, false, 2);
+  void successorIsTheCaughtUpNodeWithTheFewestLeaderships() {
+    heartbeat("b", 1, false, 5);
+    heartbeat("c", 1, false, 2);
     assertThat(
             LeadershipHandover.successor(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
         .isEqualTo(C);
@@ -41,9 +41,9 @@ class LeadershipHandoverTest {
   }
 
   @Test
-  void whoeverIsNotThereToStayIsNone() {
-    says("b", 1, true, 0);
-    says("c", 2, false, 0);
+  void leavingReplacedOrAbsentNodeIsNeverTheSuccessor() {
+    heartbeat("b", 1, true, 0);
+    heartbeat("c", 2, false, 0);
     assertThat(
             LeadershipHandover.successor(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
         .isNull();

@@ -26,7 +26,7 @@ class MoveStepTest {
   }
 
   @Test
-  void aReplicaLearnsBeforeItVotesAndVotesBeforeAnotherOneGoes() {
+  void moveAddsALearnerThenPromotesThenRemovesTheOldVoter() {
     assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.AddLearner(NEW));
     members.add(NEW);
     assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.Await());
@@ -40,12 +40,12 @@ class MoveStepTest {
   }
 
   @Test
-  void whoLeadsHandsOverBeforeItGoes() {
+  void leaderStepsDownBeforeBeingRemoved() {
     assertThat(next(Stage.REMOVING, READY, A)).isEqualTo(new MoveStep.StepDown());
   }
 
   @Test
-  void aMoveToANodeThatIsLostIsUndone() {
+  void moveToALostNodeIsRolledBack() {
     assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.Abandon());
     members.add(NEW);
     assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.RemoveMember(NEW));

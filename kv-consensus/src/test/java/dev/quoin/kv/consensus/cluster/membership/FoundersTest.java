@@ -17,21 +17,21 @@ class FoundersTest {
       new FoundingRecord("c", Map.of("n1", 1L, "n2", 2L, "n3", 3L));
 
   private static Founders.Step next(NodeIdentity self, NodeIdentity... others) {
-    Map<String, NodeIdentity> heard = new HashMap<>();
-    Arrays.stream(others).forEach(other -> heard.put(other.node(), other));
-    return Founders.next(self, NAMES, heard, () -> 0xabcL);
+    Map<String, NodeIdentity> peers = new HashMap<>();
+    Arrays.stream(others).forEach(other -> peers.put(other.node(), other));
+    return Founders.next(self, NAMES, peers, () -> 0xabcL);
   }
 
-  private static void waits(Founders.Step step, String what) {
+  private static void assertWaitsFor(Founders.Step step, String what) {
     assertThat(step.identity()).isNull();
     assertThat(step.waitingFor()).isEqualTo(what);
   }
 
   @Test
-  void theFirstFoundsOnceAllHaveSaidThatTheyAreNew() {
-    waits(next(ONE), "the founders [n2, n3]");
-    waits(next(ONE, TWO), "the founders [n3]");
-    waits(next(TWO, ONE, THREE), "n1 to found the cluster");
+  void firstFounderCreatesTheClusterOnceAllFoundersAreFresh() {
+    assertWaitsFor(next(ONE), "the founders [n2, n3]");
+    assertWaitsFor(next(ONE, TWO), "the founders [n3]");
+    assertWaitsFor(next(TWO, ONE, THREE), "n1 to found the cluster");
     NodeIdentity founder = next(ONE, TWO, THREE).identity();
     assertThat(founder)
         .isEqualTo(ONE.asFounder(new FoundingRecord("0000000000000abc", AGREED.disks())));
@@ -40,7 +40,7 @@ class FoundersTest {
   }
 
   @Test
-  void theOthersTakeItFromWhoeverHasIt() {
+  void founderAdoptsTheFoundingRecordOfAnyPeer() {
     assertThat(next(TWO, ONE.asFounder(AGREED)).identity()).isEqualTo(TWO.asFounder(AGREED));
     assertThat(next(THREE, TWO.asFounder(AGREED), ONE).identity())
         .isEqualTo(THREE.asFounder(AGREED));
@@ -48,31 +48,32 @@ class FoundersTest {
   }
 
   @Test
-  void whoLostHisDiskJoinsAsAnybodyDoes() {
+  void nodeOutsideTheFoundingRecordBecomesAJoiner() {
     NodeIdentity again = NodeIdentity.fresh("n1", 9);
     NodeIdentity joining = next(again, TWO.asFounder(AGREED), THREE).identity();
     assertThat(joining).isEqualTo(again.asJoiner("c"));
     assertThat(joining.isMember()).isFalse();
-    NodeIdentity stranger = NodeIdentity.fresh("n4", 4);
-    assertThat(next(stranger, TWO.asFounder(AGREED)).identity()).isEqualTo(stranger.asJoiner("c"));
+    NodeIdentity nonFounder = NodeIdentity.fresh("n4", 4);
+    assertThat(next(nonFounder, TWO.asFounder(AGREED)).identity())
+        .isEqualTo(nonFounder.asJoiner("c"));
     assertThat(next(TWO, NodeIdentity.fresh("n5", 5).asJoiner("c")).identity())
         .isEqualTo(TWO.asJoiner("c"));
   }
 
   @Test
-  void nobodyChoosesBetweenTwoClusters() {
-    waits(
+  void nodeWaitsWhilePeersBelongToDifferentClusters() {
+    assertWaitsFor(
         next(ONE, TWO.asFounder(AGREED), THREE.asJoiner("d")),
         "its peers to be in a single cluster; found clusters [c, d]");
   }
 
   @Test
-  void aStrangerWaitsForTheFounders() {
-    waits(next(NodeIdentity.fresh("n4", 4), ONE, TWO, THREE), "n1 to found the cluster");
+  void nonFounderWaitsUntilTheClusterIsFounded() {
+    assertWaitsFor(next(NodeIdentity.fresh("n4", 4), ONE, TWO, THREE), "n1 to found the cluster");
   }
 
   @Test
-  void oneNodeIsEnough() {
+  void soleFounderCreatesTheClusterWithoutPeers() {
     NodeIdentity alone = Founders.next(ONE, Set.of("n1"), Map.of(), () -> 1).identity();
     assertThat(alone).isNotNull();
     assertThat(alone.founding())

@@ -22,11 +22,11 @@ class NodeDirectoryTest {
 
   @TempDir Path path;
 
-  private NodeDirectory open(String node, long drawn) {
-    return NodeDirectory.open(FILES, path, node, () -> drawn);
+  private NodeDirectory open(String node, long diskId) {
+    return NodeDirectory.open(FILES, path, node, () -> diskId);
   }
 
-  private void refused(ErrorCode code, String message) {
+  private void assertOpenFails(ErrorCode code, String message) {
     assertThatThrownBy(() -> open("n1", 7))
         .isInstanceOf(KvException.class)
         .hasMessageContaining(message)
@@ -35,10 +35,10 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void aNodeRemainsWhoItIs() {
+  void nodeIdentitySurvivesReopeningTheDirectory() {
     try (NodeDirectory first = open("n1", 7)) {
       assertThat(first.identity()).isEqualTo(NodeIdentity.fresh("n1", 7));
-      refused(ErrorCode.IN_USE, "in use");
+      assertOpenFails(ErrorCode.IN_USE, "in use");
       first.save(first.identity().asFounder(new FoundingRecord("c", Map.of("n1", 7L, "n2", -2L))));
     }
     try (NodeDirectory again = open("n1", 8)) {
@@ -55,19 +55,19 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void aDirectoryOfSomebodyElseIsRefused() {
+  void openRejectsTheDirectoryOfAnotherNode() {
     open("n2", 7).close();
-    refused(ErrorCode.INVALID_ARGUMENT, "belongs to node n2, not to node n1");
+    assertOpenFails(ErrorCode.INVALID_ARGUMENT, "belongs to node n2, not to node n1");
   }
 
   @Test
-  void aDirectoryOfAnEngineIsRefusedByName() {
+  void openRejectsAnEngineDirectoryAndSuggestsAnImport() {
     ReferenceEngine.open(path, Platform.system(), StorageListener.NONE).close();
-    refused(ErrorCode.WRONG_ENGINE, "kv cluster create --from " + path);
+    assertOpenFails(ErrorCode.WRONG_ENGINE, "kv cluster create --from " + path);
   }
 
   @Test
-  void theCatalogIsFoundAgainAndAskedForAgainIfItIsDamaged() throws Exception {
+  void catalogFileReloadsSavedStateAndIsEmptyWhenDamaged() throws Exception {
     Path file = path.resolve("catalog");
     CatalogFile copy = new CatalogFile(FILES, file);
     assertThat(copy.load()).isEqualTo(CatalogState.EMPTY);
@@ -93,7 +93,7 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void filesOfFileManagersAreNotTakenForReplicas() throws Exception {
+  void openKeepsDsStoreFilesAndDoesNotTreatThemAsReplicas() throws Exception {
     open("n1", 7).close();
     Path replica = Files.createDirectories(path.resolve("groups/1"));
     Files.createFile(replica.resolve(".DS_Store"));

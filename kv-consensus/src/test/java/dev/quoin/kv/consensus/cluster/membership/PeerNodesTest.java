@@ -20,7 +20,7 @@ class PeerNodesTest {
   private final LoopbackTransport network = LoopbackTransport.in(time.platform());
   private final List<Node> nodes = new ArrayList<>();
 
-  /** A node that says who it is. */
+  /** A node that sends and receives heartbeats. */
   private final class Node {
     final String name;
     final PeerTransport peers = network.peer();
@@ -69,13 +69,13 @@ class PeerNodesTest {
           new ClusterClock.Reading(7, 8));
     }
 
-    void end() {
+    void stop() {
       listener.close();
       nodes.remove(this);
     }
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     for (long left = span.toMillis(); left > 0; left -= 20) {
       nodes.forEach(node -> node.peerNodes.tick(false));
       time.advance(Duration.ofMillis(20));
@@ -83,56 +83,56 @@ class PeerNodesTest {
   }
 
   @Test
-  void nodesKnowEachOtherOnceOneHasGreeted() {
+  void heartbeatsTrackLivenessInBothDirectionsAfterAddPeer() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     a.peerNodes.addPeer("b", b.endpoint);
-    pass(Duration.ofMillis(200));
+    advance(Duration.ofMillis(200));
     assertThat(a.peerNodes.live()).containsOnlyKeys("b");
     assertThat(b.peerNodes.live()).containsOnlyKeys("a");
     assertThat(b.peerNodes.live().get("a")).isEqualTo(a.heartbeat());
     b.epoch = 7;
     b.peerNodes.announce();
-    pass(Duration.ofMillis(300));
+    advance(Duration.ofMillis(300));
     assertThat(a.peerNodes.live().get("b").epoch()).isEqualTo(7);
-    b.end();
-    pass(Duration.ofMillis(1_100));
+    b.stop();
+    advance(Duration.ofMillis(1_100));
     assertThat(a.peerNodes.live()).isEmpty();
     assertThat(a.links).containsExactly("+b");
   }
 
   @Test
-  void whoMovesIsFoundAgainAndWhoTakesANameThatIsInUseIsNot() {
+  void duplicateNodeNameIsAcceptedOnlyAfterTheOriginalStops() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     a.peerNodes.addPeer("b", b.endpoint);
-    pass(Duration.ofMillis(200));
+    advance(Duration.ofMillis(200));
     Node other = new Node("b", 3);
     other.peerNodes.addPeer("a", a.endpoint);
-    pass(Duration.ofMillis(500));
+    advance(Duration.ofMillis(500));
     assertThat(a.peerNodes.live().get("b").endpoint()).isEqualTo(b.endpoint);
-    b.end();
-    pass(Duration.ofMillis(1_500));
+    b.stop();
+    advance(Duration.ofMillis(1_500));
     assertThat(a.peerNodes.live().get("b").endpoint()).isEqualTo(other.endpoint);
   }
 
   @Test
-  void whoeverAnswersWhereAnotherOneIsExpectedIsNotTakenForHim() {
+  void peerAnsweringUnderAnotherNameIsNotMarkedLive() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     a.peerNodes.addPeer("c", b.endpoint);
-    pass(Duration.ofMillis(300));
+    advance(Duration.ofMillis(300));
     assertThat(a.peerNodes.live()).doesNotContainKey("c");
   }
 
   @Test
-  void aStrangerIsForgottenWhenHeIsGone() {
+  void silentPeerIsDisconnectedUnlessStillNeeded() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     b.peerNodes.addPeer("a", a.endpoint);
-    pass(Duration.ofMillis(200));
-    b.end();
-    pass(Duration.ofSeconds(6));
+    advance(Duration.ofMillis(200));
+    b.stop();
+    advance(Duration.ofSeconds(6));
     a.peerNodes.forgetSilent(node -> node.equals("b"));
     assertThat(a.links).containsExactly("+b");
     a.peerNodes.forgetSilent(node -> false);

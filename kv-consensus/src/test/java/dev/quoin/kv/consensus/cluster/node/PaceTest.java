@@ -10,19 +10,19 @@ class PaceTest {
   private final Pace pace = new Pace(clock);
   private int wakes;
 
-  private void pass(int seconds, boolean hasPendingWork) {
+  private void advance(int seconds, boolean hasPendingWork) {
     clock.forwardMillis(1_000L * seconds);
     pace.update(hasPendingWork);
   }
 
   @Test
-  void becomesIdleAfterTheLastActivityAndWakesOnceForTheNext() {
+  void nodeBecomesIdleWithoutActivityAndWakesOnceOnNewActivity() {
     pace.onWake(() -> wakes++);
     pace.recordActivity();
-    pass(2, false);
-    pass(1, false);
+    advance(2, false);
+    advance(1, false);
     assertThat(pace.isIdle()).isFalse();
-    pass(1, false);
+    advance(1, false);
     assertThat(pace.isIdle()).isTrue();
     assertThat(wakes).isZero();
 
@@ -33,8 +33,8 @@ class PaceTest {
   }
 
   @Test
-  void isNotIdleWhileWorkIsPending() {
-    pass(60, true);
+  void nodeIsNotIdleWhileWorkIsPending() {
+    advance(60, true);
     assertThat(pace.isIdle()).isFalse();
   }
 }

@@ -19,14 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Clients that write one entry after another, each by whatever node is open to them, as servers
- * take nothing more before they stop.
- */
+/** Clients that write continuously, each time through one of the nodes that accept requests. */
 final class Writers {
   private final int shards;
   private final List<Cluster> open = new CopyOnWriteArrayList<>();
-  private final Map<Cluster, AtomicInteger> asked = new ConcurrentHashMap<>();
+  private final Map<Cluster, AtomicInteger> requests = new ConcurrentHashMap<>();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong next = new AtomicLong();
   private volatile boolean ended;
@@ -37,29 +34,29 @@ final class Writers {
     this.shards = shards;
   }
 
-  void opens(Cluster node) {
+  void addNode(Cluster node) {
     open.add(node);
   }
 
-  /** Gives a node nothing more, and returns when it has answered what it was given. */
-  void closes(Cluster node) throws Exception {
+  /** Stops sending to a node and waits for its in-flight requests, as a server does at shutdown. */
+  void removeNode(Cluster node) throws Exception {
     open.remove(node);
-    Awaits.until("it has answered", () -> askedOf(node).get() == 0);
+    Awaits.until("the node has no requests in flight", () -> requestsAt(node).get() == 0);
   }
 
-  private AtomicInteger askedOf(Cluster node) {
-    return asked.computeIfAbsent(node, one -> new AtomicInteger());
+  private AtomicInteger requestsAt(Cluster node) {
+    return requests.computeIfAbsent(node, unused -> new AtomicInteger());
   }
 
   private Cluster choose(long number) {
     while (true) {
       List<Cluster> now = List.copyOf(open);
       Cluster node = now.get((int) (number % now.size()));
-      askedOf(node).incrementAndGet();
+      requestsAt(node).incrementAndGet();
       if (open.contains(node)) {
         return node;
       }
-      askedOf(node).decrementAndGet();
+      requestsAt(node).decrementAndGet();
     }
   }
 
@@ -82,22 +79,20 @@ final class Writers {
     write(next.incrementAndGet());
   }
 
-  /**
-   * Writes again where the leader has gone meanwhile, as clients do: twice the same is the same.
-   */
+  /** Retries after a leader change, which is safe because the write is idempotent. */
   private void write(long number) {
     Cluster node = choose(number);
     Bytes key = Bytes.utf8("w" + number);
     Command put = new PutOperation(1, key, key, Condition.ALWAYS, 0);
     var unused =
         node.shard(number % shards + 1)
-            .submit(Submission.of(put), World.deadline())
+            .submit(Submission.of(put), TestCluster.deadline())
             .whenCompleteAsync(
                 (applied, failure) -> {
-                  askedOf(node).decrementAndGet();
+                  requestsAt(node).decrementAndGet();
                   if (failure == null) {
                     written.incrementAndGet();
-                  } else if (isOfLeader(failure)) {
+                  } else if (isUnavailable(failure)) {
                     write(number);
                     return;
                   } else {
@@ -111,8 +106,8 @@ final class Writers {
                 });
   }
 
-  private static boolean isOfLeader(Throwable failure) {
+  private static boolean isUnavailable(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof KvException told && told.code() == ErrorCode.UNAVAILABLE;
+    return cause instanceof KvException known && known.code() == ErrorCode.UNAVAILABLE;
   }
 }

@@ -17,7 +17,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
-import dev.quoin.kv.consensus.cluster.node.World;
+import dev.quoin.kv.consensus.cluster.node.TestCluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
@@ -69,9 +69,9 @@ class StoreImportTest {
         .open(store, Platform.system(), StorageListener.NONE, Map.of());
   }
 
-  private void checkCluster(World world) throws Exception {
-    Cluster node = world.start("n1");
-    world.awaitLeaders();
+  private void checkCluster(TestCluster cluster) throws Exception {
+    Cluster node = cluster.start("n1");
+    cluster.awaitLeaders();
     CatalogState catalog = node.catalog();
     assertThat(catalog.keyspaces()).containsOnlyKeys("default", "users");
     KeyspaceRoute route = catalog.keyspaces().get("users");
@@ -83,24 +83,24 @@ class StoreImportTest {
                 new Query.ReadPage(route.number(), Scan.all()),
                 dev.quoin.kv.Consistency.LINEARIZABLE,
                 0,
-                World.deadline())
+                TestCluster.deadline())
             .join()
             .response();
     assertThat(((Response.Page) page).entries()).isEqualTo(users);
     Command put = new PutOperation(2, utf8("new"), utf8("v"), Condition.ALWAYS, 0);
-    Result written = shard.submit(Submission.of(put), World.deadline()).join().result();
+    Result written = shard.submit(Submission.of(put), TestCluster.deadline()).join().result();
     Version highest = users.stream().map(Entry::version).max(Version::compareTo).orElseThrow();
     assertThat(((Result.Written) written).version()).isGreaterThan(highest);
   }
 
   @Test
-  void theClusterBeginsWithWhatTheStoreHas() throws Exception {
-    try (World world = new World(directory, 1, 2)) {
-      assertThat(ClusterNode.create(world.options("n1"), world.parts(), store))
+  void importKeepsTheEntriesAndVersionsOfTheStore() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
+      assertThat(ClusterNode.create(cluster.options("n1"), cluster.parts(), store))
           .containsExactly("users");
-      checkCluster(world);
-      world.stop("n1");
-      assertThatThrownBy(() -> ClusterNode.create(world.options("n1"), world.parts(), store))
+      checkCluster(cluster);
+      cluster.stop("n1");
+      assertThatThrownBy(() -> ClusterNode.create(cluster.options("n1"), cluster.parts(), store))
           .hasMessageContaining("already belongs to a node of cluster");
     }
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
@@ -108,36 +108,36 @@ class StoreImportTest {
     }
   }
 
-  /** The store's only keyspace has the number that the default one of other clusters has. */
+  /** The store's only keyspace has the number that other clusters give to their default one. */
   @Test
-  void theDefaultKeyspaceStaysAndOthersMayGo() throws Exception {
+  void importedKeyspaceCanBeDroppedButTheDefaultCannot() throws Exception {
     store = directory.resolve("small");
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
       kv.keyspace("users").put(utf8("a"), utf8("b"));
     }
-    try (World world = new World(directory, 1, 2)) {
-      ClusterNode.create(world.options("n1"), world.parts(), store);
-      Cluster node = world.start("n1");
-      world.awaitLeaders();
-      assertThatThrownBy(() -> world.change("n1", new DropKeyspace("default")))
+    try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
+      ClusterNode.create(cluster.options("n1"), cluster.parts(), store);
+      Cluster node = cluster.start("n1");
+      cluster.awaitLeaders();
+      assertThatThrownBy(() -> cluster.change("n1", new DropKeyspace("default")))
           .hasMessageContaining("every cluster must have it");
-      world.change("n1", new DropKeyspace("users"));
+      cluster.change("n1", new DropKeyspace("users"));
       assertThat(node.catalog().keyspaces()).containsOnlyKeys("default");
     }
   }
 
-  /** All may be there but for the word that it is. */
-  private void finish(World world) {
+  /** Repeats an import that failed in doubt, and so may already be complete. */
+  private void finish(TestCluster cluster) {
     try {
-      ClusterNode.create(world.options("n1"), world.parts(), store);
+      ClusterNode.create(cluster.options("n1"), cluster.parts(), store);
     } catch (KvException e) {
       assertThat(e).hasMessageContaining("start that node");
     }
   }
 
   @Test
-  void anAttemptThatWasCutOffCountsForNothing() throws Exception {
-    try (World world = new World(directory, 1, 2)) {
+  void interruptedImportBlocksStartupAndCanBeRetried() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
       int failures = 0;
       int refusals = 0;
       boolean done = false;
@@ -146,38 +146,39 @@ class StoreImportTest {
         FaultyFiles files = new FaultyFiles(Platform.system().files());
         files.probe(
             (operation, file) -> {
-              if (file.startsWith(world.directory("n1")) && left.getAndDecrement() <= 0) {
+              if (file.startsWith(cluster.directory("n1")) && left.getAndDecrement() <= 0) {
                 throw new IOException("simulated power loss");
               }
             });
         try {
-          ClusterParts parts = world.parts().platform(Platform.system().withFiles(files));
-          ClusterNode.create(world.options("n1"), parts, store);
+          ClusterParts parts = cluster.parts().platform(Platform.system().withFiles(files));
+          ClusterNode.create(cluster.options("n1"), parts, store);
           done = true;
         } catch (KvException e) {
           failures++;
           if (e.outcome() == Outcome.IN_DOUBT) {
             done = true;
-            finish(world);
-          } else if (Files.exists(world.directory("n1").resolve("source"))) {
+            finish(cluster);
+          } else if (Files.exists(cluster.directory("n1").resolve("source"))) {
             refusals++;
-            assertThatThrownBy(() -> ClusterNode.start(world.options("n1"), world.parts()))
+            assertThatThrownBy(() -> ClusterNode.start(cluster.options("n1"), cluster.parts()))
                 .hasMessageContaining("has an incomplete copy of store " + store);
           }
         }
       }
       assertThat(failures).isGreaterThan(5);
-      assertThat(refusals).as("an empty cluster in the place of the store's").isGreaterThan(2);
-      checkCluster(world);
+      assertThat(refusals).as("starts rejected for an incomplete import").isGreaterThan(2);
+      checkCluster(cluster);
     }
   }
 
   @Test
-  void whatIsNoStoreIsRefused() {
-    try (World world = new World(directory, 1, 2)) {
+  void importRejectsAMissingStoreDirectory() {
+    try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
       assertThatThrownBy(
               () ->
-                  ClusterNode.create(world.options("n1"), world.parts(), directory.resolve("none")))
+                  ClusterNode.create(
+                      cluster.options("n1"), cluster.parts(), directory.resolve("none")))
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
           .hasMessageContaining("does not exist");

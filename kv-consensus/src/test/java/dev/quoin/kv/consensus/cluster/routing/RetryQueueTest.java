@@ -20,23 +20,22 @@ import org.junit.jupiter.api.Test;
 
 class RetryQueueTest {
   private final HandClock clock = new HandClock();
-  private final RetryQueue attempts = new RetryQueue(clock, Duration.ofMillis(500));
-  private CompletableFuture<String> answer = Failure.unavailable("nobody");
+  private final RetryQueue queue = new RetryQueue(clock, Duration.ofMillis(500));
+  private CompletableFuture<String> answer = Failure.unavailable("no leader");
   private @Nullable KvException obstacle;
   private boolean isRepeatable;
-  private int tries;
+  private int attemptCount;
   private Duration timeout = Duration.ZERO;
 
   private CompletableFuture<String> run(int deadlineMillis) {
-    return attempts.run(
+    return queue.run(
         new RetryQueue.Task<>(
             (waitedNanos, earlier) -> {
               timeout =
                   Duration.ofNanos(
-                      attempts.attemptDeadline(
-                              waitedNanos, attempts.deadlineAfter(Duration.ofHours(1)))
+                      queue.attemptDeadline(waitedNanos, queue.deadlineAfter(Duration.ofHours(1)))
                           - clock.nanos());
-              tries++;
+              attemptCount++;
               return answer;
             },
             isRepeatable,
@@ -54,33 +53,33 @@ class RetryQueueTest {
   }
 
   @Test
-  void aSlowAttemptExtendsTheNextButWaitingForALeaderDoesNot() {
+  void attemptTimeoutGrowsAfterATimeoutButNotWhileLeaderless() {
     CompletableFuture<String> call = run(10_000);
     answer = new CompletableFuture<>();
     clock.forwardMillis(2_000);
-    attempts.tick();
+    queue.tick();
     assertThat(timeout).hasMillis(500);
     clock.forwardMillis(500);
     answer.completeExceptionally(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "timed out"));
-    attempts.tick();
+    queue.tick();
     assertThat(timeout).hasMillis(1_000);
     assertThat(call).isNotDone();
   }
 
   @Test
-  void whatFoundNobodyIsTriedAgainUntilSomebodyIsThere() {
+  void unavailableCallIsRetriedUntilSuccess() {
     CompletableFuture<String> call = run(1_000);
-    attempts.tick();
+    queue.tick();
     assertThat(call).isNotDone();
     answer = CompletableFuture.completedFuture("done");
-    attempts.tick();
+    queue.tick();
     assertThat(call).isCompletedWithValue("done");
-    attempts.tick();
-    assertThat(tries).isEqualTo(3);
+    queue.tick();
+    assertThat(attemptCount).isEqualTo(3);
   }
 
   @Test
-  void anExpiredSessionIsReportedOnlyIfNoEarlierAttemptMayHaveApplied() {
+  void expiredSessionIsReportedOnlyIfNoAttemptWasInDoubt() {
     assertThat(expireAfter(Outcome.NOT_APPLIED))
         .isCompletedWithValueMatching(applied -> applied.result() instanceof Result.Refused);
     assertThat(
@@ -90,7 +89,7 @@ class RetryQueueTest {
   }
 
   private CompletableFuture<Applied> expireAfter(Outcome first) {
-    tries = 0;
+    attemptCount = 0;
     Result expired = new Result.Refused(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT, "expired");
     List<CompletableFuture<Applied>> results =
         List.of(
@@ -98,66 +97,69 @@ class RetryQueueTest {
                 new KvException(ErrorCode.UNAVAILABLE, first, "no leader")),
             CompletableFuture.completedFuture(new Applied(1, expired)));
     CompletableFuture<Applied> call =
-        attempts.run(
-            new RetryQueue.Task<>((waitedNanos, earlier) -> results.get(tries++), true, () -> null),
-            attempts.deadlineAfter(Duration.ofSeconds(1)));
-    attempts.tick();
+        queue.run(
+            new RetryQueue.Task<>(
+                (waitedNanos, earlier) -> results.get(attemptCount++), true, () -> null),
+            queue.deadlineAfter(Duration.ofSeconds(1)));
+    queue.tick();
     return call;
   }
 
-  /** An answer has to come before the caller gives up. */
+  /** The failure must reach the caller before the caller times out. */
   @Test
-  void whoeverWaitsIsToldShortlyBeforeHisTimeIsUp() {
+  void retriesStopShortlyBeforeTheCallersDeadline() {
     CompletableFuture<String> brief = run(80);
-    CompletableFuture<String> patient = run(10_000);
+    CompletableFuture<String> lengthy = run(10_000);
     clock.forwardMillis(69);
-    attempts.tick();
+    queue.tick();
     assertThat(brief).isNotDone();
     clock.forwardMillis(1);
-    attempts.tick();
+    queue.tick();
     failed(brief, ErrorCode.UNAVAILABLE);
     clock.forwardMillis(9_729);
-    attempts.tick();
-    assertThat(patient).isNotDone();
+    queue.tick();
+    assertThat(lengthy).isNotDone();
     clock.forwardMillis(1);
-    attempts.tick();
-    failed(patient, ErrorCode.UNAVAILABLE);
+    queue.tick();
+    failed(lengthy, ErrorCode.UNAVAILABLE);
   }
 
   @Test
-  void patienceEndsWhereWaitingIsInVain() {
+  void callFailsEarlyWhenNoMajorityIsAvailable() {
     obstacle = KvException.notApplied(ErrorCode.UNAVAILABLE, "no majority");
     CompletableFuture<String> call = run(10_000);
     clock.forwardMillis(124);
-    attempts.tick();
+    queue.tick();
     assertThat(call).isNotDone();
     clock.forwardMillis(1);
-    attempts.tick();
+    queue.tick();
     assertThatThrownBy(call::join).hasRootCauseMessage("no majority");
   }
 
   @Test
-  void whatCanBeAskedAgainIsThoughItMayHaveHappened() {
+  void repeatableCallIsRetriedAfterAnInDoubtFailure() {
     isRepeatable = true;
     answer =
         CompletableFuture.failedFuture(
-            KvException.inDoubt(ErrorCode.UNAVAILABLE, "gone", new IllegalStateException()));
+            KvException.inDoubt(
+                ErrorCode.UNAVAILABLE, "connection lost", new IllegalStateException()));
     CompletableFuture<String> repeated = run(1_000);
     answer = CompletableFuture.completedFuture("done");
-    attempts.tick();
+    queue.tick();
     assertThat(repeated).isCompletedWithValue("done");
   }
 
   @Test
-  void whatMayHaveHappenedStaysInDoubt() {
+  void callStaysInDoubtWhenLaterAttemptsAreNotApplied() {
     isRepeatable = true;
     answer =
         CompletableFuture.failedFuture(
-            KvException.inDoubt(ErrorCode.UNAVAILABLE, "gone", new IllegalStateException()));
+            KvException.inDoubt(
+                ErrorCode.UNAVAILABLE, "connection lost", new IllegalStateException()));
     CompletableFuture<String> call = run(1_000);
-    answer = Failure.unavailable("nobody");
+    answer = Failure.unavailable("no leader");
     clock.forwardMillis(1_000);
-    attempts.tick();
+    queue.tick();
     assertThatThrownBy(call::join)
         .cause()
         .isInstanceOfSatisfying(
@@ -165,42 +167,43 @@ class RetryQueueTest {
   }
 
   @Test
-  void whatMayHaveHappenedIsNotTriedAgain() {
+  void nonRepeatableCallIsNotRetriedWhenInDoubtOrOverloaded() {
     answer =
         CompletableFuture.failedFuture(
-            KvException.inDoubt(ErrorCode.UNAVAILABLE, "gone", new IllegalStateException()));
+            KvException.inDoubt(
+                ErrorCode.UNAVAILABLE, "connection lost", new IllegalStateException()));
     failed(run(1_000), ErrorCode.UNAVAILABLE);
     answer =
-        CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.OVERLOADED, "too much"));
+        CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
     failed(run(1_000), ErrorCode.OVERLOADED);
-    assertThat(tries).isEqualTo(2);
+    assertThat(attemptCount).isEqualTo(2);
   }
 
   @Test
-  void whoHasGivenUpIsForgotten() {
+  void cancelledCallIsNotRetried() {
     CompletableFuture<String> call = run(1_000);
     call.cancel(false);
-    attempts.tick();
-    assertThat(tries).isEqualTo(1);
+    queue.tick();
+    assertThat(attemptCount).isEqualTo(1);
   }
 
   @Test
-  void nobodyWaitsWhenItIsClosed() {
+  void closeFailsWaitingAndLaterCalls() {
     CompletableFuture<String> call = run(1_000);
-    attempts.close();
+    queue.close();
     failed(call, ErrorCode.UNAVAILABLE);
     failed(run(1_000), ErrorCode.UNAVAILABLE);
   }
 
   @Test
-  void aLeaderThatWasReplacedIsNotWaitedFor() {
+  void pendingCallFailsWhenItsLeaderIsReplaced() {
     AtomicBoolean isReplaced = new AtomicBoolean();
     CompletableFuture<String> call =
-        attempts.abandonIf(isReplaced::get, Outcome.IN_DOUBT, new CompletableFuture<>());
-    attempts.tick();
+        queue.abandonIf(isReplaced::get, Outcome.IN_DOUBT, new CompletableFuture<>());
+    queue.tick();
     assertThat(call).isNotDone();
     isReplaced.set(true);
-    attempts.tick();
+    queue.tick();
     failed(call, ErrorCode.UNAVAILABLE);
   }
 }

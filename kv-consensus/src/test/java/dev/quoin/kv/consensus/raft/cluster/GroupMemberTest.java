@@ -24,32 +24,32 @@ class GroupMemberTest {
     return cluster.nodes.get(node).members.get(1L);
   }
 
-  private void done(CompletableFuture<?> change) {
+  private void awaitSuccess(CompletableFuture<?> change) {
     cluster.until("the change is decided", change::isDone);
     change.join();
   }
 
-  private KvException failure(CompletableFuture<?> change) {
+  private KvException awaitFailure(CompletableFuture<?> change) {
     cluster.until("the change is decided", change::isDone);
     return (KvException) catchThrowableOfType(CompletionException.class, change::join).getCause();
   }
 
   @Test
-  void allKnowWhoLeadsAndHowFarTheLogGoes() {
-    cluster.accept(1, "word");
+  void everyMemberLearnsTheLeaderAndTheCommitIndex() {
+    cluster.commit(1, "word");
     // Time stands still while refresh() keeps the loops busy, and commit notices need some.
     cluster.run(Duration.ofMillis(10));
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     for (String node : List.of("a", "b", "c")) {
       cluster.until(
-          node + " knows it",
+          node + " knows the leader and the commit index",
           () -> {
             var unused = at(node).refresh();
             return leader.self().equals(at(node).leader()) && at(node).commitIndex() == 2;
           });
       assertThat(at(node).members()).hasSize(3);
       assertThat(at(node).lastIndex()).isEqualTo(2);
-      assertThat(cluster.nodes.get(node).told.get(1L))
+      assertThat(cluster.nodes.get(node).leaderChanges.get(1L))
           .last()
           .isEqualTo(leader.self() + " in " + leader.term());
     }
@@ -58,72 +58,72 @@ class GroupMemberTest {
   }
 
   @Test
-  void leadershipIsHandedOver() {
-    cluster.accept(1, "before");
+  void transferLeadershipMakesTheTargetTheLeader() {
+    cluster.commit(1, "before");
     GroupMember old = cluster.awaitLeader(1).members.get(1L);
     String next = old.self().text().equals("a") ? "b" : "a";
-    done(old.transferLeadership(new NodeId(next)));
+    awaitSuccess(old.transferLeadership(new NodeId(next)));
     cluster.until(next + " leads", () -> at(next).leads());
-    cluster.until("the old one knows", () -> new NodeId(next).equals(old.leader()));
-    cluster.accept(1, "after");
+    cluster.until("the old leader knows the new one", () -> new NodeId(next).equals(old.leader()));
+    cluster.commit(1, "after");
   }
 
   @Test
-  void aNodeLearnsThenVotesThenIsRemoved() {
-    cluster.accept(1, "before");
+  void addingPromotingAndRemovingALearnerAreIdempotent() {
+    cluster.commit(1, "before");
     NodeId four = new NodeId("d");
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     cluster.join("d");
-    done(leader.addLearner(four));
-    done(leader.addLearner(four));
+    awaitSuccess(leader.addLearner(four));
+    awaitSuccess(leader.addLearner(four));
     assertThat(leader.voters()).hasSize(3).doesNotContain(four);
-    cluster.until("it has learnt", () -> cluster.words("d", 1).contains("before"));
+    cluster.until("the learner has caught up", () -> cluster.words("d", 1).contains("before"));
     cluster.until(
-        "the leader knows",
+        "the leader knows that the learner has caught up",
         () -> {
           var unused = leader.refresh();
           return leader.matchIndex(four) == leader.lastIndex();
         });
     assertThat(at("d").role()).isEqualTo(RaftRole.LEARNER);
-    done(leader.add(four));
-    done(leader.add(four));
+    awaitSuccess(leader.add(four));
+    awaitSuccess(leader.add(four));
     assertThat(leader.voters()).hasSize(4).contains(four);
-    done(leader.remove(four));
-    done(leader.remove(four));
+    awaitSuccess(leader.remove(four));
+    awaitSuccess(leader.remove(four));
     assertThat(leader.members()).hasSize(3).doesNotContain(four);
   }
 
   @Test
-  void aFollowerChangesNothing() {
-    cluster.accept(1, "word");
+  void removeOnAFollowerAndTransferToANonMemberFail() {
+    cluster.commit(1, "word");
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     GroupMember follower = at(leader.self().text().equals("a") ? "b" : "a");
-    KvException refused = failure(follower.remove(leader.self()));
+    KvException refused = awaitFailure(follower.remove(leader.self()));
     assertThat(refused.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertThat(failure(leader.transferLeadership(new NodeId("x"))).code())
+    assertThat(awaitFailure(leader.transferLeadership(new NodeId("x"))).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @Test
-  void aWriteDuringAReadDoesNotWaitForTheNextHeartbeat() {
-    cluster.accept(1, "before");
+  void writeDuringAReadDoesNotWaitForTheNextHeartbeat() {
+    cluster.commit(1, "before");
     cluster.run(Duration.ofMillis(10));
     SimNode leader = cluster.awaitLeader(1);
     long began = cluster.clock.nanos();
     CompletableFuture<Long> read = leader.groups.get(1L).readIndex();
-    done(SimCluster.propose(leader, 1, "during"));
+    awaitSuccess(SimCluster.propose(leader, 1, "during"));
     assertThat(read).isCompleted();
     assertThat(cluster.clock.nanos() - began).isZero();
   }
 
   @Test
-  void aLeaderIsFoundAfterAPromotionWasOverwrittenAtTheLearnerOnly() {
-    cluster.accept(1, "before");
+  void groupElectsALeaderAfterALearnersPromotionIsOverwritten() {
+    cluster.commit(1, "before");
     String old = cluster.awaitLeader(1).id.text();
     List<String> others = Stream.of("a", "b", "c").filter(name -> !name.equals(old)).toList();
     cluster.join("d");
-    done(at(old).addLearner(new NodeId("d")));
+    awaitSuccess(at(old).addLearner(new NodeId("d")));
     cluster.run(Duration.ofSeconds(1));
 
     others.forEach(other -> cluster.cut(old, other));
@@ -138,8 +138,9 @@ class GroupMemberTest {
     assertThat(at("d").role()).isEqualTo(RaftRole.LEARNER);
 
     cluster.crash(next);
-    cluster.mend();
-    cluster.accept(1, "after");
-    assertThat(cluster.nodes.get(old).told.get(1L)).noneMatch(told -> told.startsWith("d in"));
+    cluster.heal();
+    cluster.commit(1, "after");
+    assertThat(cluster.nodes.get(old).leaderChanges.get(1L))
+        .noneMatch(change -> change.startsWith("d in"));
   }
 }

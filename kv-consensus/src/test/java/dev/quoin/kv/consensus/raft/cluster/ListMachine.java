@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A state machine that is the list of the words it was told; the empty word leaves it as it is. */
+/** A state machine that appends each non-empty command to a list of words. */
 public final class ListMachine implements StateMachine {
   private final List<String> words = new ArrayList<>();
 

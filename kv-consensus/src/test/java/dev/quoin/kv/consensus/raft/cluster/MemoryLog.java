@@ -46,7 +46,7 @@ public final class MemoryLog implements Barrier {
   }
 
   /** Makes every sync fail from now on. */
-  public synchronized void breakDown() {
+  public synchronized void failSyncs() {
     broken = true;
   }
 

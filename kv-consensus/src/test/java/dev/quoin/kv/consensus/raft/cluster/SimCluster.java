@@ -25,13 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Nodes with several groups, run by the test's thread in a time of their own: loops, syncs and the
- * network take their steps one after another, and time passes when nobody has anything to do.
+ * Nodes with several Raft groups, run on the test's thread in simulated time. Loops, syncs and the
+ * network take turns, and time advances only when all of them are idle.
  */
 public final class SimCluster {
   private static final String CLUSTER = "sim";
 
-  /** How long anything may take. */
+  /** The timeout of a wait, in simulated time. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final ManualClock clock = new ManualClock();
@@ -46,7 +46,7 @@ public final class SimCluster {
   final Map<String, SimNode> nodes = new TreeMap<>();
   private final Set<Set<String>> cuts = new HashSet<>();
 
-  /** Makes and starts a cluster. */
+  /** Creates and starts a cluster. */
   SimCluster(int size, int groups, GroupOptions options, long seed) {
     this.groups = groups;
     this.options = options;
@@ -65,7 +65,7 @@ public final class SimCluster {
     return start(name);
   }
 
-  /** Starts a node on what its log holds. */
+  /** Starts a node from its log. */
   SimNode start(String name) {
     SimNode node = new SimNode(new NodeId(name), logs.get(name), network.peer(), clock);
     node.listener =
@@ -89,7 +89,7 @@ public final class SimCluster {
     }
   }
 
-  /** Takes the power from a node: what it did not sync is lost. */
+  /** Simulates a power loss, which loses the node's unsynced writes. */
   void crash(String name) {
     SimNode node = nodes.remove(name);
     node.peers.close();
@@ -97,22 +97,22 @@ public final class SimCluster {
     logs.get(name).losePower();
   }
 
-  /** Cuts the ways between two nodes. */
+  /** Disconnects two nodes from each other. */
   void cut(String one, String other) {
     cuts.add(Set.of(one, other));
     nodes.get(one).router.disconnect(new NodeId(other));
     nodes.get(other).router.disconnect(new NodeId(one));
   }
 
-  /** Mends all ways. */
-  void mend() {
+  /** Restores all links. */
+  void heal() {
     cuts.clear();
     for (SimNode from : nodes.values()) {
       nodes.values().forEach(to -> connect(from, to));
     }
   }
 
-  /** Has everybody do what there is to do, and lets time pass if there is nothing. */
+  /** Runs one turn of every node and the network, and advances the time if all were idle. */
   void step() {
     boolean worked = false;
     for (SimNode node : nodes.values()) {
@@ -132,7 +132,7 @@ public final class SimCluster {
     while (!condition.getAsBoolean()) {
       if (clock.nanos() > end) {
         throw new AssertionError(
-            "%s did not come about within %s: %s".formatted(what, TIMEOUT, describe()));
+            "waiting for \"%s\" timed out after %s: %s".formatted(what, TIMEOUT, describe()));
       }
       step();
     }
@@ -178,11 +178,11 @@ public final class SimCluster {
     return node.groups.get(group).node().replicate(Operation.of(Bytes.utf8(word)));
   }
 
-  /** Has a word accepted, at whoever leads. */
-  void accept(long group, String word) {
+  /** Proposes a word at the current leader until it is committed. */
+  void commit(long group, String word) {
     List<CompletableFuture<Ordered<Object>>> tries = new ArrayList<>();
     until(
-        word + " is accepted",
+        word + " is committed",
         () -> {
           if (tries.isEmpty() || tries.get(0).isCompletedExceptionally()) {
             tries.clear();

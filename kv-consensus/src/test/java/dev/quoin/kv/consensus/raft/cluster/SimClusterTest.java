@@ -15,17 +15,18 @@ class SimClusterTest {
   }
 
   @Test
-  void whatIsAcceptedIsAppliedEverywhere() {
+  void committedEntriesAreAppliedInTheSameOrderOnAllNodes() {
     SimCluster cluster = cluster(3);
     for (long group = 1; group <= 3; group++) {
       for (int i = 0; i < 20; i++) {
-        cluster.accept(group, "g" + group + "w" + i);
+        cluster.commit(group, "g" + group + "w" + i);
       }
     }
     for (long number = 1; number <= 3; number++) {
       long group = number;
       for (String node : List.of("a", "b", "c")) {
-        cluster.until(node + " has it all", () -> cluster.words(node, group).size() == 20);
+        cluster.until(
+            node + " has applied all entries", () -> cluster.words(node, group).size() == 20);
       }
       assertThat(cluster.words("a", group))
           .isEqualTo(cluster.words("b", group))
@@ -35,10 +36,10 @@ class SimClusterTest {
   }
 
   @Test
-  void anIdleClusterElectsNobodyAndSyncsNothing() {
+  void idleClusterHoldsNoElectionsAndDoesNotSync() {
     SimCluster cluster = cluster(20);
     for (long group = 1; group <= 20; group++) {
-      cluster.accept(group, "word");
+      cluster.commit(group, "word");
     }
     cluster.run(Duration.ofSeconds(2));
     List<Integer> terms = terms(cluster, 20);
@@ -63,70 +64,75 @@ class SimClusterTest {
   }
 
   @Test
-  void aLeaderThatDiesIsReplacedSoon() {
+  void crashedLeaderIsReplacedWithinASecond() {
     SimCluster cluster = cluster(12);
     for (long group = 1; group <= 12; group++) {
-      cluster.accept(group, "before");
+      cluster.commit(group, "before");
     }
     cluster.run(Duration.ofSeconds(1));
     String dead = cluster.awaitLeader(1).id.text();
     cluster.crash(dead);
     long began = cluster.clock.nanos();
     for (long group = 1; group <= 12; group++) {
-      cluster.accept(group, "after");
+      cluster.commit(group, "after");
     }
     assertThat(Duration.ofNanos(cluster.clock.nanos() - began)).isLessThan(Duration.ofSeconds(1));
     cluster.start(dead);
     cluster.until(
-        "it catches up", () -> cluster.words(dead, 12).containsAll(List.of("before", "after")));
+        "the restarted node catches up",
+        () -> cluster.words(dead, 12).containsAll(List.of("before", "after")));
   }
 
   @Test
-  void aNodeWhoseDiskFailsStopsAndTheOthersGoOn() {
+  void leaderWithAFailedDiskHaltsAndIsReplaced() {
     SimCluster cluster = cluster(2);
-    cluster.accept(1, "before");
+    cluster.commit(1, "before");
     SimNode leader = cluster.awaitLeader(1);
-    leader.log.breakDown();
+    leader.log.failSyncs();
     var lost = SimCluster.propose(leader, 1, "lost");
-    cluster.until("it stops", () -> !leader.halts.isEmpty());
-    cluster.accept(1, "after");
+    cluster.until("the leader halts", () -> !leader.halts.isEmpty());
+    cluster.commit(1, "after");
     assertThat(lost.isDone() && !lost.isCompletedExceptionally()).isFalse();
     assertThat(cluster.awaitLeader(1)).isNotSameAs(leader);
     assertThat(leader.halts).hasSize(1);
   }
 
   @Test
-  void aFollowerWhosePositionIsGoneIsSentTheSnapshot() {
+  void followerBehindTheCompactedLogReceivesASnapshot() {
     SimCluster cluster = new SimCluster(3, 1, GroupOptions.defaults().snapshotEvery(100), 1);
-    cluster.accept(1, "first");
-    String away = cluster.awaitLeader(1).id.text().equals("a") ? "b" : "a";
-    cluster.crash(away);
+    cluster.commit(1, "first");
+    String lagging = cluster.awaitLeader(1).id.text().equals("a") ? "b" : "a";
+    cluster.crash(lagging);
     for (int i = 0; i < 350; i++) {
-      cluster.accept(1, "w" + i);
+      cluster.commit(1, "w" + i);
     }
-    cluster.start(away);
-    String there = cluster.awaitLeader(1).id.text();
-    cluster.until("it catches up", () -> cluster.words(away, 1).equals(cluster.words(there, 1)));
-    assertThat(cluster.words(away, 1)).contains("first", "w0", "w349").hasSize(351);
+    cluster.start(lagging);
+    String leader = cluster.awaitLeader(1).id.text();
+    cluster.until(
+        "the restarted node catches up",
+        () -> cluster.words(lagging, 1).equals(cluster.words(leader, 1)));
+    assertThat(cluster.words(lagging, 1)).contains("first", "w0", "w349").hasSize(351);
   }
 
   @Test
-  void anOldLeaderThatIsCutOffAnswersNoReader() {
+  void partitionedLeaderServesNoReads() {
     SimCluster cluster = cluster(1);
-    cluster.accept(1, "before");
+    cluster.commit(1, "before");
     SimNode old = cluster.awaitLeader(1);
     Set<String> others = new HashSet<>(cluster.nodes.keySet());
     others.remove(old.id.text());
     others.forEach(other -> cluster.cut(old.id.text(), other));
     var stale = old.groups.get(1L).readIndex();
-    cluster.until("another leads", () -> cluster.leader(1).filter(node -> node != old).isPresent());
-    cluster.accept(1, "after");
+    cluster.until(
+        "another node leads", () -> cluster.leader(1).filter(node -> node != old).isPresent());
+    cluster.commit(1, "after");
     assertThat(stale.isDone() && !stale.isCompletedExceptionally()).isFalse();
-    cluster.mend();
-    cluster.until("the old one follows", () -> cluster.words(old.id.text(), 1).contains("after"));
+    cluster.heal();
+    cluster.until(
+        "the old leader catches up", () -> cluster.words(old.id.text(), 1).contains("after"));
     assertThat(stale).isCompletedExceptionally();
     var fresh = cluster.awaitLeader(1).groups.get(1L).readIndex();
-    cluster.until("a reader is answered", fresh::isDone);
+    cluster.until("the read completes", fresh::isDone);
     assertThat(fresh).isCompleted();
   }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes lose power, ways are cut, syncs take long, at any time; what was acknowledged is there on
- * all nodes in the end, in one order, and what was not is there once or not at all.
+ * Injects random power losses, partitions and slow syncs. In the end, all nodes must have every
+ * acknowledged write in the same order, and any other write at most once.
  */
 class SimCrashTest {
   private static final int GROUPS = 3;
@@ -26,24 +26,24 @@ class SimCrashTest {
   private record Proposed(long group, String word, CompletableFuture<Ordered<Object>> future) {}
 
   @Test
-  void whatWasAcknowledgedStays() {
+  void acknowledgedWritesSurviveCrashesAndPartitions() {
     for (int i = Seeds.rounds(8); i > 0; i--) {
-      crashAndLook();
+      runOneSeed();
     }
   }
 
-  private static void crashAndLook() {
+  private static void runOneSeed() {
     long seed = Seeds.next("crashing cluster");
     SplittableRandom random = new SplittableRandom(seed);
     SimCluster cluster =
         new SimCluster(3, GROUPS, GroupOptions.defaults().snapshotEvery(60), random.nextLong());
     List<Proposed> proposed = new ArrayList<>();
     for (int round = 0; round < 400; round++) {
-      disturb(cluster, random);
+      injectFault(cluster, random);
       propose(cluster, random, proposed);
       cluster.run(Duration.ofMillis(random.nextInt(1, 60)));
     }
-    calm(cluster);
+    healAll(cluster);
     Map<Long, Set<String>> acknowledged = new HashMap<>();
     for (Proposed one : proposed) {
       if (one.future.isDone() && !one.future.isCompletedExceptionally()) {
@@ -52,10 +52,11 @@ class SimCrashTest {
     }
     for (long number = 1; number <= GROUPS; number++) {
       long group = number;
-      cluster.accept(group, "last");
+      cluster.commit(group, "last");
       for (String node : cluster.nodes.keySet()) {
         cluster.until(
-            node + " ends, seed " + seed, () -> cluster.words(node, group).contains("last"));
+            node + " applies the last word, seed " + seed,
+            () -> cluster.words(node, group).contains("last"));
       }
       List<String> words = beforeLast(cluster, "a", group);
       assertThat(words).as("seed %s", seed).doesNotHaveDuplicates();
@@ -68,7 +69,7 @@ class SimCrashTest {
         .isGreaterThan(100);
   }
 
-  /** The last word may be there more than once: it is proposed until it is accepted. */
+  /** The word "last" may occur more than once, because it is retried until it commits. */
   private static List<String> beforeLast(SimCluster cluster, String node, long group) {
     List<String> words = cluster.words(node, group);
     return words.subList(0, words.indexOf("last"));
@@ -87,7 +88,7 @@ class SimCrashTest {
     }
   }
 
-  private static void disturb(SimCluster cluster, SplittableRandom random) {
+  private static void injectFault(SimCluster cluster, SplittableRandom random) {
     String name = String.valueOf((char) ('a' + random.nextInt(3)));
     String other = name.equals("a") ? "b" : "a";
     SimNode node = cluster.nodes.get(name);
@@ -113,20 +114,20 @@ class SimCrashTest {
           cluster.cut(name, other);
         }
       }
-      case 8, 9 -> cluster.mend();
+      case 8, 9 -> cluster.heal();
       default -> {
-        // Let it run.
+        // No fault in this round.
       }
     }
   }
 
-  private static void calm(SimCluster cluster) {
+  private static void healAll(SimCluster cluster) {
     for (String name : List.of("a", "b", "c")) {
       if (!cluster.nodes.containsKey(name)) {
         cluster.start(name);
       }
       cluster.nodes.get(name).syncsHeld = false;
     }
-    cluster.mend();
+    cluster.heal();
   }
 }

@@ -18,7 +18,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 
-/** A node of a {@link SimCluster} between its start and its end. */
+/** A node of a {@link SimCluster}, from a start to the next crash. */
 final class SimNode {
   final NodeId id;
   final MemoryLog log;
@@ -28,14 +28,14 @@ final class SimNode {
   final Map<Long, RaftGroup> groups = new LinkedHashMap<>();
   final Map<Long, GroupMember> members = new LinkedHashMap<>();
 
-  /** Who leads a group, each time it was told. */
-  final Map<Long, List<String>> told = new LinkedHashMap<>();
+  /** The leader changes reported for each group. */
+  final Map<Long, List<String>> leaderChanges = new LinkedHashMap<>();
 
   final Map<Long, ListMachine> machines = new LinkedHashMap<>();
   final List<Throwable> halts = new ArrayList<>();
   final List<Future<?>> starts = new ArrayList<>();
 
-  /** Syncs that were begun; held back while the test wants it so. */
+  /** Requested syncs, which do not run while {@link #syncsHeld} is set. */
   final Queue<Runnable> syncs = new ArrayDeque<>();
 
   boolean syncsHeld;
@@ -69,7 +69,7 @@ final class SimNode {
               (leader, term) -> leaders.add(leader + " in " + term));
       RaftGroup group = member.group();
       members.put(number, member);
-      told.put(number, leaders);
+      leaderChanges.put(number, leaders);
       machines.put(number, machine);
       groups.put(number, group);
       router.join(group);

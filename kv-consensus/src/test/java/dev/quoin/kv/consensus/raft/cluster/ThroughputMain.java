@@ -38,9 +38,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * How many entries of 128 bytes three nodes of one process commit, each with a loop, a log on disk
- * that is synced, and links that hand messages over; by groups and by proposals outstanding. For
- * ratios within one run: {@code [directory [seconds [milliseconds added to every sync]]]}.
+ * Measures how many 128-byte entries three in-process nodes commit, for several numbers of groups
+ * and outstanding proposals. Each node has a loop, a synced log on disk and loopback links. Compare
+ * results only within one run. Arguments: {@code [directory [seconds [milliseconds added to every
+ * sync]]]}.
  */
 public final class ThroughputMain {
   private static final int NODES = 3;
@@ -106,7 +107,7 @@ public final class ThroughputMain {
     return result;
   }
 
-  /** A state machine that forgets what it is told. */
+  /** A state machine that discards its commands. */
   private record Sink(GroupLog log) implements StateMachine {
     @Override
     public Object runOperation(long index, Object operation) {
@@ -222,7 +223,7 @@ public final class ThroughputMain {
     }
   }
 
-  /** Proposals, each of which is followed by another when it is committed. */
+  /** A closed-loop workload: each committed proposal starts the next. */
   private static final class Load {
     private final List<Node> nodes;
     private final RaftGroup[] leaders;
@@ -261,7 +262,7 @@ public final class ThroughputMain {
 
     private void committed(long group, long began, Throwable failure) {
       if (failure != null && !ended) {
-        System.out.println("a proposal failed, the figures are void: " + failure);
+        System.out.println("a proposal failed, so the results are invalid: " + failure);
         return;
       }
       if (measuring) {

@@ -1,6 +1,6 @@
 /**
- * Whole clusters of Raft groups in one process, on one thread with a time of their own or on real
- * threads, and what is tried on them.
+ * Tests clusters of Raft groups in one process, either on one thread in simulated time or on real
+ * threads.
  */
 @NullMarked
 package dev.quoin.kv.consensus.raft.cluster;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeIdTest {
   @Test
-  void aMemberIsANodeAndWhenItJoined() {
+  void memberIdCombinesTheNodeIdAndTheJoinNumber() {
     NodeId node = new NodeId("n1#2");
     NodeId member = node.joined(57);
     assertThat(member.text()).isEqualTo("n1#2@57");
@@ -20,7 +20,7 @@ class NodeIdTest {
   }
 
   @Test
-  void anyOtherTextIsANodeOfThisName() {
+  void idWithoutAValidJoinSuffixIsAPlainNodeId() {
     for (String text : new String[] {"a", "a/1", "@1", "a@", "a@0", "a@07", "a@x"}) {
       assertThat(new NodeId(text).joined()).as(text).isZero();
       assertThat(new NodeId(text).node().text()).as(text).isEqualTo(text);

@@ -36,9 +36,9 @@ class RaftCodecTest {
     return HexFormat.of().formatHex(out.finish().toByteArray());
   }
 
-  private static <T> T take(Function<BinaryReader, T> take, String hex) {
+  private static <T> T decode(Function<BinaryReader, T> decode, String hex) {
     BinaryReader in = new BinaryReader(bytes(hex), "test");
-    T value = take.apply(in);
+    T value = decode.apply(in);
     in.end();
     return value;
   }
@@ -67,41 +67,41 @@ class RaftCodecTest {
   }
 
   @Test
-  void goldenEndpoints() {
+  void endpointsEncodeToGoldenBytesAndBack() {
     assertThat(hex(RaftCodec::endpoint, A)).isEqualTo("03612f31");
-    NodeId taken = take(RaftCodec::endpoint, "03612f31");
-    assertThat(taken).isEqualTo(A);
+    NodeId decoded = decode(RaftCodec::endpoint, "03612f31");
+    assertThat(decoded).isEqualTo(A);
     assertThat(hex(RaftCodec::optionalEndpoint, A)).isEqualTo("0103612f31");
-    NodeId there = take(RaftCodec::optionalEndpoint, "0103612f31");
+    NodeId there = decode(RaftCodec::optionalEndpoint, "0103612f31");
     assertThat(there).isEqualTo(A);
     RaftEndpoint none = null;
     assertThat(hex(RaftCodec::optionalEndpoint, none)).isEqualTo("00");
-    NodeId missing = take(RaftCodec::optionalEndpoint, "00");
+    NodeId missing = decode(RaftCodec::optionalEndpoint, "00");
     assertThat(missing).isNull();
     assertThat(hex(RaftCodec::endpoints, List.<RaftEndpoint>of(B, A)))
         .isEqualTo("02" + "03622f32" + "03612f31");
-    List<RaftEndpoint> several = take(RaftCodec::endpoints, "02" + "03622f32" + "03612f31");
+    List<RaftEndpoint> several = decode(RaftCodec::endpoints, "02" + "03622f32" + "03612f31");
     assertThat(several).containsExactly(B, A);
   }
 
   @Test
-  void goldenViewOfMembers() {
+  void membersViewEncodesToGoldenBytesAndBack() {
     assertThat(hex(RaftCodec::members, view())).isEqualTo("ac02" + MEMBERS);
-    RaftGroupMembersView taken = take(RaftCodec::members, "ac02" + MEMBERS);
-    assertThat(taken.getLogIndex()).isEqualTo(300);
-    assertThat(taken.getMembers()).containsExactly(A, B);
-    assertThat(taken.getVotingMembers()).containsExactly(A);
+    RaftGroupMembersView decoded = decode(RaftCodec::members, "ac02" + MEMBERS);
+    assertThat(decoded.getLogIndex()).isEqualTo(300);
+    assertThat(decoded.getMembers()).containsExactly(A, B);
+    assertThat(decoded.getVotingMembers()).containsExactly(A);
   }
 
   @Test
-  void goldenEntryWithCommand() {
+  void commandEntryEncodesToGoldenBytesAndBack() {
     Operation proposed = Operation.proposed(utf8("xyz"), new Object());
     String golden = "ac02" + "07" + "01" + "0378797a";
     assertThat(hex(RaftCodec::logEntry, RaftCodec.logEntry(300, 7, proposed))).isEqualTo(golden);
-    LogEntry taken = take(RaftCodec::logEntry, golden);
-    assertThat(taken.getIndex()).isEqualTo(300);
-    assertThat(taken.getTerm()).isEqualTo(7);
-    Operation operation = (Operation) taken.getOperation();
+    LogEntry decoded = decode(RaftCodec::logEntry, golden);
+    assertThat(decoded.getIndex()).isEqualTo(300);
+    assertThat(decoded.getTerm()).isEqualTo(7);
+    Operation operation = (Operation) decoded.getOperation();
     assertThat(operation.payload()).isEqualTo(utf8("xyz"));
     assertThat(operation.takeLocal()).isNull();
     assertThat(operation).hasToString("Operation[3 bytes]");
@@ -109,37 +109,38 @@ class RaftCodecTest {
 
   @ParameterizedTest
   @CsvSource({"ADD_LEARNER, 01", "ADD_OR_PROMOTE_TO_FOLLOWER, 02", "REMOVE_MEMBER, 03"})
-  void goldenEntryWithChangeOfMembers(MembershipChangeMode mode, String last) {
+  void membershipChangeEncodesToGoldenBytesAndBack(MembershipChangeMode mode, String last) {
     String golden = "01" + "01" + "02" + "10" + MEMBERS + "03622f32" + last;
     assertThat(hex(RaftCodec::logEntry, RaftCodec.logEntry(1, 1, change(mode)))).isEqualTo(golden);
-    UpdateRaftGroupMembersOp taken =
-        (UpdateRaftGroupMembersOp) take(RaftCodec::logEntry, golden).getOperation();
-    assertThat(taken.getMembers()).containsExactly(A, B);
-    assertThat(taken.getVotingMembers()).containsExactly(A);
-    assertThat(taken.getEndpoint()).isEqualTo(B);
-    assertThat(taken.getMode()).isEqualTo(mode);
+    UpdateRaftGroupMembersOp decoded =
+        (UpdateRaftGroupMembersOp) decode(RaftCodec::logEntry, golden).getOperation();
+    assertThat(decoded.getMembers()).containsExactly(A, B);
+    assertThat(decoded.getVotingMembers()).containsExactly(A);
+    assertThat(decoded.getEndpoint()).isEqualTo(B);
+    assertThat(decoded.getMode()).isEqualTo(mode);
   }
 
   @Test
-  void whatIsOutOfBoundsIsRefusedWithThePlace() {
-    refused(RaftCodec::endpoint, "00", "node id");
-    refused(RaftCodec::endpoint, "01ff", "UTF-8");
-    refused(RaftCodec::endpoint, "0561", "is truncated");
-    refused(RaftCodec::endpoints, "41", "endpoints: 65 (expected: 0 to 64)");
-    refused(RaftCodec::members, "00" + "02" + "016100" + "016101", "duplicate member");
-    refused(RaftCodec::members, "ffffffffffffffffff01" + "00", "index: -1");
-    refused(RaftCodec::logEntry, "01" + "8080808008" + "0100", "term");
-    refused(RaftCodec::logEntry, "01" + "01" + "0300", "kind: 3");
-    refused(RaftCodec::logEntry, "01" + "01" + "0204" + "00" + "0161" + "04", "mode: 4");
-    refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "03", "is truncated");
-    refused(
+  void decodeRejectsMalformedInputAndNamesTheProblem() {
+    assertRejected(RaftCodec::endpoint, "00", "node id");
+    assertRejected(RaftCodec::endpoint, "01ff", "UTF-8");
+    assertRejected(RaftCodec::endpoint, "0561", "is truncated");
+    assertRejected(RaftCodec::endpoints, "41", "endpoints: 65 (expected: 0 to 64)");
+    assertRejected(RaftCodec::members, "00" + "02" + "016100" + "016101", "duplicate member");
+    assertRejected(RaftCodec::members, "ffffffffffffffffff01" + "00", "index: -1");
+    assertRejected(RaftCodec::logEntry, "01" + "8080808008" + "0100", "term");
+    assertRejected(RaftCodec::logEntry, "01" + "01" + "0300", "kind: 3");
+    assertRejected(RaftCodec::logEntry, "01" + "01" + "0204" + "00" + "0161" + "04", "mode: 4");
+    assertRejected(
+        RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "03", "is truncated");
+    assertRejected(
         RaftCodec::logEntry,
         "01" + "01" + "0205" + "00" + "0161" + "0300",
         "1 unexpected trailing bytes");
   }
 
-  private static <T> void refused(Function<BinaryReader, T> take, String hex, String why) {
-    assertThatThrownBy(() -> take(take, hex))
+  private static <T> void assertRejected(Function<BinaryReader, T> decode, String hex, String why) {
+    assertThatThrownBy(() -> decode(decode, hex))
         .isInstanceOf(KvException.class)
         .hasMessageContaining(why)
         .extracting(e -> ((KvException) e).code())
@@ -147,24 +148,24 @@ class RaftCodecTest {
   }
 
   @Test
-  void whatIsNotOursIsRefused() {
-    RaftEndpoint stranger = () -> "x";
-    assertThatThrownBy(() -> hex(RaftCodec::endpoint, stranger))
+  void encodeRejectsUnsupportedTypesAndInvalidValues() {
+    RaftEndpoint foreign = () -> "x";
+    assertThatThrownBy(() -> hex(RaftCodec::endpoint, foreign))
         .hasMessageContaining("expected: NodeId");
     assertThatThrownBy(() -> RaftCodec.kindOf("text")).hasMessageContaining("java.lang.String");
     assertThatThrownBy(() -> new NodeId("")).hasMessageContaining("0 bytes");
     assertThatThrownBy(() -> new NodeId("ä".repeat(128))).hasMessageContaining("256 bytes");
-    RaftGroupMembersView strange =
+    RaftGroupMembersView invalid =
         new DefaultRaftModelFactory()
             .createRaftGroupMembersViewBuilder()
             .setMembers(List.of(A))
             .setVotingMembers(List.of(B))
             .build();
-    assertThatThrownBy(() -> hex(RaftCodec::members, strange)).hasMessageContaining("[b/2] vote");
+    assertThatThrownBy(() -> hex(RaftCodec::members, invalid)).hasMessageContaining("[b/2] vote");
   }
 
   @Test
-  void whateverIsReadIsTakenOrRefused() {
+  void mutatedLogEntriesRoundTripOrAreRejected() {
     SplittableRandom random = new SplittableRandom(Seeds.next("RaftCodecTest"));
     List<String> goldens =
         List.of(
@@ -172,7 +173,7 @@ class RaftCodecTest {
             hex(
                 RaftCodec::logEntry,
                 RaftCodec.logEntry(300, 7, change(MembershipChangeMode.ADD_LEARNER))));
-    int taken = 0;
+    int decoded = 0;
     int refused = 0;
     for (int round = 0; round < 20_000; round++) {
       byte[] mutated = bytes(goldens.get(round % goldens.size())).toByteArray();
@@ -181,15 +182,15 @@ class RaftCodecTest {
       }
       String hex = HexFormat.of().formatHex(mutated);
       try {
-        LogEntry entry = take(RaftCodec::logEntry, hex);
+        LogEntry entry = decode(RaftCodec::logEntry, hex);
         assertThat(hex(RaftCodec::logEntry, entry)).isEqualTo(hex);
-        taken++;
+        decoded++;
       } catch (KvException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         refused++;
       }
     }
-    assertThat(taken).isPositive();
+    assertThat(decoded).isPositive();
     assertThat(refused).isPositive();
   }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-import static dev.quoin.kv.consensus.raft.loop.Lab.A;
-import static dev.quoin.kv.consensus.raft.loop.Lab.B;
-import static dev.quoin.kv.consensus.raft.loop.Lab.C;
-import static dev.quoin.kv.consensus.raft.loop.Lab.append;
-import static dev.quoin.kv.consensus.raft.loop.Lab.appended;
-import static dev.quoin.kv.consensus.raft.loop.Lab.entry;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.A;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.B;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.C;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.append;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.appended;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
@@ -20,10 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What leaves a loop before, during and after a sync. */
+/** Tests which messages a loop sends before, during and after a sync. */
 class BarrierTest {
   private static RaftMessage voteRequest(boolean sticky) {
-    return Lab.MODELS
+    return IsolatedReplica.MODELS
         .createVoteRequestBuilder()
         .setGroupId(1L)
         .setSender(B)
@@ -34,51 +34,53 @@ class BarrierTest {
         .build();
   }
 
-  private static void syncOnce(Lab lab) {
-    lab.syncs.remove().run();
-    lab.run();
+  private static void syncOnce(IsolatedReplica node) {
+    node.syncs.remove().run();
+    node.run();
   }
 
   @Test
-  void aVoteLeavesWhenItIsDurable() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.syncsHeld = true;
-    lab.tell(voteRequest(false));
-    assertThat(lab.take(VoteResponse.class)).isEmpty();
-    assertThat(lab.syncs).hasSize(1);
-    syncOnce(lab);
-    assertThat(lab.take(VoteResponse.class)).extracting(VoteResponse::isGranted).containsOnly(true);
+  void voteIsSentOnlyAfterTheSync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    node.receive(voteRequest(false));
+    assertThat(node.take(VoteResponse.class)).isEmpty();
+    assertThat(node.syncs).hasSize(1);
+    syncOnce(node);
+    assertThat(node.take(VoteResponse.class))
+        .extracting(VoteResponse::isGranted)
+        .containsOnly(true);
   }
 
   @Test
-  void anAcknowledgementLeavesWhenItsEntriesAreDurable() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.syncsHeld = true;
-    lab.tell(append(B, 1, 0, 0, 0, entry(1, 1)));
-    lab.tell(append(B, 1, 1, 1, 0, entry(2, 1)));
-    assertThat(lab.syncs).as("one at a time").hasSize(1);
-    assertThat(lab.take(AppendEntriesSuccessResponse.class)).isEmpty();
-    syncOnce(lab);
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+  void appendIsAcknowledgedOnlyAfterItsEntriesAreSynced() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
+    node.receive(append(B, 1, 1, 1, 0, entry(2, 1)));
+    assertThat(node.syncs).as("one at a time").hasSize(1);
+    assertThat(node.take(AppendEntriesSuccessResponse.class)).isEmpty();
+    syncOnce(node);
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
         .containsExactly(1L);
-    assertThat(lab.syncs).as("the second has begun").hasSize(1);
-    syncOnce(lab);
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+    assertThat(node.syncs).as("the second sync has begun").hasSize(1);
+    syncOnce(node);
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
         .containsExactly(2L);
   }
 
   @Test
-  void aQuorumRoundIsAnsweredWhileTheDeviceWorks() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.syncsHeld = true;
-    lab.tell(append(B, 1, 0, 0, 0, entry(1, 1)));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class)).isEmpty();
-    lab.tell(asking(7, 1, entry(2, 1)));
-    lab.tell(asking(7, 2, entry(3, 1)));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
-        .as("once, and nothing said of entries")
+  void followerAnswersAReadRoundDuringASync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
+    assertThat(node.take(AppendEntriesSuccessResponse.class)).isEmpty();
+    node.receive(appendWithQuery(7, 1, entry(2, 1)));
+    node.receive(appendWithQuery(7, 2, entry(3, 1)));
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
+        .as("one response, which acknowledges no entries")
         .singleElement()
         .satisfies(
             answer -> {
@@ -88,8 +90,8 @@ class BarrierTest {
             });
   }
 
-  private static AppendEntriesRequest asking(long query, long previous, LogEntry entry) {
-    return Lab.MODELS
+  private static AppendEntriesRequest appendWithQuery(long query, long previous, LogEntry entry) {
+    return IsolatedReplica.MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(1L)
         .setSender(B)
@@ -104,183 +106,185 @@ class BarrierTest {
   }
 
   @Test
-  void aLeaderSeesSignsOfLifeWhileTheDeviceTakesLong() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.syncsHeld = true;
-    lab.tell(append(B, 1, 0, 0, 0, entry(1, 1)));
-    lab.advance(Duration.ofMillis(49));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class)).isEmpty();
-    lab.advance(Duration.ofMillis(1));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+  void followerSendsAnEmptyAcknowledgementDuringASlowSync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
+    node.advance(Duration.ofMillis(49));
+    assertThat(node.take(AppendEntriesSuccessResponse.class)).isEmpty();
+    node.advance(Duration.ofMillis(1));
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
         .containsExactly(0L);
-    syncOnce(lab);
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+    syncOnce(node);
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
         .containsExactly(1L);
   }
 
   @Test
-  void whereNothingWasWrittenNothingIsSynced() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.tell(append(B, 1, 0, 0, 0, entry(1, 1)));
-    lab.take(RaftMessage.class);
-    int syncs = lab.log.syncs();
-    lab.syncsHeld = true;
+  void heartbeatsWithoutEntriesCauseNoSync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
+    node.take(RaftMessage.class);
+    int syncs = node.log.syncs();
+    node.syncsHeld = true;
     for (int i = 0; i < 10; i++) {
-      lab.tell(append(B, 1, 1, 1, 0));
+      node.receive(append(B, 1, 1, 1, 0));
     }
-    assertThat(lab.take(AppendEntriesSuccessResponse.class)).hasSize(10);
-    assertThat(lab.log.syncs()).isEqualTo(syncs);
-    assertThat(lab.syncs).isEmpty();
+    assertThat(node.take(AppendEntriesSuccessResponse.class)).hasSize(10);
+    assertThat(node.log.syncs()).isEqualTo(syncs);
+    assertThat(node.syncs).isEmpty();
   }
 
   @Test
-  void aLeadersEntriesLeaveAtOnceAndCountWhenTheyAreDurable() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    lab.tell(appended(B, 1, 1, 1));
-    assertThat(lab.commitIndex()).isEqualTo(1);
-    lab.take(RaftMessage.class);
-    lab.syncsHeld = true;
-    var word = lab.propose("word");
-    lab.run();
-    List<AppendEntriesRequest> requests = lab.take(AppendEntriesRequest.class);
+  void leaderSendsEntriesBeforeItsSyncButCommitsAfter() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    node.receive(appended(B, 1, 1, 1));
+    assertThat(node.commitIndex()).isEqualTo(1);
+    node.take(RaftMessage.class);
+    node.syncsHeld = true;
+    var word = node.propose("word");
+    node.run();
+    List<AppendEntriesRequest> requests = node.take(AppendEntriesRequest.class);
     assertThat(requests).anyMatch(request -> request.getLogEntries().size() == 1);
     assertThat(word).isNotDone();
-    lab.tell(appended(B, 1, 2, 3));
-    assertThat(word).as("a majority, but not all of it durable").isNotDone();
-    lab.syncsHeld = false;
-    lab.run();
+    node.receive(appended(B, 1, 2, 3));
+    assertThat(word).as("the leader's own copy is not durable yet").isNotDone();
+    node.syncsHeld = false;
+    node.run();
     assertThat(word).isDone();
   }
 
   @Test
-  void whatIsAppendedDuringASyncIsNotCountedByIt() {
-    Lab lab = new Lab(new MemoryLog(), A, List.of(A), 10_000);
-    lab.advance(Duration.ofSeconds(1));
-    assertThat(lab.leads()).isTrue();
-    lab.syncsHeld = true;
-    var first = lab.propose("first");
-    lab.run();
-    var second = lab.propose("second");
-    lab.run();
-    assertThat(lab.syncs).hasSize(1);
-    syncOnce(lab);
+  void entryAppendedDuringASyncWaitsForTheNextSync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog(), A, List.of(A), 10_000);
+    node.advance(Duration.ofSeconds(1));
+    assertThat(node.leads()).isTrue();
+    node.syncsHeld = true;
+    var first = node.propose("first");
+    node.run();
+    var second = node.propose("second");
+    node.run();
+    assertThat(node.syncs).hasSize(1);
+    syncOnce(node);
     assertThat(first).isDone();
-    assertThat(second).as("written while the device worked").isNotDone();
-    syncOnce(lab);
+    assertThat(second).as("appended during the sync").isNotDone();
+    syncOnce(node);
     assertThat(second).isDone();
-    assertThat(lab.machine.words()).containsExactly("first", "second");
+    assertThat(node.machine.words()).containsExactly("first", "second");
   }
 
   @Test
-  void heartbeatsGoOutWhileTheDeviceWorks() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    lab.tell(appended(B, 1, 1, 1));
-    lab.tell(appended(C, 1, 1, 1));
-    lab.syncsHeld = true;
-    var word = lab.propose("word");
-    lab.run();
-    lab.tell(appended(B, 1, 2, 2));
-    lab.take(RaftMessage.class);
+  void leaderSendsHeartbeatsDuringASync() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    node.receive(appended(B, 1, 1, 1));
+    node.receive(appended(C, 1, 1, 1));
+    node.syncsHeld = true;
+    var word = node.propose("word");
+    node.run();
+    node.receive(appended(B, 1, 2, 2));
+    node.take(RaftMessage.class);
     for (int i = 0; i < 5; i++) {
-      lab.advance(Duration.ofMillis(100));
-      assertThat(lab.take(AppendEntriesRequest.class)).isNotEmpty();
-      lab.tell(appended(B, 1, 2, 2));
+      node.advance(Duration.ofMillis(100));
+      assertThat(node.take(AppendEntriesRequest.class)).isNotEmpty();
+      node.receive(appended(B, 1, 2, 2));
     }
-    assertThat(lab.leads()).isTrue();
+    assertThat(node.leads()).isTrue();
     assertThat(word).isNotDone();
   }
 
   @Test
-  void aFailedSyncHaltsAndNothingLeavesAnyMore() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    lab.tell(appended(B, 1, 1, 1));
-    lab.log.breakDown();
-    var word = lab.propose("word");
-    lab.run();
-    assertThat(lab.halts).singleElement().hasToString(lab.loop.haltedBy().toString());
-    assertThat(lab.halts.get(0)).hasMessageContaining("broken");
-    lab.take(RaftMessage.class);
-    lab.tell(appended(B, 1, 2, 2));
-    lab.tell(appended(C, 1, 2, 2));
-    lab.tell(voteRequest(true));
-    lab.advance(Duration.ofSeconds(5));
-    assertThat(lab.sent).isEmpty();
+  void failedSyncHaltsTheLoopAndStopsAllMessages() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    node.receive(appended(B, 1, 1, 1));
+    node.log.failSyncs();
+    var word = node.propose("word");
+    node.run();
+    assertThat(node.halts).singleElement().hasToString(node.loop.haltedBy().toString());
+    assertThat(node.halts.get(0)).hasMessageContaining("broken");
+    node.take(RaftMessage.class);
+    node.receive(appended(B, 1, 2, 2));
+    node.receive(appended(C, 1, 2, 2));
+    node.receive(voteRequest(true));
+    node.advance(Duration.ofSeconds(5));
+    assertThat(node.sent).isEmpty();
     assertThat(word).isNotDone();
-    assertThat(lab.loop.nanosUntilWork()).isEqualTo(Long.MAX_VALUE);
+    assertThat(node.loop.nanosUntilWork()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void aTaskThatThrowsHaltsTheLoopAndWhatItsTurnSaidStaysUnsaid() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.take(RaftMessage.class);
-    lab.loop.execute(
+  void throwingTaskHaltsTheLoopAndDropsUnsentMessages() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.take(RaftMessage.class);
+    node.loop.execute(
         () -> {
-          lab.loop.send(B, append(A, 1, 0, 0, 0), false);
+          node.loop.send(B, append(A, 1, 0, 0, 0), false);
           throw new IllegalStateException("half done");
         });
-    lab.run();
-    assertThat(lab.halts).singleElement().hasToString("java.lang.IllegalStateException: half done");
-    assertThat(lab.sent).isEmpty();
+    node.run();
+    assertThat(node.halts)
+        .singleElement()
+        .hasToString("java.lang.IllegalStateException: half done");
+    assertThat(node.sent).isEmpty();
   }
 
   @Test
-  void aCandidateAsksForVotesWhenItsOwnIsDurable() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.syncsHeld = true;
-    lab.advance(Duration.ofSeconds(1));
-    lab.tell(
-        Lab.MODELS
+  void candidateRequestsVotesOnlyAfterSyncingItsOwnVote() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    node.advance(Duration.ofSeconds(1));
+    node.receive(
+        IsolatedReplica.MODELS
             .createPreVoteResponseBuilder()
             .setGroupId(1L)
             .setSender(B)
             .setTerm(1)
             .setGranted(true)
             .build());
-    assertThat(lab.term()).isEqualTo(1);
-    assertThat(lab.take(VoteRequest.class)).isEmpty();
-    lab.syncsHeld = false;
-    lab.run();
-    assertThat(lab.take(VoteRequest.class)).hasSize(2);
-    assertThat(lab.take(PreVoteResponse.class)).isEmpty();
+    assertThat(node.term()).isEqualTo(1);
+    assertThat(node.take(VoteRequest.class)).isEmpty();
+    node.syncsHeld = false;
+    node.run();
+    assertThat(node.take(VoteRequest.class)).hasSize(2);
+    assertThat(node.take(PreVoteResponse.class)).isEmpty();
   }
 
   @Test
-  void oneRoundForAllWhoAskMeanwhile() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    lab.tell(appended(B, 1, 1, 1));
-    assertThat(lab.commitIndex()).isEqualTo(1);
-    lab.take(RaftMessage.class);
-    var first = lab.group.readIndex();
-    lab.run();
-    var second = lab.group.readIndex();
-    var third = lab.group.readIndex();
-    lab.run();
-    answerQueries(lab);
+  void readIndexRequestsDuringARoundShareTheNextRound() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    node.receive(appended(B, 1, 1, 1));
+    assertThat(node.commitIndex()).isEqualTo(1);
+    node.take(RaftMessage.class);
+    var first = node.group.readIndex();
+    node.run();
+    var second = node.group.readIndex();
+    var third = node.group.readIndex();
+    node.run();
+    answerQueries(node);
     assertThat(first).isCompletedWithValue(1L);
-    assertThat(second).as("asked after the round had begun").isNotDone();
-    answerQueries(lab);
+    assertThat(second).as("requested after the round began").isNotDone();
+    answerQueries(node);
     assertThat(second).isCompletedWithValue(1L);
     assertThat(third).isCompletedWithValue(1L);
   }
 
-  /** Has b answer the last request it was sent. */
-  private static void answerQueries(Lab lab) {
+  /** Responds as node b to the last request that was sent to it. */
+  private static void answerQueries(IsolatedReplica node) {
     var last =
-        lab.sent.stream()
+        node.sent.stream()
             .filter(one -> one.target().equals(B))
-            .map(Lab.Sent::message)
+            .map(IsolatedReplica.Sent::message)
             .map(AppendEntriesRequest.class::cast)
             .reduce((one, other) -> other)
             .orElseThrow();
-    lab.sent.clear();
-    lab.tell(
-        Lab.MODELS
+    node.sent.clear();
+    node.receive(
+        IsolatedReplica.MODELS
             .createAppendEntriesSuccessResponseBuilder()
             .setGroupId(1L)
             .setSender(B)
@@ -292,11 +296,11 @@ class BarrierTest {
   }
 
   @Test
-  void aReaderIsToldThatThisIsNoLeader() {
-    Lab lab = new Lab(new MemoryLog());
-    var index = lab.group.readIndex();
-    lab.run();
+  void readIndexFailsOnANonLeader() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    var index = node.group.readIndex();
+    node.run();
     assertThat(index).isCompletedExceptionally();
-    assertThat(lab.hasStarted()).isTrue();
+    assertThat(node.hasStarted()).isTrue();
   }
 }

@@ -56,33 +56,33 @@ class CommitNoticesTest {
     return request;
   }
 
-  private void pass(long nanos) {
+  private void advance(long nanos) {
     time.advance(Duration.ofNanos(nanos));
     timers.runDue(clock.nanos());
   }
 
   @Test
-  void theLatestNoticeOfEachGroupLeavesWhenTheFirstIsDue() {
+  void commitNoticesAreDelayedAndCoalescedPerGroup() {
     request(1, 5, 0);
-    pass(CommitNotices.DELAY_NANOS - 1);
+    advance(CommitNotices.DELAY_NANOS - 1);
     RaftMessage later = request(1, 6, 0);
     RaftMessage other = request(2, 9, 0);
     assertThat(sent).isEmpty();
-    pass(1);
+    advance(1);
     assertThat(sent).containsExactly(later, other);
   }
 
   @Test
-  void aRequestThatIsWaitedForLeavesAtOnceAndReplacesTheNotice() {
+  void urgentRequestIsSentAtOnceAndReplacesTheCommitNotice() {
     request(1, 5, 0);
     RaftMessage read = request(1, 5, 7);
     assertThat(sent).containsExactly(read);
-    pass(CommitNotices.DELAY_NANOS);
+    advance(CommitNotices.DELAY_NANOS);
     assertThat(sent).containsExactly(read);
   }
 
   @Test
-  void otherMessagesOfTheGroupDoNotOvertakeANotice() {
+  void laterMessageDoesNotOvertakeADelayedCommitNotice() {
     RaftMessage notice = request(1, 5, 0);
     RaftMessage handover =
         MODELS

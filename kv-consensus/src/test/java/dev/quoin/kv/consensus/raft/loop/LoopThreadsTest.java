@@ -49,7 +49,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void tasksOfManyThreadsRunOnItsOwnAndNoneIsForgotten() throws Exception {
+  void tasksFromManyThreadsAllRunOnTheLoopThreads() throws Exception {
     List<Thread> seen = new ArrayList<>();
     CountDownLatch done = new CountDownLatch(4_000);
     try (LoopThreads driver = start()) {
@@ -75,7 +75,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void aGroupOfOneCommitsWhatItsDiskHas() throws Exception {
+  void singleMemberGroupCommitsOnlySyncedEntries() throws Exception {
     ListMachine machine = new ListMachine();
     NodeId self = new NodeId("a");
     try (LoopThreads driver = start()) {
@@ -104,7 +104,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void timersWakeTheThread() throws Exception {
+  void timerWakesAnIdleLoop() throws Exception {
     CountDownLatch due = new CountDownLatch(1);
     try (LoopThreads driver = start()) {
       driver.loop().schedule(due::countDown, Duration.ofMillis(300).toNanos(), false);
@@ -112,9 +112,9 @@ class LoopThreadsTest {
     }
   }
 
-  /** A device that takes its time, and a loop in which something promises. */
+  /** The message requires a sync, which blocks until the test releases it. */
   @Test
-  void theLoopGoesOnDuringASync() throws Exception {
+  void loopRunsTimersDuringABlockedSync() throws Exception {
     CountDownLatch working = new CountDownLatch(1);
     CountDownLatch done = new CountDownLatch(1);
     Barrier slow =
@@ -137,8 +137,8 @@ class LoopThreadsTest {
     try (LoopThreads driver = start(slow)) {
       RaftLoop loop = driver.loop();
       NodeId other = new NodeId("b");
-      RejectedAppend promise = new RejectedAppend(1L, other, 1, 1, 0, 0, 0);
-      loop.execute(() -> loop.send(other, promise, true));
+      RejectedAppend response = new RejectedAppend(1L, other, 1, 1, 0, 0, 0);
+      loop.execute(() -> loop.send(other, response, true));
       assertThat(working.await(Awaits.patienceSeconds(), TimeUnit.SECONDS)).isTrue();
       CountDownLatch due = new CountDownLatch(1);
       loop.execute(() -> loop.schedule(due::countDown, Duration.ofSeconds(1).toNanos(), false));
@@ -152,11 +152,11 @@ class LoopThreadsTest {
   }
 
   @Test
-  void closingEndsBothThreads() throws Exception {
+  void closeStopsBothLoopThreads() throws Exception {
     LoopThreads driver = start();
     driver.close();
     driver.close();
     assertThat(threads).extracting(Thread::getName).contains("test-loop-1", "test-loop-2");
-    Awaits.until("both have ended", () -> threads.stream().noneMatch(Thread::isAlive));
+    Awaits.until("both threads have ended", () -> threads.stream().noneMatch(Thread::isAlive));
   }
 }

@@ -30,14 +30,14 @@ class MicroRaftVersionTest {
   @TempDir Path directory;
 
   @Test
-  void buildUsesTheRequiredVersion() {
+  void buildUsesTheRequiredMicroRaftVersion() {
     assertThat(REASONS.getPackage().getImplementationVersion())
         .isEqualTo(MicroRaftVersion.REQUIRED);
     assertThatCode(MicroRaftVersion::check).doesNotThrowAnyException();
   }
 
   @Test
-  void laterVersionIsRejectedOnTheClassPathAndTheModulePath() throws IOException {
+  void laterMicroRaftIsRejectedOnClassPathAndModulePath() throws IOException {
     Path jar = jar("microraft", "0.10");
     assertThatThrownBy(() -> checkOnClassPath(jar))
         .hasMessageContainingAll("found 0.10", "microraft-0.10.jar", "io.microraft:microraft")

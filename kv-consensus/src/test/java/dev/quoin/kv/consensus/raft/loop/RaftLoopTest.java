@@ -24,7 +24,7 @@ class RaftLoopTest {
   }
 
   private RaftLoop loop(int scale, Barrier barrier) {
-    Outbox nowhere =
+    Outbox discarding =
         new Outbox() {
           @Override
           public void send(
@@ -38,7 +38,7 @@ class RaftLoopTest {
             return false;
           }
         };
-    return new RaftLoop(clock, scale, barrier, Runnable::run, nowhere, halts::add);
+    return new RaftLoop(clock, scale, barrier, Runnable::run, discarding, halts::add);
   }
 
   private static long seconds(long count) {
@@ -46,7 +46,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void tasksRunInTheirOrderAndWhatTheyAddAfterThem() {
+  void tasksRunInSubmissionOrderIncludingNestedTasks() {
     loop.execute(
         () -> {
           ran.add("one");
@@ -62,7 +62,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void timersAreNeverFarHoweverManyTasksThereAre() {
+  void taskBacklogDoesNotStarveTimers() {
     loop.execute(() -> loop.schedule(() -> ran.add("timer"), 0, false));
     for (int i = 0; i < 5_000; i++) {
       loop.execute(() -> ran.add("task"));
@@ -80,7 +80,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void raftsTimePassesFaster() {
+  void raftClockAndTimersRunFasterByTheTimeScale() {
     assertThatThrownBy(() -> loop(0)).hasMessageContaining("0 (expected: >= 1)");
     long began = loop.raftClock().millis();
     clock.advance(300 * MILLI);
@@ -97,7 +97,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void periodsAreAlignedAndDoNotDrift() {
+  void periodicTimersAreAlignedAndDoNotDrift() {
     clock.advance(40 * MILLI);
     loop.schedule(() -> ran.add("first"), seconds(1), true);
     loop.runTurn();
@@ -107,7 +107,7 @@ class RaftLoopTest {
     clock.advance(loop.nanosUntilWork());
     loop.runTurn();
     assertThat(ran).containsExactly("first", "second");
-    // It runs a little late, and still its next turn is one period after the last.
+    // The timer runs slightly late, but its next run is still one period after the last.
     clock.advance(MILLI);
     loop.schedule(() -> ran.add("third"), seconds(1), true);
     loop.runTurn();
@@ -115,7 +115,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void aHaltedLoopRunsNothing() {
+  void haltedLoopRunsNoTasksOrTimers() {
     loop.schedule(() -> ran.add("timer"), 0, false);
     loop.runTurn();
     loop.execute(() -> ran.add("before"));
@@ -129,9 +129,9 @@ class RaftLoopTest {
     assertThat(loop.haltedBy()).hasMessage("enough");
   }
 
-  /** The caller of a proposal is told by MicroRaft, which then goes on. */
+  /** MicroRaft reports the failure to the proposer and continues, so the loop must detect it. */
   @Test
-  void aWriteThatFailedHaltsItWhoeverWasTold() {
+  void failedLogWriteHaltsTheLoop() {
     AtomicBoolean failed = new AtomicBoolean();
     Barrier log =
         new Barrier() {
@@ -147,7 +147,7 @@ class RaftLoopTest {
           public void sync() {}
         };
     RaftLoop writing = loop(10, log);
-    writing.execute(() -> ran.add("sound"));
+    writing.execute(() -> ran.add("healthy"));
     writing.runTurn();
     assertThat(writing.haltedBy()).isNull();
     writing.execute(() -> failed.set(true));
@@ -156,7 +156,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void whoeverBringsWorkWakesTheDriver() {
+  void onlyTasksFromOutsideTheLoopWakeTheDriver() {
     loop.onWork(() -> ran.add("wake"));
     loop.execute(() -> loop.execute(() -> ran.add("own")));
     assertThat(ran).containsExactly("wake");
@@ -165,7 +165,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void optionsThatMakeNoSenseAreRefused() {
+  void groupOptionsRejectInvalidLimits() {
     assertThatThrownBy(() -> GroupOptions.defaults().maxPending(0))
         .hasMessage("maxPending: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new GroupOptions(1_000, 10, 100))

@@ -1,11 +1,11 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-import static dev.quoin.kv.consensus.raft.loop.Lab.A;
-import static dev.quoin.kv.consensus.raft.loop.Lab.B;
-import static dev.quoin.kv.consensus.raft.loop.Lab.C;
-import static dev.quoin.kv.consensus.raft.loop.Lab.MODELS;
-import static dev.quoin.kv.consensus.raft.loop.Lab.append;
-import static dev.quoin.kv.consensus.raft.loop.Lab.entry;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.A;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.B;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.C;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.MODELS;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.append;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -29,14 +29,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnapshotOverChangeTest {
   private static final NodeId D = new NodeId("d");
 
-  private final Lab lab = new Lab(new MemoryLog());
+  private final IsolatedReplica node = new IsolatedReplica(new MemoryLog());
 
   @BeforeEach
   void beginAChange() {
-    appendChange(lab);
+    appendChange(node);
   }
 
-  private static void appendChange(Lab lab) {
+  private static void appendChange(IsolatedReplica node) {
     var change =
         MODELS
             .createUpdateRaftGroupMembersOpBuilder()
@@ -45,7 +45,7 @@ class SnapshotOverChangeTest {
             .setEndpoint(D)
             .setMode(MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER)
             .build();
-    lab.tell(
+    node.receive(
         append(
             B,
             1,
@@ -56,40 +56,40 @@ class SnapshotOverChangeTest {
             entry(2, 1),
             RaftCodec.logEntry(3, 1, change),
             entry(4, 1)));
-    lab.tell(append(C, 2, 20, 2, 1));
-    lab.sent.clear();
+    node.receive(append(C, 2, 20, 2, 1));
+    node.sent.clear();
   }
 
   @ParameterizedTest
-  // The last one takes hours if each index up to it is visited.
+  // The last case would take hours if the follower visited every index up to it.
   @ValueSource(longs = {2, 3, 4, 10, 1L << 42})
-  void aChangeThatTheNextLeaderOverwroteIsUndone(long index) {
-    lab.tell(snapshot(index, 2));
-    lab.tell(append(C, 2, index, 2, index + 1, entry(index + 1, 2)));
+  void conflictingSnapshotRevertsAnUncommittedMembershipChange(long index) {
+    node.receive(snapshot(index, 2));
+    node.receive(append(C, 2, index, 2, index + 1, entry(index + 1, 2)));
 
-    assertThat(lab.machine.words()).containsExactly("snapshot", "w" + (index + 1) + "t2");
-    assertThat(lab.group.node().getEffectiveMembers().getMembers()).containsOnly(A, B, C);
-    assertThat(new Lab(lab.log).group.node().getEffectiveMembers().getMembers())
+    assertThat(node.machine.words()).containsExactly("snapshot", "w" + (index + 1) + "t2");
+    assertThat(node.group.node().getEffectiveMembers().getMembers()).containsOnly(A, B, C);
+    assertThat(new IsolatedReplica(node.log).group.node().getEffectiveMembers().getMembers())
         .containsOnly(A, B, C);
   }
 
   @Test
-  void aChangeThatMayStillBeCommittedIsKept() {
-    lab.tell(snapshot(2, 1));
-    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+  void matchingSnapshotKeepsAnUncommittedMembershipChange() {
+    node.receive(snapshot(2, 1));
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
         .containsExactly(2L);
 
-    lab.tell(append(C, 2, 4, 1, 5, entry(5, 2)));
-    assertThat(lab.machine.words()).containsExactly("w1t1", "w2t1", "w4t1", "w5t2");
-    assertThat(lab.group.node().getCommittedMembers().getMembers()).containsOnly(A, B, C, D);
+    node.receive(append(C, 2, 4, 1, 5, entry(5, 2)));
+    assertThat(node.machine.words()).containsExactly("w1t1", "w2t1", "w4t1", "w5t2");
+    assertThat(node.group.node().getCommittedMembers().getMembers()).containsOnly(A, B, C, D);
   }
 
   @Test
   void promotionIsRevertedIfTheSnapshotHasAnotherChangeAtItsIndex() {
-    Lab learner = new Lab(new MemoryLog(), D, List.of(A, B, C), 10_000);
+    IsolatedReplica learner = new IsolatedReplica(new MemoryLog(), D, List.of(A, B, C), 10_000);
     appendChange(learner);
-    learner.tell(snapshot(5, 2, 3, List.of(A, B, C, D)));
+    learner.receive(snapshot(5, 2, 3, List.of(A, B, C, D)));
 
     var report = learner.group.node().getReport();
     learner.run();
@@ -100,13 +100,13 @@ class SnapshotOverChangeTest {
   @ParameterizedTest
   @CsvSource({"1, 8", "2, 5"})
   void entriesAfterASnapshotAreKeptOnlyIfTheLogMatchesIt(int snapshotTerm, long lastIndex) {
-    Lab follower = new Lab(Lab.written(A, 8));
-    follower.tell(append(C, 2, 20, 2, 1));
-    follower.tell(snapshot(5, snapshotTerm));
+    IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(A, 8));
+    follower.receive(append(C, 2, 20, 2, 1));
+    follower.receive(snapshot(5, snapshotTerm));
 
     assertThat(follower.commitIndex()).isEqualTo(5);
     assertThat(follower.lastIndex()).isEqualTo(lastIndex);
-    assertThat(new Lab(follower.log).lastIndex()).isEqualTo(lastIndex);
+    assertThat(new IsolatedReplica(follower.log).lastIndex()).isEqualTo(lastIndex);
   }
 
   private static RaftMessage snapshot(long index, int term) {

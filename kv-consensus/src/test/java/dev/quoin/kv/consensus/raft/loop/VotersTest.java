@@ -1,10 +1,10 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-import static dev.quoin.kv.consensus.raft.loop.Lab.A;
-import static dev.quoin.kv.consensus.raft.loop.Lab.B;
-import static dev.quoin.kv.consensus.raft.loop.Lab.C;
-import static dev.quoin.kv.consensus.raft.loop.Lab.append;
-import static dev.quoin.kv.consensus.raft.loop.Lab.entry;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.A;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.B;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.C;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.append;
+import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
@@ -25,30 +25,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VotersTest {
   private static final NodeId LEARNER = new NodeId("d").joined(7);
 
-  private static Lab alone(MemoryLog disk) {
-    return new Lab(disk, A, List.of(A), 10_000);
+  private static IsolatedReplica alone(MemoryLog disk) {
+    return new IsolatedReplica(disk, A, List.of(A), 10_000);
   }
 
-  /** Power is lost as soon as it leads, before anybody has asked for a sync. */
+  /** Power is lost as soon as the node leads, before any write has requested a sync. */
   @Test
-  void aSoleVoterLeadsOnceInATerm() {
+  void soleVoterLeadsInANewTermAfterPowerLoss() {
     MemoryLog disk = new MemoryLog();
-    Lab first = alone(disk);
+    IsolatedReplica first = alone(disk);
     assertThat(first.leads()).isTrue();
     disk.losePower();
-    Lab second = alone(disk);
+    IsolatedReplica second = alone(disk);
     assertThat(second.leads()).isTrue();
     assertThat(second.term()).isGreaterThan(first.term());
-    assertThat(second.lastIndex()).as("what the first had committed, and more").isEqualTo(2);
+    assertThat(second.lastIndex()).as("the entries of both terms").isEqualTo(2);
   }
 
   @Test
-  void aVoterWhoseLastFellowHasLeftLeadsOnceInATerm() {
+  void lastRemainingVoterSyncsItsTermBeforeLeading() {
     MemoryLog disk = new MemoryLog();
-    Lab first = new Lab(disk, A, List.of(A, B), 10_000);
-    first.tell(append(B, 1, 0, 0, 0, entry(1, 1), removal(2, B, A)));
+    IsolatedReplica first = new IsolatedReplica(disk, A, List.of(A, B), 10_000);
+    first.receive(append(B, 1, 0, 0, 0, entry(1, 1), removal(2, B, A)));
     disk.losePower();
-    int durable = new Lab(disk, A, List.of(A, B), 10_000).term();
+    int durable = new IsolatedReplica(disk, A, List.of(A, B), 10_000).term();
     assertThat(durable).isEqualTo(1);
 
     first.syncsHeld = true;
@@ -58,7 +58,7 @@ class VotersTest {
 
     assertThat(first.leads()).isTrue();
     disk.losePower();
-    Lab second = new Lab(disk, A, List.of(A, B), 10_000);
+    IsolatedReplica second = new IsolatedReplica(disk, A, List.of(A, B), 10_000);
     assertThat(second.term()).isEqualTo(first.term());
     assertThat(second.lastIndex()).isEqualTo(3);
   }
@@ -66,18 +66,19 @@ class VotersTest {
   /** No leader sends two uncommitted changes, and MicroRaft adopts only the first. */
   @Test
   void followerHaltsWithoutAcknowledgingIfItsVotersDifferFromItsLog() {
-    Lab lab = new Lab(new MemoryLog(), A, List.of(A, B, C, LEARNER), 10_000);
-    lab.sent.clear();
+    IsolatedReplica node =
+        new IsolatedReplica(new MemoryLog(), A, List.of(A, B, C, LEARNER), 10_000);
+    node.sent.clear();
 
-    lab.tell(append(B, 1, 0, 0, 0, removal(1, LEARNER, A, B, C), removal(2, C, A, B)));
+    node.receive(append(B, 1, 0, 0, 0, removal(1, LEARNER, A, B, C), removal(2, C, A, B)));
 
-    assertThat(lab.halts)
+    assertThat(node.halts)
         .singleElement()
         .extracting(Throwable::getMessage)
         .asString()
         .contains("uses the voters [a, b, c], but its log has [a, b]");
-    assertThat(lab.sent).isEmpty();
-    assertThat(new Lab(lab.log).group.node().getEffectiveMembers().getVotingMembers())
+    assertThat(node.sent).isEmpty();
+    assertThat(new IsolatedReplica(node.log).group.node().getEffectiveMembers().getVotingMembers())
         .as("the voters after a restart")
         .containsOnly(A, B);
   }
@@ -86,7 +87,7 @@ class VotersTest {
     return RaftCodec.logEntry(
         index,
         1,
-        Lab.MODELS
+        IsolatedReplica.MODELS
             .createUpdateRaftGroupMembersOpBuilder()
             .setMembers(List.of(remaining))
             .setVotingMembers(List.of(remaining))
@@ -96,131 +97,132 @@ class VotersTest {
   }
 
   @Test
-  void aSoleVoterWhoseDeviceFailsIsNoLeader() {
+  void soleVoterWithAFailedDiskHaltsInsteadOfLeading() {
     MemoryLog disk = new MemoryLog();
-    disk.breakDown();
-    Lab lab = alone(disk);
-    assertThat(lab.leads()).isFalse();
-    assertThat(lab.halts).hasSize(1);
-    assertThat(lab.sent).isEmpty();
+    disk.failSyncs();
+    IsolatedReplica node = alone(disk);
+    assertThat(node.leads()).isFalse();
+    assertThat(node.halts).hasSize(1);
+    assertThat(node.sent).isEmpty();
   }
 
-  /** B and C are cut off; a learner, if there is one, goes on answering. */
+  /** B and C are cut off, while the learner, if any, keeps responding. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLeaderWithoutAMajorityOfVotersStepsDown(boolean learner) {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    answer(lab, Set.of(B, C), 5);
+  void leaderWithoutAMajorityOfVotersStepsDown(boolean learner) {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    respond(node, Set.of(B, C), 5);
     if (learner) {
-      var unused = lab.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
-      answer(lab, Set.of(B, C, LEARNER), 5);
+      var unused = node.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
+      respond(node, Set.of(B, C, LEARNER), 5);
     }
-    answer(lab, Set.of(B, LEARNER), 30);
-    assertThat(lab.leads()).as("B is a majority with it").isTrue();
-    answer(lab, Set.of(LEARNER), 7);
-    assertThat(lab.leads()).isFalse();
+    respond(node, Set.of(B, LEARNER), 30);
+    assertThat(node.leads()).as("the leader and B are a majority").isTrue();
+    respond(node, Set.of(LEARNER), 7);
+    assertThat(node.leads()).isFalse();
   }
 
   @Test
   void candidateDoesNotCountALearnersVote() {
-    Lab lab = new Lab(new MemoryLog());
-    lab.elect(B);
-    answer(lab, Set.of(B, C), 5);
-    var added = lab.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
-    answer(lab, Set.of(B, C, LEARNER), 5);
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.elect(B);
+    respond(node, Set.of(B, C), 5);
+    var added = node.group.node().changeMembership(LEARNER, MembershipChangeMode.ADD_LEARNER, 0);
+    respond(node, Set.of(B, C, LEARNER), 5);
     assertThat(added).isCompleted();
 
-    Lab restarted = new Lab(lab.log);
+    IsolatedReplica restarted = new IsolatedReplica(node.log);
     int term = restarted.term() + 1;
-    restarted.tell(Lab.preVote(B, term, true));
-    restarted.tell(Lab.grantedVote(LEARNER, term));
+    restarted.receive(IsolatedReplica.preVote(B, term, true));
+    restarted.receive(IsolatedReplica.grantedVote(LEARNER, term));
     assertThat(restarted.leads()).isFalse();
-    restarted.tell(Lab.grantedVote(B, term));
+    restarted.receive(IsolatedReplica.grantedVote(B, term));
     assertThat(restarted.leads()).isTrue();
   }
 
-  /** With four voters, as there are while a replica moves. */
+  /** A group has four voters while a replica moves. */
   @Test
-  void whatHalfOfTheVotersHaveIsNotCommitted() {
-    Lab lab = leaderOfFour();
-    var write = lab.propose("w");
-    lab.run();
-    answer(lab, Set.of(B));
-    assertThat(lab.commitIndex()).isEqualTo(1);
-    answer(lab, Set.of(C));
-    assertThat(lab.commitIndex()).isEqualTo(2);
+  void entryOnHalfOfTheVotersIsNotCommitted() {
+    IsolatedReplica node = leaderOfFour();
+    var write = node.propose("w");
+    node.run();
+    respond(node, Set.of(B));
+    assertThat(node.commitIndex()).isEqualTo(1);
+    respond(node, Set.of(C));
+    assertThat(node.commitIndex()).isEqualTo(2);
     assertThat(write).isDone();
   }
 
   @Test
   void leaderOfFourDoesNotCountAnAcknowledgementOfAnOlderTerm() {
-    Lab lab = leaderOfFour();
-    var write = lab.propose("w");
-    lab.run();
+    IsolatedReplica node = leaderOfFour();
+    var write = node.propose("w");
+    node.run();
 
-    lab.tell(Lab.appended(C, lab.term() - 1, lab.lastIndex(), 1));
-    answer(lab, Set.of(B));
+    node.receive(IsolatedReplica.appended(C, node.term() - 1, node.lastIndex(), 1));
+    respond(node, Set.of(B));
 
     assertThat(write).isNotDone();
   }
 
   @Test
-  void aLeaderOfFourCountsWhatIsOnItsOwnDisk() {
-    Lab lab = leaderOfFour();
-    lab.syncsHeld = true;
-    var write = lab.propose("w");
-    lab.run();
-    answer(lab, Set.of(B, C));
-    assertThat(write).as("two disks of four have it").isNotDone();
-    lab.syncsHeld = false;
-    lab.run();
+  void leaderOfFourCountsItsOwnEntryOnlyAfterTheSync() {
+    IsolatedReplica node = leaderOfFour();
+    node.syncsHeld = true;
+    var write = node.propose("w");
+    node.run();
+    respond(node, Set.of(B, C));
+    assertThat(write).as("durable on only two of four voters").isNotDone();
+    node.syncsHeld = false;
+    node.run();
     assertThat(write).isDone();
   }
 
   @Test
   void halfOfTheVotersDoNotConfirmARead() {
-    Lab lab = leaderOfFour();
-    var read = lab.group.readIndex();
-    lab.run();
-    answer(lab, Set.of(B));
-    answer(lab, Set.of(B));
+    IsolatedReplica node = leaderOfFour();
+    var read = node.group.readIndex();
+    node.run();
+    respond(node, Set.of(B));
+    respond(node, Set.of(B));
     assertThat(read).isNotDone();
-    answer(lab, Set.of(C));
+    respond(node, Set.of(C));
     assertThat(read).isCompletedWithValue(1L);
   }
 
   /** Returns a leader whose first entry is committed. */
-  private static Lab leaderOfFour() {
-    Lab lab = new Lab(new MemoryLog(), A, List.of(A, B, C, new NodeId("d")), 10_000);
-    lab.tell(Lab.preVote(B, 1, true));
-    lab.tell(Lab.preVote(C, 1, true));
-    lab.tell(Lab.grantedVote(B, 1));
-    lab.tell(Lab.grantedVote(C, 1));
-    assertThat(lab.leads()).isTrue();
-    answer(lab, Set.of(B, C));
-    answer(lab, Set.of(B, C));
-    assertThat(lab.commitIndex()).isEqualTo(1);
-    return lab;
+  private static IsolatedReplica leaderOfFour() {
+    IsolatedReplica node =
+        new IsolatedReplica(new MemoryLog(), A, List.of(A, B, C, new NodeId("d")), 10_000);
+    node.receive(IsolatedReplica.preVote(B, 1, true));
+    node.receive(IsolatedReplica.preVote(C, 1, true));
+    node.receive(IsolatedReplica.grantedVote(B, 1));
+    node.receive(IsolatedReplica.grantedVote(C, 1));
+    assertThat(node.leads()).isTrue();
+    respond(node, Set.of(B, C));
+    respond(node, Set.of(B, C));
+    assertThat(node.commitIndex()).isEqualTo(1);
+    return node;
   }
 
-  /** Lets some members answer for so many heartbeats; what others are told is lost. */
-  private static void answer(Lab lab, Set<NodeId> members, int heartbeats) {
+  /** Responds as these members for some heartbeats, and drops the messages to the others. */
+  private static void respond(IsolatedReplica node, Set<NodeId> members, int heartbeats) {
     for (int i = 0; i < heartbeats; i++) {
-      lab.advance(Duration.ofMillis(100));
-      answer(lab, members);
-      lab.sent.clear();
+      node.advance(Duration.ofMillis(100));
+      respond(node, members);
+      node.sent.clear();
     }
   }
 
-  /** Lets some members answer what they were sent. */
-  private static void answer(Lab lab, Set<NodeId> members) {
-    List<Lab.Sent> requests = List.copyOf(lab.sent);
-    lab.sent.removeIf(one -> members.contains(one.target()));
-    for (Lab.Sent one : requests) {
+  /** Responds as these members to the requests that were sent to them. */
+  private static void respond(IsolatedReplica node, Set<NodeId> members) {
+    List<IsolatedReplica.Sent> requests = List.copyOf(node.sent);
+    node.sent.removeIf(one -> members.contains(one.target()));
+    for (IsolatedReplica.Sent one : requests) {
       if (members.contains(one.target()) && one.message() instanceof AppendEntriesRequest request) {
-        lab.tell(
-            Lab.MODELS
+        node.receive(
+            IsolatedReplica.MODELS
                 .createAppendEntriesSuccessResponseBuilder()
                 .setGroupId(1L)
                 .setSender(one.target())

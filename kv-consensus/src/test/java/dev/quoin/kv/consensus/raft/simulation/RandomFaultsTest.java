@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class RandomFaultsTest {
   @Test
-  void groupStaysSafeUnderFaultsAndRecoversAfterThem() {
+  void groupStaysSafeUnderRandomFaultsAndRecovers() {
     long first = Seeds.next("one Raft group");
     int seeds = Seeds.rounds(1_250);
     for (int i = 0; i < seeds; i++) {
@@ -27,7 +27,7 @@ class RandomFaultsTest {
   }
 
   @Test
-  void runsIncludeWritesReadsElectionsMovesAndSnapshots() {
+  void randomRunsCoverWritesReadsElectionsMovesAndSnapshots() {
     int seeds = 10;
     Coverage total = Coverage.NONE;
     for (int seed = 0; seed < seeds; seed++) {

@@ -49,7 +49,7 @@ class GroupStoreTest {
     world.close();
   }
 
-  private @Nullable RestoredRaftState restored() {
+  private @Nullable RestoredRaftState reopenAndRestore() {
     close();
     world = new StoreWorld(files);
     store = new GroupStore(world.log.group(7), new PayloadBudget(100));
@@ -103,15 +103,15 @@ class GroupStoreTest {
   }
 
   @Test
-  void aGroupThatNeverBeganHasNothingToRestore() throws IOException {
+  void groupWithoutInitialMembersHasNoStateToRestore() throws IOException {
     assertThat(RestoredGroup.of(world.log.group(7))).isNull();
     store.persistAndFlushLocalEndpoint(identity(true));
-    assertThat(restored()).isNull();
+    assertThat(reopenAndRestore()).isNull();
   }
 
-  /** Power is lost between a snapshot that makes it a voter and the note that it is one. */
+  /** Power is lost after a snapshot makes the replica a voter, but before it saves that flag. */
   @Test
-  void aReplicaIsTheVoterThatItsSnapshotSaysItIs() throws IOException {
+  void restoreTakesTheVotingStatusFromTheSnapshot() throws IOException {
     store.persistAndFlushLocalEndpoint(identity(false));
     store.persistAndFlushInitialGroupMembers(members(0));
     RaftGroupMembersView both =
@@ -131,21 +131,21 @@ class GroupStoreTest {
             .setSnapshotChunkCount(1)
             .setGroupMembersView(both)
             .build());
-    RestoredRaftState state = requireNonNull(restored());
+    RestoredRaftState state = requireNonNull(reopenAndRestore());
     assertThat(state.getLocalEndpointPersistentState().isVoting()).isTrue();
   }
 
   @Test
-  void theTermIsZeroIfNoneWasReached() throws IOException {
+  void newGroupIsRestoredWithTermZeroAndItsInitialMembers() throws IOException {
     begin();
-    RestoredRaftState state = requireNonNull(restored());
+    RestoredRaftState state = requireNonNull(reopenAndRestore());
     assertThat(state.getTermPersistentState().getTerm()).isZero();
     assertThat(state.getTermPersistentState().getVotedFor()).isNull();
     assertThat(state.getSnapshotEntry()).isNull();
     assertThat(state.getLogEntries()).isEmpty();
     assertThat(state.getLocalEndpointPersistentState().getLocalEndpoint()).isEqualTo(A);
     assertThat(state.getLocalEndpointPersistentState().isVoting())
-        .as("votes, as it has noted, though no entry has made it a voter")
+        .as("the membership overrides the stored voting flag")
         .isFalse();
     assertThat(state.getInitialGroupMembers().getLogIndex()).isZero();
     assertThat(state.getInitialGroupMembers().getMembers()).containsExactly(A, B);
@@ -170,9 +170,9 @@ class GroupStoreTest {
             .build();
     store.persistLogEntries(List.of(RaftCodec.logEntry(3, 3, change)));
     store.flush();
-    RestoredRaftState state = requireNonNull(restored());
+    RestoredRaftState state = requireNonNull(reopenAndRestore());
     assertThat(state.getLocalEndpointPersistentState().isVoting())
-        .as("votes since the last change, whatever it has noted")
+        .as("the last membership change overrides the stored voting flag")
         .isTrue();
     assertThat(state.getTermPersistentState().getTerm()).isEqualTo(3);
     assertThat(state.getTermPersistentState().getVotedFor()).isEqualTo(B);
@@ -186,7 +186,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void aSnapshotCountsWhenItIsWhole() throws IOException {
+  void snapshotTakesEffectOnlyWhenAllChunksAreStored() throws IOException {
     begin();
     store.persistAndFlushTerm(term(1, null));
     for (long index = 1; index <= 8; index++) {
@@ -203,7 +203,7 @@ class GroupStoreTest {
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
     assertThat(world.log.group(7).lastIndex()).isEqualTo(20);
     store.persistLogEntries(List.of(entry(21, 2)));
-    SnapshotEntry snapshot = requireNonNull(requireNonNull(restored()).getSnapshotEntry());
+    SnapshotEntry snapshot = requireNonNull(requireNonNull(reopenAndRestore()).getSnapshotEntry());
     assertThat(snapshot.getIndex()).isEqualTo(20);
     assertThat(snapshot.getTerm()).isEqualTo(2);
     assertThat(snapshot.getSnapshotChunkCount()).isEqualTo(2);
@@ -211,31 +211,31 @@ class GroupStoreTest {
     assertThat((List<?>) snapshot.getOperation())
         .extracting(one -> payload(((SnapshotChunk) one).getOperation()))
         .containsExactly(utf8("20:0"), utf8("20:1"));
-    assertThat(requireNonNull(restored()).getLogEntries())
+    assertThat(requireNonNull(reopenAndRestore()).getLogEntries())
         .extracting(LogEntry::getIndex)
         .containsExactly(21L);
   }
 
   @Test
-  void chunksThatWereDeletedOrAreOfAnEarlierLifeDoNotCount() throws IOException {
+  void chunksDeletedOrStoredBeforeARestartCompleteNoSnapshot() throws IOException {
     begin();
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
     store.deleteSnapshotChunks(20, 2);
     store.persistSnapshotChunk(chunk(20, 2, 1, 2));
-    assertThat(requireNonNull(restored()).getSnapshotEntry()).isNull();
+    assertThat(requireNonNull(reopenAndRestore()).getSnapshotEntry()).isNull();
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
-    assertThat(requireNonNull(restored()).getSnapshotEntry()).isNull();
+    assertThat(requireNonNull(reopenAndRestore()).getSnapshotEntry()).isNull();
   }
 
   @Test
-  void whatTheEngineLacksBeforeTheTrimMarkStaysReadable() throws IOException {
+  void unappliedEntriesBelowASnapshotStayReadable() throws IOException {
     begin();
     for (long index = 1; index <= 8; index++) {
       store.persistLogEntries(List.of(entry(index, 1)));
     }
     world.log.group(7).appliedDurably(3);
     store.persistSnapshotChunk(chunk(6, 1, 0, 1));
-    RestoredRaftState state = requireNonNull(restored());
+    RestoredRaftState state = requireNonNull(reopenAndRestore());
     assertThat(state.getLogEntries()).extracting(LogEntry::getIndex).containsExactly(7L, 8L);
     GroupLog log = world.log.group(7);
     assertThat(log.entries(4, 6).map(one -> one.data()))
@@ -243,7 +243,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void failuresAreToldAsMicroRaftExpectsThem() throws IOException {
+  void storeFailuresAreThrownAsIoExceptions() throws IOException {
     begin();
     assertThatThrownBy(() -> store.persistSnapshotChunk(chunk(5, 1, 3, 3)))
         .isInstanceOf(IOException.class)
@@ -260,20 +260,20 @@ class GroupStoreTest {
     assertThatThrownBy(() -> store.persistLogEntries(List.of(entry(2, 1))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("an earlier write failed");
-    assertThat(requireNonNull(restored()).getTermPersistentState().getTerm()).isZero();
+    assertThat(requireNonNull(reopenAndRestore()).getTermPersistentState().getTerm()).isZero();
   }
 
   @Test
-  void whatMakesNoSenseIsDamage() {
+  void restoreReportsMissingOrMalformedMembersAsDamage() {
     GroupLog log = world.log.group(7);
     log.saveTerm(1, null);
-    damaged(log, "identity or initial members are missing");
+    assertDamaged(log, "identity or initial members are missing");
     log.saveIdentity(utf8("?"));
     log.saveMembers(utf8("?"));
-    damaged(log, "malformed members");
+    assertDamaged(log, "malformed members");
   }
 
-  private static void damaged(GroupLog log, String why) {
+  private static void assertDamaged(GroupLog log, String why) {
     assertThatThrownBy(() -> RestoredGroup.of(log))
         .hasMessageContaining(why)
         .extracting(e -> ((KvException) e).code())

@@ -29,19 +29,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A Raft node of one, with snapshots and without an engine that keeps anything, loses power. */
+/** Cuts the power of a single-member group that takes snapshots but has no durable engine. */
 class RestartedNodeTest {
   private static final NodeId SELF = new NodeId("self/1");
 
-  /** One life of the node, on the caller's thread. */
-  private static final class Life implements RaftNodeExecutor, Transport, StateMachine {
+  /** The node from a start to the next crash, run on the caller's thread. */
+  private static final class NodeRun implements RaftNodeExecutor, Transport, StateMachine {
     final Queue<Runnable> tasks = new ArrayDeque<>();
     final Queue<Runnable> flushes = new ArrayDeque<>();
     final List<Bytes> applied = new ArrayList<>();
     final StoreWorld world;
     final RaftNode node;
 
-    Life(CrashableFiles disk) {
+    NodeRun(CrashableFiles disk) {
       world = new StoreWorld(disk);
       GroupLog log = world.log.group(1);
       RestoredRaftState restored = RestoredGroup.of(log);
@@ -90,13 +90,13 @@ class RestartedNodeTest {
       flushes.add(task);
     }
 
-    /** The only member of a group has nobody to wait for. */
+    /** A single-member group needs no timers. */
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {}
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-      throw new AssertionError("there is nobody but us: " + message);
+      throw new AssertionError("unexpected message in a single-member group: " + message);
     }
 
     @Override
@@ -118,7 +118,7 @@ class RestartedNodeTest {
       chunks.accept(Operation.of(utf8("at " + commitIndex)));
     }
 
-    /** The engine has nothing: all up to the mark is applied again. */
+    /** Replays the log up to the snapshot, because the engine keeps nothing. */
     @Override
     public void installSnapshot(long commitIndex, List<Object> chunks) {
       assertThat(chunks).hasSize(1);
@@ -140,7 +140,7 @@ class RestartedNodeTest {
   }
 
   @Test
-  void whatWasAcknowledgedIsAppliedAgainInTheSameOrder() {
+  void acknowledgedEntriesAreReappliedInOrderAfterPowerLoss() {
     long seed = Seeds.next("RestartedNodeTest");
     SplittableRandom random = new SplittableRandom(seed);
     CrashableFiles disk = new CrashableFiles();
@@ -148,16 +148,16 @@ class RestartedNodeTest {
     int term = 0;
     boolean snapshots = false;
     for (int crash = 0; crash < 15; crash++) {
-      Life life = new Life(disk);
-      assertThat(life.applied).as("seed %d, crash %d", seed, crash).isEqualTo(acknowledged);
-      assertThat(life.node.getTerm().getTerm()).isGreaterThan(term);
-      term = life.node.getTerm().getTerm();
+      NodeRun nodeRun = new NodeRun(disk);
+      assertThat(nodeRun.applied).as("seed %d, crash %d", seed, crash).isEqualTo(acknowledged);
+      assertThat(nodeRun.node.getTerm().getTerm()).isGreaterThan(term);
+      term = nodeRun.node.getTerm().getTerm();
       for (int i = random.nextInt(30); i >= 0; i--) {
         Bytes payload = utf8(crash + "." + i);
-        assertThat(life.replicate(payload)).isTrue();
+        assertThat(nodeRun.replicate(payload)).isTrue();
         acknowledged.add(payload);
       }
-      snapshots |= life.world.log.group(1).state().snapshot().index() > 0;
+      snapshots |= nodeRun.world.log.group(1).state().snapshot().index() > 0;
       disk = disk.afterPowerLoss(random.nextLong());
     }
     assertThat(snapshots).isTrue();

@@ -35,12 +35,12 @@ class FrameTest {
   private static final DefaultRaftModelFactory MODELS = new DefaultRaftModelFactory();
   private static final String NODES = "01" + "03612f31" + "03622f32";
 
-  /** Of a frame with one letter, between members that the group began with. */
+  /** The header of a frame with one message between two founding members. */
   private static final String HEAD = NODES + "00" + "00";
 
   private static final String VIEW = "05" + "02" + "03612f31" + "01" + "03622f32" + "01";
 
-  /** A message and its form: kind, group 300, term 7, fields. */
+  /** A message and its encoding: kind, group 300, term 7, fields. */
   record Golden(String name, String hex, RaftMessage message) {
     @Override
     public String toString() {
@@ -112,7 +112,7 @@ class FrameTest {
             "01ac0207" + "08" + "06" + "04" + "02" + "03" + "01" + "09" + "07" + "01" + "0378797a",
             append(entry)),
         new Golden(
-            "appended",
+            "append success",
             "02ac0207" + "09" + "02" + "03",
             MODELS
                 .createAppendEntriesSuccessResponseBuilder()
@@ -124,7 +124,7 @@ class FrameTest {
                 .setFlowControlSequenceNumber(3)
                 .build()),
         new Golden(
-            "rejected",
+            "append failure",
             "03ac0207" + "09" + "02" + "03" + "04",
             new RejectedAppend(300L, A, 7, 9, 2, 3, 4)),
         new Golden("install", installing + "00", install(null)),
@@ -135,7 +135,7 @@ class FrameTest {
         new Golden(
             "install with an empty chunk", installing + "01" + "03", install(chunk(Bytes.EMPTY))),
         new Golden(
-            "installing",
+            "install response",
             "05ac0207" + "09" + "03" + "02" + "04",
             MODELS
                 .createInstallSnapshotResponseBuilder()
@@ -159,7 +159,7 @@ class FrameTest {
                 .setLastLogIndex(9)
                 .build()),
         new Golden(
-            "pre-voted",
+            "pre-vote response",
             "07ac0207" + "01",
             MODELS
                 .createPreVoteResponseBuilder()
@@ -181,7 +181,7 @@ class FrameTest {
                 .setSticky(true)
                 .build()),
         new Golden(
-            "voted",
+            "vote response",
             "09ac0207" + "00",
             MODELS
                 .createVoteResponseBuilder()
@@ -191,7 +191,7 @@ class FrameTest {
                 .setGranted(false)
                 .build()),
         new Golden(
-            "lead",
+            "trigger election",
             "0aac0207" + "06" + "09",
             MODELS
                 .createTriggerLeaderElectionRequestBuilder()
@@ -226,47 +226,47 @@ class FrameTest {
 
   @ParameterizedTest
   @MethodSource("golden")
-  void aMessageHasOneForm(Golden golden) {
+  void raftMessagesEncodeToGoldenBytesAndBack(Golden golden) {
     assertThat(hex(encode(List.of(golden.message)))).isEqualTo(HEAD + golden.hex);
     Frame frame = Frame.decode(bytes(HEAD + golden.hex));
     assertThat(frame.from()).isEqualTo(A);
     assertThat(frame.to()).isEqualTo(B);
-    RaftMessage taken = frame.envelopes().get(0).message();
+    RaftMessage decoded = frame.envelopes().get(0).message();
     assertThat(frame.envelopes()).hasSize(1);
     assertThat(frame.envelopes().get(0).to()).isEqualTo(B);
-    assertThat(taken.getGroupId()).isEqualTo(300L);
-    assertThat(taken.getSender()).isEqualTo(A);
-    assertThat(hex(encode(List.of(taken)))).isEqualTo(HEAD + golden.hex);
-    // MicroRaft shows all fields but for operations, which it shows by their length here.
-    assertThat(taken).hasToString(golden.message.toString());
+    assertThat(decoded.getGroupId()).isEqualTo(300L);
+    assertThat(decoded.getSender()).isEqualTo(A);
+    assertThat(hex(encode(List.of(decoded)))).isEqualTo(HEAD + golden.hex);
+    // toString() includes every field, but only the length of an operation.
+    assertThat(decoded).hasToString(golden.message.toString());
   }
 
   @Test
-  void aChunkIsWholeAgain() {
-    SnapshotChunk taken =
+  void snapshotChunkRoundTripsWithAllFields() {
+    SnapshotChunk decoded =
         ((InstallSnapshotRequest)
                 Frame.decode(encode(List.of(install(chunk(utf8("xyz"))))))
                     .envelopes()
                     .get(0)
                     .message())
             .getSnapshotChunk();
-    assertThat(taken.getIndex()).isEqualTo(9);
-    assertThat(taken.getTerm()).isEqualTo(6);
-    assertThat(taken.getSnapshotChunkIndex()).isEqualTo(3);
-    assertThat(taken.getSnapshotChunkCount()).isEqualTo(4);
-    assertThat(taken.getGroupMembersView().getMembers()).containsExactly(A, B);
-    assertThat(((Operation) taken.getOperation()).payload()).isEqualTo(utf8("xyz"));
+    assertThat(decoded.getIndex()).isEqualTo(9);
+    assertThat(decoded.getTerm()).isEqualTo(6);
+    assertThat(decoded.getSnapshotChunkIndex()).isEqualTo(3);
+    assertThat(decoded.getSnapshotChunkCount()).isEqualTo(4);
+    assertThat(decoded.getGroupMembersView().getMembers()).containsExactly(A, B);
+    assertThat(((Operation) decoded.getOperation()).payload()).isEqualTo(utf8("xyz"));
   }
 
   @Test
-  void aFrameHoldsManyMessages() {
+  void frameWithManyMessagesRoundTrips() {
     List<RaftMessage> all = new ArrayList<>();
     golden().forEach(golden -> all.add(golden.message));
     assertThat(messages(Frame.decode(encode(all)))).hasToString(all.toString());
   }
 
   @Test
-  void aMemberThatJoinedLaterIsAnotherOneThanBefore() {
+  void frameKeepsTheJoinNumbersOfSenderAndReceiver() {
     RaftMessage answer =
         MODELS
             .createVoteResponseBuilder()
@@ -279,9 +279,9 @@ class FrameTest {
     Frame.add(out, B.joined(200), answer, 0);
     Bytes frame = out.finish();
     assertThat(hex(frame)).isEqualTo(NODES + "39" + "c801" + "09ac0207" + "01");
-    Frame.Envelope taken = Frame.decode(frame).envelopes().get(0);
-    assertThat(taken.to()).isEqualTo(B.joined(200));
-    assertThat(taken.message().getSender()).isEqualTo(A.joined(57));
+    Frame.Envelope decoded = Frame.decode(frame).envelopes().get(0);
+    assertThat(decoded.to()).isEqualTo(B.joined(200));
+    assertThat(decoded.message().getSender()).isEqualTo(A.joined(57));
   }
 
   private static List<RaftMessage> messages(Frame frame) {
@@ -289,7 +289,7 @@ class FrameTest {
   }
 
   @Test
-  void anotherFormatIsRefusedByName() {
+  void decodeRejectsNewerFormatsAndMalformedFrames() {
     assertThatThrownBy(() -> Frame.decode(bytes("02" + HEAD.substring(2))))
         .isInstanceOf(KvException.class)
         .extracting(e -> ((KvException) e).code())
@@ -304,7 +304,7 @@ class FrameTest {
   }
 
   @Test
-  void whateverComesIsAFrameOrRefused() {
+  void mutatedFramesRoundTripOrAreRejected() {
     SplittableRandom random = new SplittableRandom(Seeds.next("frames"));
     List<RaftMessage> all = new ArrayList<>();
     golden().forEach(golden -> all.add(golden.message));

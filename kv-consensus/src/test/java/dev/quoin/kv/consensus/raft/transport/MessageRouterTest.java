@@ -59,7 +59,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void theHeartbeatsOfAllGroupsOfATurnAreOneFrame() {
+  void heartbeatsOfAllGroupsShareOneFramePerFlush() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     for (long group = 1; group <= 200; group++) {
       outbox.send(B, append(A, group));
@@ -76,7 +76,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void whatIsLongHasALinkOfItsOwn() {
+  void largeAppendUsesTheBulkLink() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     outbox.send(B, append(A, 1, 100_000));
     outbox.send(B, append(A, 2, 100));
@@ -88,7 +88,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void aRequestCarriesAsManyEntriesAsFit() {
+  void appendIsTrimmedToTheByteLimitButKeepsOneEntry() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     int third = PeerOutbox.MAX_ENTRY_BYTES / 3;
     outbox.send(B, append(A, 1, third, third, third, third));
@@ -99,14 +99,14 @@ class MessageRouterTest {
   }
 
   @Test
-  void whereThereIsNoWayMessagesAreLost() {
+  void messagesToADisconnectedPeerAreDropped() {
     assertThat(outbox.isReachable(B)).isFalse();
     outbox.send(B, append(A, 1));
     outbox.flush();
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     assertThat(outbox.isReachable(B)).isTrue();
     outbox.flush();
-    assertThat(urgent.sent).as("nothing old is sent to who comes back").isEmpty();
+    assertThat(urgent.sent).as("no stale messages after reconnecting").isEmpty();
     router.disconnect(B);
     outbox.send(B, append(A, 1));
     outbox.flush();
@@ -114,7 +114,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void aMessageComesToItsGroupOnly() {
+  void messageIsDeliveredOnlyToTheAddressedGroupMember() {
     ManualClock clock = new ManualClock();
     List<Throwable> halts = new ArrayList<>();
     router.connect(B, new MessageRouter.Links(urgent, bulk));
@@ -139,7 +139,7 @@ class MessageRouterTest {
     router.received("b", CHANNEL, toMember(A.joined(3), append(B, 4, 3)));
     router.received("b", CHANNEL, Bytes.utf8("what is this?"));
     run(loop);
-    assertThat(urgent.sent).as("neither for this node nor a frame").isEmpty();
+    assertThat(urgent.sent).as("misaddressed and malformed frames are dropped").isEmpty();
 
     router.received("b", CHANNEL, frame);
     run(loop);

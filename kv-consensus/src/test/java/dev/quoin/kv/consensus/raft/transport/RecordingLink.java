@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.transport.PeerLink;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A link that keeps what is sent over it. */
+/** A link that records the frames sent over it. */
 final class RecordingLink implements PeerLink {
   final List<Bytes> sent = new ArrayList<>();
   final List<Long> channels = new ArrayList<>();

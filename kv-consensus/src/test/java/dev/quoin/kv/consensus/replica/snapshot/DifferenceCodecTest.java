@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class DifferenceCodecTest {
   private static final Difference DIFFERENCE = new Difference(5, 300, 9, List.of("d1", "meta"));
-  private static final DifferencePage.Location PLACE =
+  private static final DifferencePage.Location LOCATION =
       new DifferencePage.Location(5, 300, "d1", utf8("k"));
   private static final DifferencePage PAGE =
       new DifferencePage(
@@ -28,20 +28,21 @@ class DifferenceCodecTest {
   }
 
   @Test
-  void whatGoesInComesOutAndTheFormIsFrozen() {
+  void differenceMessagesRoundTripAndMatchGoldenBytes() {
     assertThat(DifferenceCodec.difference(DifferenceCodec.encode(DIFFERENCE)))
         .isEqualTo(DIFFERENCE);
-    assertThat(DifferenceCodec.location(DifferenceCodec.encode(PLACE))).isEqualTo(PLACE);
+    assertThat(DifferenceCodec.location(DifferenceCodec.encode(LOCATION))).isEqualTo(LOCATION);
     assertThat(DifferenceCodec.page(DifferenceCodec.encode(PAGE))).isEqualTo(PAGE);
     assertThat(hex(DifferenceCodec.encode(DIFFERENCE)))
         .isEqualTo("01" + "05ac0209" + "02" + "026431" + "046d657461");
-    assertThat(hex(DifferenceCodec.encode(PLACE))).isEqualTo("01" + "05ac02" + "026431" + "026b");
+    assertThat(hex(DifferenceCodec.encode(LOCATION)))
+        .isEqualTo("01" + "05ac02" + "026431" + "026b");
     assertThat(hex(DifferenceCodec.encode(PAGE)))
         .endsWith("01" + "026b" + "01" + "0161026263" + "0431323334" + "ffffffff0f" + "ac02");
   }
 
   @Test
-  void aPageThatWasChangedIsDamaged() {
+  void corruptedPageIsRejectedAsDamaged() {
     byte[] page = DifferenceCodec.encode(PAGE).toByteArray();
     for (int at = 0; at < page.length; at++) {
       byte[] changed = page.clone();
@@ -54,13 +55,14 @@ class DifferenceCodecTest {
   }
 
   @Test
-  void whateverTheBytesTheAnswerIsARecordOrAFailure() {
+  void mutatedDifferenceMessagesDecodeOrAreRejected() {
     SplittableRandom random = new SplittableRandom(Seeds.next("fuzzed differences"));
-    List<Bytes> sound = List.of(DifferenceCodec.encode(DIFFERENCE), DifferenceCodec.encode(PLACE));
+    List<Bytes> valid =
+        List.of(DifferenceCodec.encode(DIFFERENCE), DifferenceCodec.encode(LOCATION));
     for (int i = 0; i < 20_000; i++) {
       int kind = random.nextInt(2);
-      Bytes form = sound.get(kind);
-      byte[] bytes = form.slice(0, random.nextInt(form.length() + 1)).toByteArray();
+      Bytes encoded = valid.get(kind);
+      byte[] bytes = encoded.slice(0, random.nextInt(encoded.length() + 1)).toByteArray();
       for (int n = random.nextInt(4); n > 0 && bytes.length > 0; n--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }

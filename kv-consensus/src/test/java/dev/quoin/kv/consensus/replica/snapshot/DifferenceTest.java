@@ -33,11 +33,11 @@ class DifferenceTest {
   @TempDir Path directory;
   private final FileStore files = Platform.system().files();
 
-  private Node node(Worlds.Engine kind, String name) {
-    return new Node(kind, files, directory.resolve(name));
+  private SnapshotNode node(Worlds.Engine kind, String name) {
+    return new SnapshotNode(kind, files, directory.resolve(name));
   }
 
-  private static void apply(Node node, List<LogEntry> log) {
+  private static void apply(SnapshotNode node, List<LogEntry> log) {
     for (int from = 0; from < log.size(); from += 500) {
       node.engine.machine().apply(log.subList(from, Math.min(log.size(), from + 500)));
     }
@@ -62,10 +62,10 @@ class DifferenceTest {
         random.nextInt(9) == 0 ? random.nextInt(1, 4_000) : 0);
   }
 
-  /** Any history, cut anywhere: the older state becomes the newer one. */
+  /** Uses a random log, of which the lagging replica has a random prefix. */
   @ParameterizedTest
   @EnumSource
-  void whoHasAnOlderStateTakesOnlyWhatIsDifferent(Worlds.Engine kind) {
+  void laggingReplicaCatchesUpByTransferringOnlyTheDifference(Worlds.Engine kind) {
     SplittableRandom random = new SplittableRandom(Seeds.next("histories"));
     List<LogEntry> log = new ArrayList<>();
     for (long index = 1; index <= 3_000; index++) {
@@ -88,25 +88,25 @@ class DifferenceTest {
           });
     }
     int cut = random.nextInt(2_000, 3_000);
-    try (Node ahead = node(kind, "a");
-        Node behind = node(kind, "b")) {
+    try (SnapshotNode ahead = node(kind, "a");
+        SnapshotNode behind = node(kind, "b")) {
       apply(ahead, log);
       apply(behind, log.subList(0, cut));
-      Wire wire = new Wire(ahead.source);
-      CompletableFuture<Long> done = behind.install(wire, 2_900).begin();
-      Node.settle(ahead, behind);
+      EncodingPeer peer = new EncodingPeer(ahead.source);
+      CompletableFuture<Long> done = behind.install(peer, 2_900).begin();
+      SnapshotNode.settle(ahead, behind);
       assertThat(done).isCompletedWithValue(3_000L);
-      assertThat(behind.copies).isEmpty();
-      assertThat(behind.engine.applied()).as("its own state until then").isEqualTo(cut);
+      assertThat(behind.fullCopies).isEmpty();
+      assertThat(behind.engine.applied()).as("the old state until adopt()").isEqualTo(cut);
       assertThat(behind.engine.adopt().appliedIndex()).isEqualTo(3_000);
       assertThat(behind.content()).isEqualTo(ahead.content());
       assertThat(behind.engine.machine().sessions()).isEqualTo(ahead.engine.machine().sessions());
     }
   }
 
-  /** The figures of docs/internals/replication-replica.md. */
+  /** Checks the results in docs/internals/replication-replica.md. */
   @Test
-  void whereAFifthIsDifferentLittleMoreThanThatIsMoved() {
+  void changingAFifthOfTheKeysTransfersUnderAFifthOfTheBytes() {
     int entries = 5_000;
     SplittableRandom random = new SplittableRandom(7);
     List<LogEntry> log = new ArrayList<>();
@@ -123,39 +123,39 @@ class DifferenceTest {
                   ? new DeleteOperation(1, key, Condition.ALWAYS)
                   : put(1, key, 256, random)));
     }
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = node(Worlds.Engine.MMAP, "b");
-        Node fresh = node(Worlds.Engine.MMAP, "c")) {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind = node(Worlds.Engine.MMAP, "b");
+        SnapshotNode fresh = node(Worlds.Engine.MMAP, "c")) {
       apply(ahead, log);
       apply(behind, log);
       apply(ahead, later);
-      Wire part = new Wire(ahead.source);
+      EncodingPeer part = new EncodingPeer(ahead.source);
       CompletableFuture<Long> done = behind.install(part, entries).begin();
-      Node.settle(ahead, behind);
+      SnapshotNode.settle(ahead, behind);
       assertThat(done).isCompletedWithValue((long) entries + later.size());
-      assertThat(behind.copies).isEmpty();
+      assertThat(behind.fullCopies).isEmpty();
       behind.engine.adopt();
       assertThat(behind.content()).isEqualTo(ahead.content());
 
-      Wire whole = new Wire(ahead.source);
+      EncodingPeer whole = new EncodingPeer(ahead.source);
       assertThat(fresh.install(whole, entries).begin()).isNotDone();
-      Node.settle(ahead, fresh);
+      SnapshotNode.settle(ahead, fresh);
       long live = ahead.engine.engine().statistics().liveBytes();
       assertThat(part.bytes / (double) Math.min(live, whole.bytes)).isLessThan(0.2);
     }
   }
 
   @Test
-  void aStateOfAnotherHistoryIsCopiedWhole() {
+  void divergedStateFallsBackToAFullCopy() {
     SplittableRandom random = new SplittableRandom(1);
     Bytes key = Bytes.utf8("key");
     Bytes other = Bytes.utf8("other");
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = node(Worlds.Engine.MMAP, "b")) {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
       apply(ahead, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
       apply(behind, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
-      assertThat(Node.transfer(ahead, behind, 2)).isCompletedWithValue(2L);
-      assertThat(behind.copies)
+      assertThat(SnapshotNode.transfer(ahead, behind, 2)).isCompletedWithValue(2L);
+      assertThat(behind.fullCopies)
           .singleElement()
           .isInstanceOfSatisfying(
               KvException.class, why -> assertThat(why.code()).isEqualTo(ErrorCode.DAMAGED));
@@ -165,42 +165,42 @@ class DifferenceTest {
   }
 
   @Test
-  void whatIsNotHeardIsAskedForAgainAndWhatIsChangedIsRefused() {
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = node(Worlds.Engine.MMAP, "b")) {
+  void lostPageIsRetriedAndCorruptPageFallsBackToAFullCopy() {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
       ahead.apply(1, 60);
       behind.apply(1, 50);
-      Wire wire = new Wire(ahead.source);
-      wire.disturbance =
+      EncodingPeer peer = new EncodingPeer(ahead.source);
+      peer.pageFault =
           page -> {
-            if (wire.pages % 3 != 0) {
-              throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "nothing was heard");
+            if (peer.pages % 3 != 0) {
+              throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "timed out");
             }
             return page;
           };
-      CompletableFuture<Long> patient = behind.install(wire, 60).begin();
-      Node.settle(ahead, behind);
-      assertThat(patient).isCompletedWithValue(60L);
-      assertThat(behind.copies).isEmpty();
+      CompletableFuture<Long> retried = behind.install(peer, 60).begin();
+      SnapshotNode.settle(ahead, behind);
+      assertThat(retried).isCompletedWithValue(60L);
+      assertThat(behind.fullCopies).isEmpty();
 
-      wire.disturbance =
+      peer.pageFault =
           page -> {
             byte[] changed = page.toByteArray();
             changed[changed.length / 2] ^= 1;
             return UnsafeBytes.wrap(changed);
           };
-      CompletableFuture<Long> careful = behind.install(wire, 60).begin();
-      Node.settle(ahead, behind);
-      assertThat(careful).isCompletedWithValue(60L);
-      assertThat(behind.copies).hasSize(1);
+      CompletableFuture<Long> corrupted = behind.install(peer, 60).begin();
+      SnapshotNode.settle(ahead, behind);
+      assertThat(corrupted).isCompletedWithValue(60L);
+      assertThat(behind.fullCopies).hasSize(1);
       behind.engine.adopt();
       assertThat(behind.content()).isEqualTo(ahead.content());
     }
   }
 
   @Test
-  void aStateIsHeldForAWhileAndForAFew() {
-    try (Node ahead = node(Worlds.Engine.MMAP, "a")) {
+  void sourceLimitsOpenComparisonsByCountAndIdleTime() {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a")) {
       ahead.apply(1, 20);
       List<CompletableFuture<Difference>> held = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
@@ -208,7 +208,7 @@ class DifferenceTest {
         ahead.clock.forwardMillis(1);
         ahead.scheduler.runAll();
       }
-      assertThat(read(ahead, held.get(0))).as("the fifth took its place").isFalse();
+      assertThat(read(ahead, held.get(0))).as("evicted by the fifth comparison").isFalse();
       assertThat(read(ahead, held.get(1))).isTrue();
       ahead.clock.forwardMillis(29_999);
       assertThat(read(ahead, held.get(2))).isTrue();
@@ -222,7 +222,7 @@ class DifferenceTest {
     }
   }
 
-  private static boolean read(Node node, CompletableFuture<Difference> held) {
+  private static boolean read(SnapshotNode node, CompletableFuture<Difference> held) {
     CompletableFuture<DifferencePage> page =
         node.source.page(new DifferencePage.Location(held.join().id(), 0, "d1", null));
     node.scheduler.runAll();

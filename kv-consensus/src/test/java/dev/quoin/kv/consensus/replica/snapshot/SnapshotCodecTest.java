@@ -18,23 +18,24 @@ class SnapshotCodecTest {
   private static final SnapshotManifest MANIFEST =
       new SnapshotManifest(
           5, 300, List.of(new SnapshotFile("QUOIN", 40), new SnapshotFile("0001.seg", 1L << 33)));
-  private static final SnapshotChunk.Location PLACE = new SnapshotChunk.Location(5, 1, 1L << 32, 3);
-  private static final SnapshotChunk CHUNK = SnapshotChunk.of(PLACE, Bytes.utf8("abc"));
+  private static final SnapshotChunk.Location LOCATION =
+      new SnapshotChunk.Location(5, 1, 1L << 32, 3);
+  private static final SnapshotChunk CHUNK = SnapshotChunk.of(LOCATION, Bytes.utf8("abc"));
 
   @Test
-  void whatGoesInComesOut() {
+  void snapshotMessagesRoundTrip() {
     assertThat(SnapshotCodec.manifest(SnapshotCodec.encode(MANIFEST))).isEqualTo(MANIFEST);
-    assertThat(SnapshotCodec.location(SnapshotCodec.encode(PLACE))).isEqualTo(PLACE);
+    assertThat(SnapshotCodec.location(SnapshotCodec.encode(LOCATION))).isEqualTo(LOCATION);
     assertThat(SnapshotCodec.chunk(SnapshotCodec.encode(CHUNK))).isEqualTo(CHUNK);
-    assertThat(CHUNK.isValidFor(PLACE)).isTrue();
+    assertThat(CHUNK.isValidFor(LOCATION)).isTrue();
   }
 
   @Test
-  void theFormIsFrozen() {
+  void snapshotMessagesEncodeToGoldenBytes() {
     HexFormat hex = HexFormat.of();
     assertThat(hex.formatHex(SnapshotCodec.encode(MANIFEST).toByteArray()))
         .isEqualTo("0101" + "05ac0202" + "0551554f494e28" + "08303030312e7365678080808020");
-    assertThat(hex.formatHex(SnapshotCodec.encode(PLACE).toByteArray()))
+    assertThat(hex.formatHex(SnapshotCodec.encode(LOCATION).toByteArray()))
         .isEqualTo("0102" + "0501" + "8080808010" + "03");
     assertThat(hex.formatHex(SnapshotCodec.encode(CHUNK).toByteArray()))
         .startsWith("0103" + "0501" + "8080808010" + "03")
@@ -42,29 +43,29 @@ class SnapshotCodecTest {
   }
 
   @Test
-  void whatIsNewerOrSomethingElseIsToldApart() {
-    byte[] newer = SnapshotCodec.encode(PLACE).toByteArray();
+  void decodeRejectsANewerFormatAndAWrongMessageKind() {
+    byte[] newer = SnapshotCodec.encode(LOCATION).toByteArray();
     newer[0] = 2;
     assertThatThrownBy(() -> SnapshotCodec.location(UnsafeBytes.wrap(newer)))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
-    assertThatThrownBy(() -> SnapshotCodec.chunk(SnapshotCodec.encode(PLACE)))
+    assertThatThrownBy(() -> SnapshotCodec.chunk(SnapshotCodec.encode(LOCATION)))
         .hasMessageContaining("kind 2 (expected: 1, 3)");
   }
 
   @Test
-  void whateverTheBytesTheAnswerIsARecordOrAFailure() {
+  void mutatedSnapshotMessagesDecodeOrAreRejected() {
     long seed = Seeds.next("fuzzed snapshot messages");
     SplittableRandom random = new SplittableRandom(seed);
-    List<Bytes> sound =
+    List<Bytes> valid =
         List.of(
             SnapshotCodec.encode(MANIFEST),
-            SnapshotCodec.encode(PLACE),
+            SnapshotCodec.encode(LOCATION),
             SnapshotCodec.encode(CHUNK));
     for (int i = 0; i < 30_000; i++) {
       int kind = random.nextInt(3);
-      Bytes form = sound.get(kind);
-      byte[] bytes = form.slice(0, random.nextInt(form.length() + 1)).toByteArray();
+      Bytes encoded = valid.get(kind);
+      byte[] bytes = encoded.slice(0, random.nextInt(encoded.length() + 1)).toByteArray();
       for (int n = random.nextInt(4); n > 0 && bytes.length > 0; n--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }

@@ -32,8 +32,8 @@ class SnapshotTest {
   @TempDir Path directory;
   private final FileStore files = Platform.system().files();
 
-  private Node node(Worlds.Engine kind, String name) {
-    return new Node(kind, files, directory.resolve(name));
+  private SnapshotNode node(Worlds.Engine kind, String name) {
+    return new SnapshotNode(kind, files, directory.resolve(name));
   }
 
   private static void assertFailed(CompletableFuture<?> future, ErrorCode code) {
@@ -44,9 +44,10 @@ class SnapshotTest {
 
   @ParameterizedTest
   @EnumSource
-  void aReplicaThatIsBehindTakesOverTheStateAndGoesOn(Worlds.Engine kind) throws IOException {
-    try (Node ahead = node(kind, "a");
-        Node behind = node(kind, "b")) {
+  void laggingReplicaInstallsASnapshotAndAppliesLaterEntries(Worlds.Engine kind)
+      throws IOException {
+    try (SnapshotNode ahead = node(kind, "a");
+        SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 200);
       behind.apply(1, 3);
       CompletableFuture<Long> done = behind.install(ahead.source, 150).begin();
@@ -55,8 +56,8 @@ class SnapshotTest {
         behind.scheduler.runAll();
       }
       ahead.apply(201, 230);
-      assertThat(behind.engine.applied()).as("its own state until all is there").isEqualTo(3);
-      Node.settle(ahead, behind);
+      assertThat(behind.engine.applied()).as("the old state during the transfer").isEqualTo(3);
+      SnapshotNode.settle(ahead, behind);
       assertThat(done).isCompletedWithValue(200L);
       assertThat(behind.engine.applied()).isEqualTo(3);
       assertThat(behind.engine.adopt().appliedIndex()).isEqualTo(200);
@@ -67,40 +68,40 @@ class SnapshotTest {
           .extracting(path -> path.getFileName().toString())
           .containsExactly("current", "engine-2");
     }
-    try (Node again = node(kind, "b")) {
+    try (SnapshotNode again = node(kind, "b")) {
       assertThat(again.engine.applied()).isEqualTo(230);
     }
   }
 
-  /** The node looks at all its replicas many times a second, and stops if that fails. */
+  /** A node polls the size of its replicas many times a second, and stops if that fails. */
   @ParameterizedTest
   @EnumSource
-  void aReplicaTellsItsSizeWhileItChangesItsEngine(Worlds.Engine kind) {
-    try (Node ahead = node(kind, "a");
-        Node behind = node(kind, "b")) {
+  void diskUsageStaysReadableWhileTheEngineIsReplaced(Worlds.Engine kind) {
+    try (SnapshotNode ahead = node(kind, "a");
+        SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 100);
       behind.apply(1, 3);
-      assertThat(Node.transfer(ahead, behind, 100)).isCompletedWithValue(100L);
+      assertThat(SnapshotNode.transfer(ahead, behind, 100)).isCompletedWithValue(100L);
       long before = behind.engine.diskBytes();
-      List<Long> meanwhile = new ArrayList<>();
-      behind.opening = () -> meanwhile.add(behind.engine.diskBytes());
+      List<Long> duringSwitch = new ArrayList<>();
+      behind.opening = () -> duringSwitch.add(behind.engine.diskBytes());
       behind.engine.adopt();
-      assertThat(meanwhile).isNotEmpty().containsOnly(before);
+      assertThat(duringSwitch).isNotEmpty().containsOnly(before);
       assertThat(behind.engine.diskBytes()).isPositive();
     }
   }
 
   @Test
-  void oneCheckpointServesAllWhoAskAndGoesWhenNobodyReads() throws IOException {
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node one = node(Worlds.Engine.MMAP, "b");
-        Node other = node(Worlds.Engine.MMAP, "c")) {
+  void checkpointIsSharedByReceiversAndDeletedWhenIdle() throws IOException {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode one = node(Worlds.Engine.MMAP, "b");
+        SnapshotNode other = node(Worlds.Engine.MMAP, "c")) {
       ahead.apply(1, 100);
       CompletableFuture<Long> first = one.install(ahead.source, 100).begin();
       CompletableFuture<Long> second = other.install(ahead.source, 90).begin();
       while (!first.isDone() || !second.isDone()) {
-        Node.settle(ahead, one);
-        Node.settle(ahead, other);
+        SnapshotNode.settle(ahead, one);
+        SnapshotNode.settle(ahead, other);
       }
       assertThat(files.list(directory.resolve("a"))).hasSize(2);
       assertThat(first.join()).isEqualTo(second.join());
@@ -118,8 +119,8 @@ class SnapshotTest {
   }
 
   @Test
-  void aNewerStateIsCheckpointedAnew() {
-    try (Node ahead = node(Worlds.Engine.MMAP, "a")) {
+  void requestForANewerIndexReplacesTheCheckpoint() {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a")) {
       ahead.apply(1, 10);
       CompletableFuture<SnapshotManifest> old = ahead.source.open(10);
       ahead.scheduler.runAll();
@@ -131,7 +132,9 @@ class SnapshotTest {
       ahead.scheduler.runAll();
       assertThat(shared.join()).isEqualTo(old.join());
       assertThat(fresh.join().index()).isEqualTo(20);
-      assertThat(tooNew.join()).as("what is being made is shared; who asked decides").isNotNull();
+      assertThat(tooNew.join())
+          .as("shares the checkpoint in progress, whose index the receiver checks")
+          .isNotNull();
       CompletableFuture<SnapshotChunk> gone =
           ahead.source.read(new SnapshotChunk.Location(old.join().id(), 0, 0, 1));
       CompletableFuture<SnapshotManifest> missing = ahead.source.open(21);
@@ -142,8 +145,8 @@ class SnapshotTest {
   }
 
   @Test
-  void whatIsAskedForBesideTheFilesIsRefused() {
-    try (Node ahead = node(Worlds.Engine.REFERENCE, "a")) {
+  void chunkRequestOutsideTheSnapshotFilesIsRejected() {
+    try (SnapshotNode ahead = node(Worlds.Engine.REFERENCE, "a")) {
       ahead.apply(1, 10);
       CompletableFuture<SnapshotManifest> opened = ahead.source.open(10);
       ahead.scheduler.runAll();
@@ -165,29 +168,29 @@ class SnapshotTest {
     }
   }
 
-  /** A peer whose chunk of a number is not what it should be. */
-  private record Liar(
-      SnapshotPeer honest, int at, UnaryOperator<SnapshotChunk> lie, AtomicInteger n)
+  /** A peer that corrupts the chunk of request number {@code at}. */
+  private record CorruptingPeer(
+      SnapshotPeer source, int at, UnaryOperator<SnapshotChunk> corruption, AtomicInteger n)
       implements SnapshotPeer {
     @Override
     public CompletableFuture<SnapshotManifest> open(long index) {
-      return honest.open(index);
+      return source.open(index);
     }
 
     @Override
     public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
-      CompletableFuture<SnapshotChunk> read = honest.read(location);
-      return n.incrementAndGet() == at ? read.thenApply(lie) : read;
+      CompletableFuture<SnapshotChunk> read = source.read(location);
+      return n.incrementAndGet() == at ? read.thenApply(corruption) : read;
     }
 
     @Override
     public CompletableFuture<Difference> compare(long index) {
-      return honest.compare(index);
+      return source.compare(index);
     }
 
     @Override
     public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
-      return honest.page(location);
+      return source.page(location);
     }
   }
 
@@ -199,13 +202,13 @@ class SnapshotTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasChangedOnItsWayIsNotTaken(Worlds.Engine kind) {
-    try (Node ahead = node(kind, "a");
-        Node behind = node(kind, "b")) {
+  void corruptedChunkFailsTheInstallAndKeepsTheOldState(Worlds.Engine kind) {
+    try (SnapshotNode ahead = node(kind, "a");
+        SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 200);
       behind.apply(1, 3);
       List<String> before = behind.content();
-      List<UnaryOperator<SnapshotChunk>> lies =
+      List<UnaryOperator<SnapshotChunk>> corruptions =
           List.of(
               SnapshotTest::flipped,
               chunk ->
@@ -213,31 +216,32 @@ class SnapshotTest {
                       new SnapshotChunk.Location(
                           chunk.location().id(), 0, 0, chunk.location().length()),
                       chunk.content()),
-              // Sent as it was read, but from a disk that had changed it: the engine finds it.
+              // Corrupted on the source's disk, so the chunk's checksum is valid and only the
+              // engine can detect the damage.
               chunk -> SnapshotChunk.of(chunk.location(), flipped(chunk).content()),
               chunk -> SnapshotChunk.of(chunk.location(), Bytes.EMPTY));
-      for (UnaryOperator<SnapshotChunk> lie : lies) {
-        Liar liar = new Liar(ahead.source, 2, lie, new AtomicInteger());
-        CompletableFuture<Long> done = behind.install(liar, 200).begin();
-        Node.settle(ahead, behind);
+      for (UnaryOperator<SnapshotChunk> corruption : corruptions) {
+        CorruptingPeer peer = new CorruptingPeer(ahead.source, 2, corruption, new AtomicInteger());
+        CompletableFuture<Long> done = behind.install(peer, 200).begin();
+        SnapshotNode.settle(ahead, behind);
         assertFailed(done, ErrorCode.DAMAGED);
         assertThat(behind.content()).isEqualTo(before);
       }
-      assertThat(Node.transfer(ahead, behind, 200)).isCompletedWithValue(200L);
+      assertThat(SnapshotNode.transfer(ahead, behind, 200)).isCompletedWithValue(200L);
       behind.engine.adopt();
       assertThat(behind.content()).isEqualTo(ahead.content());
     }
   }
 
-  /** Not every engine finds damage by opening. */
+  /** Not every engine detects damage when it opens. */
   @Test
-  void everyChecksumIsVerifiedBeforeAStateIsTaken() {
-    try (Node ahead = node(Worlds.Engine.REFERENCE, "a");
-        Node behind = node(Worlds.Engine.REFERENCE, "b")) {
+  void installFailsIfTheReceivedEngineFailsVerification() {
+    try (SnapshotNode ahead = node(Worlds.Engine.REFERENCE, "a");
+        SnapshotNode behind = node(Worlds.Engine.REFERENCE, "b")) {
       ahead.apply(1, 10);
       behind.received = SnapshotTest::withDamage;
       CompletableFuture<Long> done = behind.install(ahead.source, 10).begin();
-      Node.settle(ahead, behind);
+      SnapshotNode.settle(ahead, behind);
       assertFailed(done, ErrorCode.DAMAGED);
     }
   }
@@ -249,25 +253,25 @@ class SnapshotTest {
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
               if (method.getName().equals("verify")) {
-                throw KvException.notApplied(ErrorCode.DAMAGED, "a page is not what was written");
+                throw KvException.notApplied(ErrorCode.DAMAGED, "a page is corrupt");
               }
               return method.invoke(engine, arguments);
             });
   }
 
   @Test
-  void aNameThatLeadsElsewhereIsRefused() {
-    try (Node behind = node(Worlds.Engine.REFERENCE, "b")) {
+  void installRejectsUnsafeFileNamesAndOutdatedManifests() {
+    try (SnapshotNode behind = node(Worlds.Engine.REFERENCE, "b")) {
       for (String name : List.of("../engine-1/journal", "/etc/passwd", "..", "", "a/b", ".x")) {
         SnapshotManifest manifest =
             new SnapshotManifest(1, 9, List.of(new SnapshotManifest.SnapshotFile(name, 1)));
         CompletableFuture<Long> done = behind.install(offering(manifest), 9).begin();
-        Node.settle(behind, behind);
+        SnapshotNode.settle(behind, behind);
         assertFailed(done, ErrorCode.DAMAGED);
       }
       SnapshotManifest old = new SnapshotManifest(1, 8, List.of());
       CompletableFuture<Long> done = behind.install(offering(old), 9).begin();
-      Node.settle(behind, behind);
+      SnapshotNode.settle(behind, behind);
       assertFailed(done, ErrorCode.UNAVAILABLE);
     }
   }
@@ -296,12 +300,12 @@ class SnapshotTest {
     };
   }
 
-  /** Whoever closes a replica may remove its directory at once, or open it again. */
+  /** After closing a replica, the caller may delete or reopen its directory at once. */
   @ParameterizedTest
   @ValueSource(longs = {3, 190})
-  void anAttemptThatIsGivenUpTouchesNothingAnyMore(long here) throws IOException {
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = node(Worlds.Engine.MMAP, "b")) {
+  void closedInstallWritesNoMoreFiles(long here) throws IOException {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
       ahead.apply(1, 200);
       behind.apply(1, here);
       for (int rounds = 0; rounds < 12; rounds += 3) {
@@ -314,7 +318,7 @@ class SnapshotTest {
         boolean whole = done.isDone();
         install.close();
         behind.home.remove(behind.home.incoming());
-        Node.settle(ahead, behind);
+        SnapshotNode.settle(ahead, behind);
         assertThat(files.exists(behind.home.incoming())).isFalse();
         if (!whole) {
           assertFailed(done, ErrorCode.CLOSED);
@@ -324,10 +328,11 @@ class SnapshotTest {
   }
 
   @Test
-  void aSourceThatGoesAwayOrADiskThatIsFullEndsTheAttempt() {
+  void installFailsWhenTheSourceClosesOrTheDiskFails() {
     FaultyFiles faulty = new FaultyFiles(files);
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = new Node(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind =
+            new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
       ahead.apply(1, 200);
       CompletableFuture<Long> cut = behind.install(ahead.source, 200).begin();
       for (int i = 0; i < 4; i++) {
@@ -335,25 +340,27 @@ class SnapshotTest {
         behind.scheduler.runAll();
       }
       ahead.source.close();
-      Node.settle(ahead, behind);
+      SnapshotNode.settle(ahead, behind);
       assertFailed(cut, ErrorCode.NOT_FOUND);
     }
-    try (Node ahead = node(Worlds.Engine.MMAP, "a");
-        Node behind = new Node(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
+    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
+        SnapshotNode behind =
+            new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
       faulty.limitSpace(1_000_000);
-      assertFailed(Node.transfer(ahead, behind, 200), ErrorCode.NO_SPACE);
+      assertFailed(SnapshotNode.transfer(ahead, behind, 200), ErrorCode.NO_SPACE);
       faulty.heal();
       faulty.failAfter(FileOperation.SYNC, 1);
-      assertFailed(Node.transfer(ahead, behind, 200), ErrorCode.IO_ERROR);
+      assertFailed(SnapshotNode.transfer(ahead, behind, 200), ErrorCode.IO_ERROR);
       faulty.heal();
-      assertThat(Node.transfer(ahead, behind, 200)).isCompletedWithValue(200L);
+      assertThat(SnapshotNode.transfer(ahead, behind, 200)).isCompletedWithValue(200L);
     }
   }
 
   @Test
-  void aCheckpointThatFailsLeavesNothingAndTheNextOneIsMade() throws IOException {
+  void failedCheckpointLeavesNoFilesAndTheNextOneSucceeds() throws IOException {
     FaultyFiles faulty = new FaultyFiles(files);
-    try (Node ahead = new Node(Worlds.Engine.MMAP, faulty, directory.resolve("a"))) {
+    try (SnapshotNode ahead =
+        new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("a"))) {
       ahead.apply(1, 100);
       for (int allowed = 0; allowed < 2; allowed++) {
         faulty.failAfter(FileOperation.OPEN, allowed);
@@ -370,7 +377,7 @@ class SnapshotTest {
   }
 
   @Test
-  void theThrottleSpreadsWhatGoesThrough() {
+  void throttleDelaysTransfersToTheConfiguredRate() {
     Worlds.HandClock clock = new Worlds.HandClock();
     Throttle throttle = new Throttle(clock, 1_000_000);
     assertThat(throttle.take(500_000)).isZero();
@@ -378,7 +385,7 @@ class SnapshotTest {
     clock.forwardMillis(700);
     assertThat(throttle.take(100_000)).isEqualTo(300_000_000L);
     clock.forwardMillis(10_000);
-    assertThat(throttle.take(100_000)).as("what was not used is not saved up").isZero();
+    assertThat(throttle.take(100_000)).as("unused capacity does not accumulate").isZero();
     assertThat(throttle.take(1)).isEqualTo(100_000_000L);
     assertThatThrownBy(() -> new Throttle(clock, 0)).hasMessageContaining("expected: > 0");
   }

@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Nodes of a cluster within the process, with real logs, on a network that no other has. */
-public final class World implements AutoCloseable {
+/** An in-process cluster with real logs, on a private loopback network. */
+public final class TestCluster implements AutoCloseable {
   private static final PhysicalLogFactory LOG =
       (directory, platform) ->
           MmapLog.open(MmapLogOptions.at(directory).withPlatform(platform).withFileBytes(1 << 20));
@@ -51,7 +51,7 @@ public final class World implements AutoCloseable {
   private final Map<String, Endpoint> founders = new TreeMap<>();
   public final Map<String, Cluster> nodes = new TreeMap<>();
 
-  public World(Path directory, int founders, int shards) {
+  public TestCluster(Path directory, int founders, int shards) {
     this.directory = directory;
     this.shards = shards;
     for (int i = 1; i <= founders; i++) {
@@ -63,8 +63,8 @@ public final class World implements AutoCloseable {
     return new Endpoint("localhost", firstPort + Integer.parseInt(node.substring(1)));
   }
 
-  /** Gives all nodes other endpoints, from their next start on. */
-  void move() {
+  /** Changes the endpoints of all nodes, with effect from their next start. */
+  void changeEndpoints() {
     firstPort += 100;
     founders.replaceAll((name, before) -> endpoint(name));
   }
@@ -99,11 +99,11 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** Waits until every shard is led, as every node knows. */
+  /** Waits until every node knows a leader for every shard. */
   public void awaitLeaders() throws Exception {
     for (Cluster node : nodes.values()) {
       Awaits.until(
-          node.node() + " knows who leads " + shards + " shards",
+          node.node() + " knows the leaders of " + shards + " shards",
           () -> {
             List<ShardMap.Pool> pools = List.copyOf(node.shardMap().pools().values());
             return !pools.isEmpty()
@@ -160,14 +160,14 @@ public final class World implements AutoCloseable {
     return entry == null ? "" : entry.value().toUtf8();
   }
 
-  /** Writes the same to a key of every shard. */
+  /** Writes a value to the key "k" of every shard. */
   public void putAll(String node, String value) {
     for (long group = 1; group <= shards; group++) {
       put(node, group, "k", value);
     }
   }
 
-  /** Reads that key of every shard. */
+  /** Reads the key "k" of every shard. */
   public List<String> getAll(String node) {
     List<String> found = new ArrayList<>();
     for (long group = 1; group <= shards; group++) {
@@ -176,7 +176,7 @@ public final class World implements AutoCloseable {
     return found;
   }
 
-  /** Returns how many entries of a keyspace all shards have. */
+  /** Returns the number of entries of a keyspace in all shards. */
   long count(String node, int keyspace) {
     long count = 0;
     Query all = new Query.Count(keyspace, KeyRange.all());
@@ -201,12 +201,12 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** Returns whether every node says that no replica has to go anywhere. */
+  /** Returns whether no node's catalog has a pending move. */
   boolean settled() {
     return nodes.values().stream().map(Cluster::catalog).allMatch(CatalogState::isSettled);
   }
 
-  /** Waits until every group is held by these nodes, as every node knows. */
+  /** Waits until every node's catalog shows all groups on exactly these nodes. */
   void awaitReplicas(String... ids) throws Exception {
     Set<String> wanted = Set.of(ids);
     Awaits.until(

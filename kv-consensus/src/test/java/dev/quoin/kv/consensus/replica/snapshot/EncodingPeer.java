@@ -4,16 +4,16 @@ import dev.quoin.kv.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A peer behind a wire: everything it says goes through its binary form, and is counted. */
-final class Wire implements SnapshotPeer {
+/** A peer that encodes and decodes every message, and counts the bytes. */
+final class EncodingPeer implements SnapshotPeer {
   private final SnapshotPeer peer;
   long bytes;
   int pages;
 
-  /** Changes pages on their way. */
-  UnaryOperator<Bytes> disturbance = UnaryOperator.identity();
+  /** Alters encoded pages in transit. */
+  UnaryOperator<Bytes> pageFault = UnaryOperator.identity();
 
-  Wire(SnapshotPeer peer) {
+  EncodingPeer(SnapshotPeer peer) {
     this.peer = peer;
   }
 
@@ -46,6 +46,6 @@ final class Wire implements SnapshotPeer {
     pages++;
     return peer.page(DifferenceCodec.location(count(DifferenceCodec.encode(location))))
         .thenApply(
-            page -> DifferenceCodec.page(disturbance.apply(count(DifferenceCodec.encode(page)))));
+            page -> DifferenceCodec.page(pageFault.apply(count(DifferenceCodec.encode(page)))));
   }
 }

@@ -8,8 +8,8 @@ import dev.quoin.kv.tck.reference.LoopbackTransport;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 
-/** Two nodes that know each other, in a time that a test moves. */
-final class Pair {
+/** Two connected nodes in virtual time. */
+final class PeerPair {
   static final long CHANNEL = 7;
 
   final VirtualTime time = new VirtualTime(1);
@@ -20,7 +20,7 @@ final class Pair {
   final Listener listenerOfA = listen(a);
   final Listener listenerOfB = listen(b);
 
-  Pair() {
+  PeerPair() {
     connect(a, "a", listenerOfB, "b");
     connect(b, "b", listenerOfA, "a");
   }
@@ -36,7 +36,7 @@ final class Pair {
         transport.link(other.endpoint(), "", self));
   }
 
-  long in(Duration time) {
+  long deadlineIn(Duration time) {
     return this.time.nanos() + time.toNanos();
   }
 }

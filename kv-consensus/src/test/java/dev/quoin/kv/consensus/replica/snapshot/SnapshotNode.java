@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A replica's data on a disk of its own, moved by hand. */
-final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListener {
+/** The engine and snapshot source of one replica. The test runs its scheduler. */
+final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, SnapshotListener {
   final Worlds.HandClock clock = new Worlds.HandClock();
   final ManualScheduler scheduler = new ManualScheduler();
   final Platform platform;
@@ -32,18 +32,16 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   private final Worlds.Engine kind;
   int valueBytes = 30_000;
 
-  /** What the node is told of transfers: how many bytes came, and why a state was copied whole. */
-  long transferred;
+  /** The causes of each fallback from a difference to a full copy. */
+  final List<Throwable> fullCopies = new ArrayList<>();
 
-  final List<Throwable> copies = new ArrayList<>();
-
-  /** Stands between the node and an engine it has received. */
+  /** Wraps an engine that the node has received. */
   UnaryOperator<StorageEngine> received = UnaryOperator.identity();
 
   /** Runs whenever an engine is opened. */
   Runnable opening = () -> {};
 
-  Node(Worlds.Engine kind, FileStore files, Path root) {
+  SnapshotNode(Worlds.Engine kind, FileStore files, Path root) {
     this.kind = kind;
     this.platform = Platform.system().withFiles(files).withClock(clock).withScheduler(scheduler);
     this.home = ReplicaDirectory.open(files, root);
@@ -59,7 +57,7 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
     return directory.equals(home.engine()) ? opened : received.apply(opened);
   }
 
-  /** The entry of an index is the same on every node. */
+  /** Applies generated entries, which are the same on every node. */
   void apply(long from, long to) {
     for (long index = from; index <= to; index++) {
       Bytes key = Bytes.utf8("k" + index % 50);
@@ -91,25 +89,20 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   }
 
   @Override
-  public void compared(long bytes, long totalBytes, long transferredBytes) {
-    transferred = transferredBytes;
-  }
-
-  @Override
   public void copying(Throwable why) {
-    copies.add(why);
+    fullCopies.add(why);
   }
 
-  /** Lets both nodes work until neither has anything to do. */
-  static void settle(Node one, Node other) {
+  /** Runs the schedulers of both nodes until they are idle. */
+  static void settle(SnapshotNode one, SnapshotNode other) {
     while (one.scheduler.size() > 0 || other.scheduler.size() > 0) {
       one.scheduler.runAll();
       other.scheduler.runAll();
     }
   }
 
-  /** Takes over the state of another node and returns what entry it then holds. */
-  static CompletableFuture<Long> transfer(Node from, Node to, long index) {
+  /** Transfers a snapshot between two nodes, and returns its index. */
+  static CompletableFuture<Long> transfer(SnapshotNode from, SnapshotNode to, long index) {
     CompletableFuture<Long> done = to.install(from.source, index).begin();
     settle(from, to);
     return done;

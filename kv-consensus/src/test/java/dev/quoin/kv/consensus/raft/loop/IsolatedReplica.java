@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** One replica of group 1, whose peers are the test. */
-final class Lab implements Outbox {
-  /** A message that has left. */
+/** One replica of group 1, run on the test's thread. The test plays its peers. */
+final class IsolatedReplica implements Outbox {
+  /** A message that the replica has sent. */
   record Sent(RaftEndpoint target, RaftMessage message) {}
 
   static final NodeId A = new NodeId("a");
@@ -36,7 +36,7 @@ final class Lab implements Outbox {
   final ManualClock clock = new ManualClock();
   final MemoryLog log;
   final ListMachine machine = new ListMachine();
-  final List<Sent> taken = new ArrayList<>();
+  final List<Sent> unflushed = new ArrayList<>();
   final List<Sent> sent = new ArrayList<>();
   final List<Throwable> halts = new ArrayList<>();
   final Queue<Runnable> syncs = new ArrayDeque<>();
@@ -45,10 +45,10 @@ final class Lab implements Outbox {
   final RaftGroup group;
   private final CompletableFuture<?> started;
 
-  /** Whether messages go to the node past what stands before it. */
-  boolean bare;
+  /** Whether messages go straight to MicroRaft, bypassing {@link MicroRaftFixes}. */
+  boolean bypassFixes;
 
-  Lab(MemoryLog log, NodeId self, List<RaftEndpoint> members, int snapshotEvery) {
+  IsolatedReplica(MemoryLog log, NodeId self, List<RaftEndpoint> members, int snapshotEvery) {
     this.log = log;
     loop = new RaftLoop(clock, 10, log, syncs::add, this, halts::add);
     RaftGroup.Parts parts = new RaftGroup.Parts(log.store(1), machine, () -> 42, report -> {});
@@ -62,19 +62,19 @@ final class Lab implements Outbox {
     run();
   }
 
-  Lab(MemoryLog log) {
+  IsolatedReplica(MemoryLog log) {
     this(log, A, List.of(A, B, C), 10_000);
   }
 
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
-    taken.add(new Sent(target, message));
+    unflushed.add(new Sent(target, message));
   }
 
   @Override
   public void flush() {
-    sent.addAll(taken);
-    taken.clear();
+    sent.addAll(unflushed);
+    unflushed.clear();
   }
 
   @Override
@@ -96,8 +96,8 @@ final class Lab implements Outbox {
     run();
   }
 
-  void tell(RaftMessage message) {
-    if (bare) {
+  void receive(RaftMessage message) {
+    if (bypassFixes) {
       group.node().handle(message);
     } else {
       loop.execute(() -> group.receive(message));
@@ -139,7 +139,7 @@ final class Lab implements Outbox {
     return log().getLastSnapshotIndex();
   }
 
-  /** Takes the messages of a kind out of those that have left. */
+  /** Removes and returns the sent messages of a type. */
   <T extends RaftMessage> List<T> take(Class<T> kind) {
     List<T> found = new ArrayList<>();
     sent.removeIf(
@@ -159,10 +159,10 @@ final class Lab implements Outbox {
     int term = term();
     while (!leads()) {
       if (!take(PreVoteRequest.class).isEmpty()) {
-        tell(preVote(voter, term + 1, true));
+        receive(preVote(voter, term + 1, true));
       }
       if (!take(VoteRequest.class).isEmpty()) {
-        tell(grantedVote(voter, term()));
+        receive(grantedVote(voter, term()));
       }
       advance(Duration.ofMillis(50));
     }
@@ -244,7 +244,7 @@ final class Lab implements Outbox {
     return log;
   }
 
-  /** Cuts a log of {@link #written} at a snapshot. */
+  /** Compacts a log from {@link #written} with a snapshot at {@code index}. */
   static MemoryLog snapshot(MemoryLog log, long index) {
     var store = log.store(1);
     store.persistSnapshotChunk(

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A shared log on a physical one of small files, all on the caller's thread. */
-final class LogWorld implements AutoCloseable {
+/** A shared log on a physical log with small files. All work runs on the caller's thread. */
+final class TestLog implements AutoCloseable {
   static final long TARGET_BYTES = SharedLog.MIN_TARGET_BYTES;
   static final int FILE_BYTES = 4 << 10;
 
-  /** All that a group shows to those who read it. */
-  record Seen(GroupState state, List<LoggedEntry> entries) {}
+  /** The state and entries of a group. */
+  record Contents(GroupState state, List<LoggedEntry> entries) {}
 
-  private static final Scheduler AT_ONCE =
+  private static final Scheduler DIRECT =
       new Scheduler() {
         @Override
         public void execute(Runnable task) {
@@ -32,7 +32,7 @@ final class LogWorld implements AutoCloseable {
 
         @Override
         public Cancellable schedule(Runnable task, Duration delay) {
-          throw new UnsupportedOperationException("a log waits for nothing");
+          throw new UnsupportedOperationException("the log schedules no delayed tasks");
         }
       };
 
@@ -40,12 +40,12 @@ final class LogWorld implements AutoCloseable {
   final PhysicalLog physical;
   final SharedLog log;
 
-  LogWorld(FileStore files) {
+  TestLog(FileStore files) {
     this(files, Path.of("/data/log"));
   }
 
-  LogWorld(FileStore files, Path directory) {
-    Platform platform = Platform.system().withFiles(files).withScheduler(AT_ONCE);
+  TestLog(FileStore files, Path directory) {
+    Platform platform = Platform.system().withFiles(files).withScheduler(DIRECT);
     physical =
         MmapLog.open(MmapLogOptions.at(directory).withPlatform(platform).withFileBytes(FILE_BYTES));
     log =
@@ -60,21 +60,22 @@ final class LogWorld implements AutoCloseable {
             });
   }
 
-  /** Returns what all groups that wrote something show. */
-  Map<Long, Seen> seen() {
-    Map<Long, Seen> seen = new TreeMap<>();
+  /** Returns the contents of every group that has written to the log. */
+  Map<Long, Contents> contents() {
+    Map<Long, Contents> contents = new TreeMap<>();
     for (long number : log.groups()) {
       GroupLog group = log.group(number);
-      seen.put(
+      contents.put(
           number,
-          new Seen(group.state(), group.entries(group.firstIndex(), group.lastIndex()).toList()));
+          new Contents(
+              group.state(), group.entries(group.firstIndex(), group.lastIndex()).toList()));
     }
-    return seen;
+    return contents;
   }
 
-  void carryAll() {
+  void compactFully() {
     while (log.compact()) {
-      // Each step has a turn of its own.
+      // Each call performs one step.
     }
   }
 
