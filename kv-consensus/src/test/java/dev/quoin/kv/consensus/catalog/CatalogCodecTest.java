@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.catalog;
 
-import static dev.quoin.kv.consensus.catalog.Samples.hex;
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
+import static dev.quoin.kv.consensus.Hex.bytes;
+import static dev.quoin.kv.consensus.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +27,7 @@ import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -69,10 +72,6 @@ class CatalogCodecTest {
     golden.put("010b" + "05", new AbandonMove(5));
     golden.put("010c" + "05", new RaiseFeatureLevel(5));
     return golden;
-  }
-
-  private static Bytes bytes(String hex) {
-    return Bytes.copyOf(HexFormat.of().parseHex(hex));
   }
 
   @Test
@@ -181,10 +180,7 @@ class CatalogCodecTest {
     "0107" + "016e0170" + "0178" + "0101, route: x",
   })
   void decodeRejectsMalformedCommands(String hex, String why) {
-    assertThatThrownBy(() -> CatalogCommand.decode(bytes(hex)))
-        .hasMessageContaining(why)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThrown(ErrorCode.INVALID_ARGUMENT, () -> CatalogCommand.decode(bytes(hex)), why);
   }
 
   @Test
@@ -214,7 +210,7 @@ class CatalogCodecTest {
 
   @Test
   void mutatedCommandsAndSnapshotsRoundTripOrAreRejected() {
-    long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
+    long seed = Seeds.next("mutated catalog messages");
     SplittableRandom random = new SplittableRandom(seed);
     List<Bytes> commands = new ArrayList<>();
     commands().values().forEach(command -> commands.add(command.encode()));

@@ -22,6 +22,7 @@ import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Applies random commands to two catalogs, one of which often restarts from a snapshot. */
 class CatalogPropertyTest {
-  private final long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
+  private final long seed = Seeds.next("catalog commands");
   private final SplittableRandom random = new SplittableRandom(seed);
 
   @Test

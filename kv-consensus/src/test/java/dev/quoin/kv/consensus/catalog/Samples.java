@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.catalog;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
@@ -9,7 +8,6 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -68,9 +66,5 @@ final class Samples {
       return accepted.number();
     }
     throw new AssertionError(command + ": " + result);
-  }
-
-  static String hex(Bytes bytes) {
-    return HexFormat.of().formatHex(bytes.toByteArray());
   }
 }

@@ -1,15 +1,15 @@
 package dev.quoin.kv.consensus.eventual;
 
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
+import static dev.quoin.kv.consensus.FailureAssertions.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,18 +53,8 @@ class QuorumCollectorTest {
     for (String id : List.of("n1#1", "n3#1", "n4#1")) {
       responses.get(id).completeExceptionally(new IllegalStateException("gone"));
     }
-    assertThat(votes.handle((answers, failure) -> cause(failure)).join())
-        .isInstanceOfSatisfying(
-            KvException.class,
-            why -> {
-              assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-              assertThat(why.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-              assertThat(why).hasMessageContaining("group 7", "only [n2] responded");
-            });
+    assertFailed(votes, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    assertThat(failure(votes)).hasMessageContainingAll("group 7", "only [n2] responded");
     assertThat(QuorumCollector.of(7, MEMBERS, Map.of())).isCompletedExceptionally();
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 }

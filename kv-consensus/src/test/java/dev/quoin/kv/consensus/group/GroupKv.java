@@ -41,11 +41,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -71,19 +71,11 @@ final class GroupKv implements Kv {
   private volatile long avoidedUntil;
 
   /** The highest log index that this session has seen. */
-  private long seen;
+  private final AtomicLong seen = new AtomicLong();
 
   GroupKv(GroupOfThree group, List<String> known) {
     this.group = group;
     this.known = known;
-  }
-
-  private synchronized long seen() {
-    return seen;
-  }
-
-  private synchronized void saw(long index) {
-    seen = Math.max(seen, index);
   }
 
   /** A request to one node. */
@@ -99,9 +91,11 @@ final class GroupKv implements Kv {
       TestNode node = choose(write);
       if (node != null) {
         long until = Math.min(deadlineNanos, System.nanoTime() + ATTEMPT_NANOS);
-        CompletableFuture<T> answer = new CompletableFuture<>();
         // Asynchronous, because a paused node blocks its caller.
-        Platform.system().scheduler().execute(() -> call(node, until, attempt, answer));
+        CompletableFuture<T> answer =
+            CompletableFuture.completedFuture(node)
+                .thenComposeAsync(
+                    target -> attempt.at(target, until), Platform.system().scheduler()::execute);
         try {
           return answer.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -122,22 +116,6 @@ final class GroupKv implements Kv {
         inDoubt ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
         last.getMessage(),
         last);
-  }
-
-  private static <T> void call(
-      TestNode node, long deadlineNanos, Attempt<T> attempt, CompletableFuture<T> answer) {
-    var unused =
-        attempt
-            .at(node, deadlineNanos)
-            .whenComplete(
-                (told, failure) -> {
-                  if (failure == null) {
-                    answer.complete(told);
-                  } else {
-                    answer.completeExceptionally(
-                        failure instanceof CompletionException ? failure.getCause() : failure);
-                  }
-                });
   }
 
   /** Returns a random known node or, for a write, that node's leader. */
@@ -202,13 +180,13 @@ final class GroupKv implements Kv {
     private <T extends Response> T read(Query query, ReadOptions options, Class<T> type) {
       Consistency level =
           options.consistency() == null ? Consistency.LINEARIZABLE : options.consistency();
-      long least = seen();
+      long least = seen.get();
       ReadResult reading =
           retry(
               System.nanoTime() + timeout.toNanos(),
               false,
               (node, until) -> node.replica.read(query, level, least, until));
-      saw(reading.index());
+      seen.accumulateAndGet(reading.index(), Math::max);
       return type.cast(reading.response());
     }
 
@@ -226,7 +204,7 @@ final class GroupKv implements Kv {
     private Result submit(long deadline, Submission submission) {
       Applied applied =
           retry(deadline, true, (node, until) -> node.replica.submit(submission, until));
-      saw(applied.index());
+      seen.accumulateAndGet(applied.index(), Math::max);
       if (applied.result() instanceof Result.Refused refused) {
         throw new KvException(refused.code(), refused.outcome(), refused.message());
       }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
+import static dev.quoin.kv.consensus.cluster.node.TestCluster.deleteRecursively;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,15 +21,12 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,14 +81,6 @@ class GroupReplicaTest {
         .orElseThrow();
   }
 
-  private static void removeAll(Path where) throws IOException {
-    try (Stream<Path> paths = Files.walk(where)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
-  }
-
   private static long deadline() {
     return Platform.system().clock().nanos() + TIMEOUT_NANOS;
   }
@@ -133,7 +123,7 @@ class GroupReplicaTest {
       assertThat(read(node, "k", Consistency.SEQUENTIAL, written.index())).isEqualTo("v1");
     }
     assertThat(put(follower(), "k", "v2"))
-        .failsWithin(java.time.Duration.ofSeconds(10))
+        .failsWithin(Duration.ofSeconds(10))
         .withThrowableThat()
         .withCauseInstanceOf(KvException.class)
         .withMessageContaining("is not the leader");
@@ -185,7 +175,7 @@ class GroupReplicaTest {
   void startFailsIfTheEngineLostSyncedEntries() throws Exception {
     TestNode restarted = followerRestoredFromSnapshot();
     restarted.close();
-    removeAll(directory.resolve(restarted.id.name()).resolve("groups"));
+    deleteRecursively(directory.resolve(restarted.id.name()).resolve("groups"));
     assertThatThrownBy(() -> start(restarted.id))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("the engine ends at entry 0 but had synced entry 5");
@@ -199,8 +189,8 @@ class GroupReplicaTest {
     TestNode stopped = follower();
     NodeId id = stopped.id;
     stopped.close();
-    removeAll(directory.resolve(id.name()).resolve("groups"));
-    removeAll(directory.resolve(id.name()).resolve("log"));
+    deleteRecursively(directory.resolve(id.name()).resolve("groups"));
+    deleteRecursively(directory.resolve(id.name()).resolve("log"));
     for (int i = 0; i < 500; i++) {
       write("k" + i % 50, "v" + i);
     }

@@ -13,7 +13,7 @@ import dev.quoin.kv.consensus.raft.loop.LoopThreads;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotChunk;
@@ -32,6 +32,7 @@ import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +131,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new ReadRounds(this, platform.clock()),
             router,
             this,
-            at -> Worlds.Engine.MMAP.open(at, platform),
+            at -> TestEngine.MMAP.open(at, platform),
             new Throttle(platform.clock(), 1L << 40),
             GroupOptions.defaults().snapshotEvery(snapshotEvery),
             ReplicaOptions.defaults(),
@@ -165,9 +166,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private void tickPeriodically() {
     if (!closed) {
       replica.tick();
-      Platform.system()
-          .scheduler()
-          .schedule(this::tickPeriodically, java.time.Duration.ofMillis(10));
+      Platform.system().scheduler().schedule(this::tickPeriodically, Duration.ofMillis(10));
     }
   }
 

@@ -1,82 +1,25 @@
 package dev.quoin.kv.consensus.log;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
 import dev.quoin.kv.spi.log.PhysicalLog;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests log compaction, which copies live records to the end of the log and drops its start. */
-class CarryForwardTest {
-  @TempDir Path scratch;
-
-  private final FaultyFiles files = new FaultyFiles(Platform.system().files());
-  private TestLog store;
-
-  @BeforeEach
-  void open() {
-    store = new TestLog(files, scratch.resolve("log"));
-  }
-
-  @AfterEach
-  void close() {
-    files.heal();
-    store.close();
-  }
-
-  private void reopen() {
-    close();
-    open();
-  }
-
-  private GroupLog group(long number) {
-    return store.log.group(number);
-  }
-
-  private static Bytes data(long index) {
-    return utf8("entry " + index + " ".repeat(180));
-  }
-
-  private static void append(GroupLog group, int term, long from, long to) {
-    for (long index = from; index <= to; index++) {
-      group.append(index, term, 1, data(index));
-    }
-  }
-
-  private static SnapshotMetadata snapshot(long index, int term) {
-    return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
-  }
-
-  private static void refused(ErrorCode code, ThrowingCallable call, String why) {
-    assertThatThrownBy(call)
-        .isInstanceOf(KvException.class)
-        .hasMessageContaining(why)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(code);
-  }
-
+class CarryForwardTest extends SharedLogFixture {
   @Test
   void idleGroupDoesNotPreventLogCompaction() {
     group(1).saveIdentity(utf8("quiet"));
@@ -126,9 +69,9 @@ class CarryForwardTest {
     group(2).saveSnapshotMetadata(snapshot(200, 1));
     group(2).appliedDurably(200);
     files.fail(FileOperation.SYNC);
-    refused(ErrorCode.IO_ERROR, store::compactFully, "injected");
+    assertThrown(ErrorCode.IO_ERROR, store::compactFully, "injected");
     files.heal();
-    refused(ErrorCode.IO_ERROR, store::compactFully, "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, store::compactFully, "an earlier write failed");
     assertThat(store.failures).hasSize(1);
     reopen();
     store.compactFully();

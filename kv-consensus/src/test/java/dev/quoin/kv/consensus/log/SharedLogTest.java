@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,68 +10,15 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;
-import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class SharedLogTest {
-  @TempDir Path scratch;
-
-  private final FaultyFiles files = new FaultyFiles(Platform.system().files());
-  private TestLog store;
-
-  @BeforeEach
-  void open() {
-    store = new TestLog(files, scratch.resolve("log"));
-  }
-
-  @AfterEach
-  void close() {
-    files.heal();
-    store.close();
-  }
-
-  private void reopen() {
-    close();
-    open();
-  }
-
-  private GroupLog group(long number) {
-    return store.log.group(number);
-  }
-
-  private static Bytes data(long index) {
-    return utf8("entry " + index + " ".repeat(180));
-  }
-
-  private static void append(GroupLog group, int term, long from, long to) {
-    for (long index = from; index <= to; index++) {
-      group.append(index, term, 1, data(index));
-    }
-  }
-
-  private static SnapshotMetadata snapshot(long index, int term) {
-    return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
-  }
-
-  private static void refused(ErrorCode code, ThrowingCallable call, String why) {
-    assertThatThrownBy(call)
-        .isInstanceOf(KvException.class)
-        .hasMessageContaining(why)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(code);
-  }
-
+class SharedLogTest extends SharedLogFixture {
   @Test
   void groupStateAndEntriesSurviveReopening() {
     group(1).saveIdentity(utf8("me"));
@@ -110,8 +58,8 @@ class SharedLogTest {
     assertThat(group(1).firstIndex()).isEqualTo(4);
     group(1).appliedDurably(30);
     assertThat(group(1).firstIndex()).isEqualTo(9);
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(8), "has entries 9 to 10");
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(11), "has entries 9 to 10");
+    assertThrown(ErrorCode.NOT_FOUND, () -> group(1).entry(8), "has entries 9 to 10");
+    assertThrown(ErrorCode.NOT_FOUND, () -> group(1).entry(11), "has entries 9 to 10");
     group(1).appliedDurably(20);
     assertThat(group(1).state().applied()).isEqualTo(30);
     append(group(1), 1, 11, 12);
@@ -133,7 +81,7 @@ class SharedLogTest {
     Map<Long, Contents> contents = store.contents();
     reopen();
     assertThat(store.contents()).isEqualTo(contents);
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(50), "has entries 51 to 52");
+    assertThrown(ErrorCode.NOT_FOUND, () -> group(1).entry(50), "has entries 51 to 52");
   }
 
   @Test
@@ -152,8 +100,8 @@ class SharedLogTest {
     group(1).saveTerm(2, utf8("one"));
     Map<Long, Contents> contents = store.contents();
     for (ThrowingCallable violation : violations) {
-      refused(ErrorCode.INTERNAL, violation, "group 1");
-      refused(ErrorCode.INTERNAL, () -> append(group(2), 1, 1, 1), "an earlier write failed");
+      assertThrown(ErrorCode.INTERNAL, violation, "group 1");
+      assertThrown(ErrorCode.INTERNAL, () -> append(group(2), 1, 1, 1), "an earlier write failed");
       assertThatThrownBy(store.log::sync)
           .extracting(e -> ((KvException) e).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
@@ -185,7 +133,7 @@ class SharedLogTest {
   void failedSyncBlocksWritesUntilReopening() {
     append(group(1), 1, 1, 3);
     files.fail(FileOperation.SYNC);
-    refused(ErrorCode.IO_ERROR, store.log::sync, "injected");
+    assertThrown(ErrorCode.IO_ERROR, store.log::sync, "injected");
     files.heal();
     assertStopped();
   }
@@ -195,7 +143,7 @@ class SharedLogTest {
     append(group(1), 1, 1, 3);
     store.log.sync();
     files.fail(FileOperation.WRITE);
-    refused(ErrorCode.IO_ERROR, () -> group(2).saveTerm(1, null), "injected");
+    assertThrown(ErrorCode.IO_ERROR, () -> group(2).saveTerm(1, null), "injected");
     files.heal();
     assertThat(group(2).state()).isEqualTo(GroupState.EMPTY);
     assertStopped();
@@ -203,13 +151,13 @@ class SharedLogTest {
 
   private void assertStopped() {
     assertThat(store.failures).hasSize(1);
-    refused(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, () -> store.log.forget(1), "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, store.log::compact, "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, store.log::sync, "an earlier write failed");
-    refused(ErrorCode.IO_ERROR, store.log::written, "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, () -> store.log.forget(1), "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, store.log::compact, "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, store.log::sync, "an earlier write failed");
+    assertThrown(ErrorCode.IO_ERROR, store.log::written, "an earlier write failed");
     assertThat(store.failures).hasSize(1);
     assertThat(group(1).entries(1, 3)).hasSize(3);
     reopen();
@@ -221,12 +169,13 @@ class SharedLogTest {
   @Test
   void oversizedRecordIsRejectedWithoutStoppingTheLog() {
     byte[] tooLong = new byte[store.physical.maxRecordBytes()];
-    refused(ErrorCode.TOO_LARGE, () -> group(1).append(1, 1, 1, Bytes.copyOf(tooLong)), "record: ");
+    assertThrown(
+        ErrorCode.TOO_LARGE, () -> group(1).append(1, 1, 1, Bytes.copyOf(tooLong)), "record: ");
     Bytes field = Bytes.copyOf(new byte[LogRecord.MAX_FIELD_BYTES + 1]);
-    refused(ErrorCode.TOO_LARGE, () -> group(1).saveIdentity(field), "65537");
-    refused(ErrorCode.TOO_LARGE, () -> group(1).saveTerm(1, field), "65537");
+    assertThrown(ErrorCode.TOO_LARGE, () -> group(1).saveIdentity(field), "65537");
+    assertThrown(ErrorCode.TOO_LARGE, () -> group(1).saveTerm(1, field), "65537");
     Bytes chunk = Bytes.copyOf(new byte[SnapshotMetadata.MAX_CHUNKS_BYTES + 1]);
-    refused(
+    assertThrown(
         ErrorCode.TOO_LARGE,
         () -> new SnapshotMetadata(1, 1, Bytes.EMPTY, List.of(chunk)),
         "1 chunks totaling 4194305 bytes");
@@ -244,9 +193,9 @@ class SharedLogTest {
     append(group(2), 1, 1, 1);
     store.log.forget(1);
     store.log.forget(3);
-    refused(
+    assertThrown(
         ErrorCode.CLOSED, () -> former.append(6, 7, 1, Bytes.EMPTY), "removed from the shared log");
-    refused(ErrorCode.NOT_FOUND, () -> former.entry(5), "entry 5");
+    assertThrown(ErrorCode.NOT_FOUND, () -> former.entry(5), "entry 5");
     assertThat(store.failures).isEmpty();
     assertThat(store.log.groups()).containsExactly(2L);
     reopen();
@@ -266,13 +215,13 @@ class SharedLogTest {
       try (TestLog other = new TestLog(disk)) {
         other.physical.append(ByteBuffer.wrap(utf8(malformed).toByteArray()));
       }
-      refused(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "at position");
+      assertThrown(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "at position");
     }
     CrashableFiles newer = new CrashableFiles();
     try (TestLog other = new TestLog(newer)) {
       other.physical.append(ByteBuffer.wrap(new byte[] {5, 1}));
     }
-    refused(ErrorCode.FORMAT_TOO_NEW, () -> new TestLog(newer.afterKill()), "type: 5");
+    assertThrown(ErrorCode.FORMAT_TOO_NEW, () -> new TestLog(newer.afterKill()), "type: 5");
   }
 
   @Test
@@ -282,19 +231,19 @@ class SharedLogTest {
       other.log.group(1).append(1, 1, 1, data(1));
       other.physical.append(LogRecord.entry(1, new LoggedEntry(3, 1, 1, data(3))));
     }
-    refused(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "entry 2 is missing");
+    assertThrown(ErrorCode.DAMAGED, () -> new TestLog(disk.afterKill()), "entry 2 is missing");
     CrashableFiles truncated = new CrashableFiles();
     try (TestLog other = new TestLog(truncated)) {
       GroupState state = GroupState.EMPTY.withSnapshotMetadata(snapshot(4, 1), 0).withApplied(2);
       other.physical.append(LogRecord.state(1, state));
       other.physical.append(LogRecord.entry(1, new LoggedEntry(3, 1, 1, data(3))));
     }
-    refused(ErrorCode.DAMAGED, () -> new TestLog(truncated.afterKill()), "entry 4 is missing");
+    assertThrown(ErrorCode.DAMAGED, () -> new TestLog(truncated.afterKill()), "entry 4 is missing");
   }
 
   @Test
   void openRejectsATargetSizeBelowTheMinimum() {
-    refused(
+    assertThrown(
         ErrorCode.INVALID_ARGUMENT,
         () -> SharedLog.open(store.physical, 100, SharedLogListener.NONE),
         "targetBytes: 100");

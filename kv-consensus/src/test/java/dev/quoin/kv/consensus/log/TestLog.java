@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A shared log on a physical log with small files. All work runs on the caller's thread. */
-final class TestLog implements AutoCloseable {
+public final class TestLog implements AutoCloseable {
   static final long TARGET_BYTES = SharedLog.MIN_TARGET_BYTES;
   static final int FILE_BYTES = 4 << 10;
 
@@ -38,9 +38,9 @@ final class TestLog implements AutoCloseable {
 
   final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
   final PhysicalLog physical;
-  final SharedLog log;
+  public final SharedLog log;
 
-  TestLog(FileStore files) {
+  public TestLog(FileStore files) {
     this(files, Path.of("/data/log"));
   }
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -185,7 +186,7 @@ class PlacementTest {
   /** Adds and removes random nodes, and plans again after every single move. */
   @Test
   void replanningAfterEachMoveConvergesWithFewExtraMoves() {
-    long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
+    long seed = Seeds.next("node changes");
     SplittableRandom random = new SplittableRandom(seed);
     int totalPlanned = 0;
     int totalExecuted = 0;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
-import static dev.quoin.kv.consensus.replica.ProposalsTest.assertFailed;
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,7 +49,7 @@ class ApplierTest {
   }
 
   private StorageEngine open(String name) {
-    return Worlds.Engine.MMAP.open(directory.resolve(name), Platform.system().withFiles(files));
+    return TestEngine.MMAP.open(directory.resolve(name), Platform.system().withFiles(files));
   }
 
   @AfterEach
@@ -111,7 +111,7 @@ class ApplierTest {
   @Test
   void entriesBeyondTheMemoryLimitAreReadFromTheLog() {
     CompletableFuture<Result> own = group.submit(TestGroup.put("own", 20_000));
-    group.loop.runAll();
+    group.runLoop();
     group.commitAll();
     for (int i = 0; i < 500; i++) {
       commit(entry("k" + i, "v".repeat(100)));
@@ -156,7 +156,7 @@ class ApplierTest {
       assertThat(other.replica.appliedIndex()).isEqualTo(21);
       other.replica.committedTo(30);
       other.settle();
-      assertThat(Worlds.content(behind)).isEqualTo(Worlds.content(engine)).hasSize(26);
+      assertThat(TestEngine.content(behind)).isEqualTo(TestEngine.content(engine)).hasSize(26);
     }
   }
 
@@ -167,13 +167,13 @@ class ApplierTest {
     group.replica.tick();
     group.settle();
     assertThat(group.replica.durableIndex()).isZero();
-    group.clock.forwardMillis(1000);
+    group.clock.advance(Duration.ofSeconds(1));
     group.replica.tick();
     group.settle();
     assertThat(group.replica.durableIndex()).isEqualTo(1);
     assertThat(group.truncatedUpTo).isEqualTo(1);
     long syncs = files.count(FileOperation.SYNC);
-    group.clock.forwardMillis(1000);
+    group.clock.advance(Duration.ofSeconds(1));
     group.replica.tick();
     group.settle();
     assertThat(files.count(FileOperation.SYNC)).as("no sync without new entries").isEqualTo(syncs);
@@ -188,7 +188,7 @@ class ApplierTest {
     group.run();
     files.fail(FileOperation.WRITE);
     CompletableFuture<Result> failing = group.submit(TestGroup.put("a", "2"));
-    group.loop.runAll();
+    group.runLoop();
     group.commitAll();
     CompletableFuture<Result> behind = group.submit(TestGroup.put("a", "3"));
     CompletableFuture<Long> read = group.replica.sequential(2, Long.MAX_VALUE / 2);
@@ -213,7 +213,7 @@ class ApplierTest {
     commit(entry("a", "1"));
     group.settle();
     files.fail(FileOperation.SYNC);
-    group.clock.forwardMillis(1000);
+    group.clock.advance(Duration.ofSeconds(1));
     group.replica.tick();
     group.settle();
     assertThat(group.failures).hasSize(1);
@@ -349,7 +349,7 @@ class ApplierTest {
     assertFailed(group.submit(TestGroup.put("c", "3")), ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
 
     full.set(false);
-    group.clock.forwardMillis(500);
+    group.clock.advance(Duration.ofMillis(500));
     group.settle();
 
     assertThat(waits.join()).isInstanceOf(Result.Written.class);

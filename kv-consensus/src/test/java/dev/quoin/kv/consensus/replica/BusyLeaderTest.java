@@ -10,9 +10,8 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Feature;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -24,25 +23,21 @@ import org.junit.jupiter.api.io.TempDir;
 class BusyLeaderTest {
   private static final long LATER = Long.MAX_VALUE / 2;
 
-  @TempDir Path directory;
-  private StorageEngine engine;
   private TestGroup group;
 
   @BeforeEach
-  void open() {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, ReplicaOptions.defaults());
+  void open(@TempDir Path directory) {
+    group = TestGroup.open(directory, ReplicaOptions.defaults());
   }
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   /** Commits the entry of the commands submitted so far, while {@code next} waits behind it. */
   private CompletableFuture<Result> commitBefore(Command next) {
-    group.loop.runAll();
+    group.runLoop();
     CompletableFuture<Result> result = group.submit(next);
     group.commitAll();
     group.settle();
@@ -93,7 +88,7 @@ class BusyLeaderTest {
   @Test
   void postponedBatchIsWrittenEvenIfTheNextEntryNeverCommits() {
     postponeOnePut();
-    group.clock.forwardMillis(100);
+    group.clock.advance(Duration.ofMillis(100));
     group.settle();
     assertThat(group.value("a")).isEqualTo("1");
   }

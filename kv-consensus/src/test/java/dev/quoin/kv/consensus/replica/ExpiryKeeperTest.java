@@ -9,11 +9,10 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.spi.message.Feature;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,19 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ExpiryKeeperTest {
-  private StorageEngine engine;
   private TestGroup group;
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, ReplicaOptions.defaults());
+    group = TestGroup.open(directory, ReplicaOptions.defaults());
   }
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   private void put(String key, long ttlMillis) {
@@ -42,7 +38,7 @@ class ExpiryKeeperTest {
 
   private void advance(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      group.clock.forwardMillis(1_000);
+      group.clock.advance(Duration.ofSeconds(1));
       group.run();
     }
   }
@@ -50,7 +46,7 @@ class ExpiryKeeperTest {
   /** Returns how many entries a table has, expired or not. */
   private int stored(String table) {
     int count = 0;
-    try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
+    try (Cursor cursor = group.engine.scan(group.engine.table(table), ScanRange.all())) {
       while (cursor.next()) {
         count++;
       }
@@ -88,7 +84,7 @@ class ExpiryKeeperTest {
     group.run();
     put("k", 200_000);
     group.run();
-    try (Cursor cursor = engine.scan(engine.table("d0"), ScanRange.all())) {
+    try (Cursor cursor = group.engine.scan(group.engine.table("d0"), ScanRange.all())) {
       assertThat(cursor.next()).isTrue();
       group.write(new Command.RemoveStale(List.of(cursor.key(), utf8("?"))));
     }

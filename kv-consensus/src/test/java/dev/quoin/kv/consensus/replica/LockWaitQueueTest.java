@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.TransactionId;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -19,14 +18,11 @@ class LockWaitQueueTest {
   private static final TransactionId FIRST = new TransactionId(Long.MAX_VALUE, 1);
   private static final TransactionId SECOND = new TransactionId(Long.MAX_VALUE, 2);
 
-  @TempDir Path directory;
-  private StorageEngine engine;
   private TestGroup group;
 
   @BeforeEach
-  void lockAKey() {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, ReplicaOptions.defaults());
+  void lockAKey(@TempDir Path directory) {
+    group = TestGroup.open(directory, ReplicaOptions.defaults());
     group.replica.leading(true);
     group.write(prepare(FIRST));
     group.run();
@@ -34,8 +30,7 @@ class LockWaitQueueTest {
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   private static Command prepare(TransactionId id) {
@@ -56,7 +51,7 @@ class LockWaitQueueTest {
   @Test
   void transactionResolveIsProposedAloneAfterADelay() {
     group.write(new Command.Resolve(FIRST, 1));
-    group.clock.forwardMillis(25);
+    group.clock.advance(Duration.ofMillis(25));
     group.run();
     assertThat(group.value("k")).isEqualTo("v");
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -16,14 +17,11 @@ import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,35 +32,20 @@ class ProposalsTest {
       new ReplicaOptions(
           100, 20 << 20, 2, 10, 1 << 20, Duration.ofSeconds(1), 1 << 20, Duration.ofHours(1), 2);
 
-  @TempDir Path directory;
-  private StorageEngine engine;
   private TestGroup group;
 
   @BeforeEach
-  void open() {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, SMALL);
+  void open(@TempDir Path directory) {
+    group = TestGroup.open(directory, SMALL);
   }
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   private LogEntry entry(int index) {
     return EntryCodec.decode(index, java.util.Objects.requireNonNull(group.log.get(index - 1)));
-  }
-
-  static void assertFailed(CompletableFuture<?> future, ErrorCode code, Outcome outcome) {
-    assertThat(future).isCompletedExceptionally();
-    assertThat(future.handle((ok, e) -> e instanceof CompletionException ? e.getCause() : e).join())
-        .isInstanceOfSatisfying(
-            KvException.class,
-            e -> {
-              assertThat(e.code()).isEqualTo(code);
-              assertThat(e.outcome()).isEqualTo(outcome);
-            });
   }
 
   @Test
@@ -85,11 +68,11 @@ class ProposalsTest {
     List<CompletableFuture<Result>> all = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       all.add(group.submit(TestGroup.put("k" + i, "v")));
-      group.loop.runAll();
+      group.runLoop();
     }
     assertThat(group.log).as("the limit of in-flight entries").hasSize(2);
     group.commitAll();
-    group.loop.runAll();
+    group.runLoop();
     assertThat(group.log).as("the rest is proposed before anything is applied").hasSize(3);
     assertThat(entry(3).submissions()).hasSize(48);
     assertThat(all.get(0)).isNotDone();
@@ -129,7 +112,7 @@ class ProposalsTest {
         group.submit(new BatchOperation(1, large.build().writes())),
         ErrorCode.TOO_LARGE,
         Outcome.NOT_APPLIED);
-    assertThat(group.loop.runAll()).isFalse();
+    assertThat(group.runLoop()).isFalse();
     assertThat(group.submit(TestGroup.put("a", "1"))).isNotDone();
   }
 
@@ -157,7 +140,7 @@ class ProposalsTest {
           group.submit(TestGroup.put("b", large)), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
       switch (round) {
         case 0 -> admitted.cancel(false);
-        case 1 -> group.clock.forwardMillis(2_000);
+        case 1 -> group.clock.advance(Duration.ofSeconds(2));
         case 2 -> {
           group.settle();
           group.pending.remove(0).rejected(unavailable());
@@ -206,11 +189,11 @@ class ProposalsTest {
     CompletableFuture<Result> queued = group.submit(TestGroup.put("waits", "v"));
     group.settle();
     assertThat(group.log).hasSize(2);
-    group.clock.forwardMillis(999);
+    group.clock.advance(Duration.ofMillis(999));
     group.replica.tick();
     group.settle();
     assertThat(queued).isNotDone();
-    group.clock.forwardMillis(1);
+    group.clock.advance(Duration.ofMillis(1));
     group.replica.tick();
     group.settle();
     assertFailed(queued, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
@@ -266,7 +249,7 @@ class ProposalsTest {
     CompletableFuture<Result> proposed = group.submit(TestGroup.put("b", "1"));
     group.settle();
     CompletableFuture<Result> committed = group.submit(TestGroup.put("c", "1"));
-    group.loop.runAll();
+    group.runLoop();
     group.commitAll();
     CompletableFuture<Result> waiting = group.submit(TestGroup.put("d", "1"));
     group.replica.close();
@@ -287,7 +270,7 @@ class ProposalsTest {
     group.replica.leading(true);
     group.write(new Command.RegisterSession(1));
     group.run();
-    group.clock.forwardMillis(10);
+    group.clock.advance(Duration.ofMillis(10));
     group.write(new Command.RegisterSession(2));
     group.run();
     assertFailed(
@@ -309,12 +292,12 @@ class ProposalsTest {
     group.write(new Command.RegisterSession(1));
     group.write(new Command.RegisterSession(2));
     group.run();
-    group.clock.forwardMillis(Duration.ofMinutes(40).toMillis());
+    group.clock.advance(Duration.ofMinutes(40));
     CompletableFuture<Result> unused =
         group.submit(new Submission(2, 1, 0, TestGroup.put("a", "1")));
     group.replica.tick();
     group.run();
-    group.clock.forwardMillis(Duration.ofMinutes(21).toMillis());
+    group.clock.advance(Duration.ofMinutes(21));
     int entries = group.log.size();
     group.replica.leading(false);
     group.replica.tick();

@@ -1,13 +1,11 @@
 package dev.quoin.kv.consensus.replica;
 
-import static dev.quoin.kv.consensus.replica.ProposalsTest.assertFailed;
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,20 +21,16 @@ class ReadsTest {
       new ReplicaOptions(
           100, 20 << 20, 2, 10, 1 << 20, Duration.ofSeconds(1), 1 << 20, Duration.ofHours(1), 2);
 
-  @TempDir Path directory;
-  private StorageEngine engine;
   private TestGroup group;
 
   @BeforeEach
-  void open() {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, TEN_READS);
+  void open(@TempDir Path directory) {
+    group = TestGroup.open(directory, TEN_READS);
   }
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   private CompletableFuture<Long> linearizable() {
@@ -72,10 +66,10 @@ class ReadsTest {
   @Test
   void linearizableReadWaitsUntilItsReadIndexIsApplied() {
     group.write(TestGroup.put("a", "1"));
-    group.loop.runAll();
+    group.runLoop();
     group.commitAll();
     CompletableFuture<Long> read = linearizable();
-    group.loop.runAll();
+    group.runLoop();
     assertThat(group.replica.committedIndex()).isEqualTo(1);
     group.rounds.get(0).complete(group.replica.committedIndex());
     assertThat(read).isNotDone();
@@ -105,10 +99,10 @@ class ReadsTest {
     group.settle();
     CompletableFuture<Long> waiting = linearizable();
     CompletableFuture<Long> applied = sequential(3);
-    group.clock.forwardMillis(999);
+    group.clock.advance(Duration.ofMillis(999));
     group.replica.tick();
     assertThat(inRound).isNotDone();
-    group.clock.forwardMillis(1);
+    group.clock.advance(Duration.ofMillis(1));
     group.replica.tick();
     for (CompletableFuture<Long> late : List.of(inRound, waiting, applied)) {
       assertFailed(late, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);

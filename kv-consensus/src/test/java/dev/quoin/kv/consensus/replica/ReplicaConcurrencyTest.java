@@ -74,7 +74,7 @@ class ReplicaConcurrencyTest {
     Platform platform = Platform.system();
     ExecutorService loop = Executors.newSingleThreadExecutor();
     ExecutorService callers = Executors.newFixedThreadPool(CALLERS + 1);
-    try (StorageEngine engine = Worlds.Engine.MMAP.open(directory.resolve("e"), platform)) {
+    try (StorageEngine engine = TestEngine.MMAP.open(directory.resolve("e"), platform)) {
       InstantLog instant = new InstantLog();
       Replica replica =
           new Replica(

@@ -88,7 +88,7 @@ class ReplicaCrashTest {
 
   /** Applies the rest of the log to the engine on this disk, unless the power is lost first. */
   private static void run(
-      Worlds.Engine kind,
+      TestEngine kind,
       CrashableFiles files,
       List<@Nullable Bytes> log,
       long[] durable,
@@ -111,7 +111,7 @@ class ReplicaCrashTest {
             group.replica.committed(index, payload, null);
           }
         }
-        group.clock.forwardMillis(random.nextInt(2));
+        group.clock.advance(Duration.ofMillis(random.nextInt(2)));
         group.replica.tick();
         group.settle();
         durable[0] = group.truncatedUpTo;
@@ -131,7 +131,7 @@ class ReplicaCrashTest {
   }
 
   private static void runUntilPowerLoss(
-      Worlds.Engine kind,
+      TestEngine kind,
       CrashableFiles files,
       List<@Nullable Bytes> log,
       long[] durable,
@@ -145,7 +145,7 @@ class ReplicaCrashTest {
 
   @ParameterizedTest
   @EnumSource
-  void replayAfterRandomCrashesReachesTheSameState(Worlds.Engine kind) {
+  void replayAfterRandomCrashesReachesTheSameState(TestEngine kind) {
     long seed = Seeds.next("crashes of a replica on " + kind);
     SplittableRandom random = new SplittableRandom(seed);
     List<@Nullable Bytes> log = log(random);
@@ -170,7 +170,7 @@ class ReplicaCrashTest {
   }
 
   /** Returns the expected content, by applying each entry in its own batch. */
-  private static List<String> reference(Worlds.Engine kind, List<@Nullable Bytes> log) {
+  private static List<String> reference(TestEngine kind, List<@Nullable Bytes> log) {
     CrashableFiles files = new CrashableFiles();
     try (StorageEngine engine = kind.open(DIRECTORY, Platform.system().withFiles(files))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.SYNC);
@@ -180,13 +180,13 @@ class ReplicaCrashTest {
           machine.apply(List.of(EntryCodec.decode(i + 1, payload)));
         }
       }
-      return Worlds.content(engine);
+      return TestEngine.content(engine);
     }
   }
 
-  private static List<String> content(Worlds.Engine kind, CrashableFiles files) {
+  private static List<String> content(TestEngine kind, CrashableFiles files) {
     try (StorageEngine engine = kind.open(DIRECTORY, Platform.system().withFiles(files))) {
-      return Worlds.content(engine);
+      return TestEngine.content(engine);
     }
   }
 }

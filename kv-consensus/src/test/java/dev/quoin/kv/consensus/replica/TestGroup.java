@@ -15,7 +15,9 @@ import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,21 +28,22 @@ import org.jspecify.annotations.Nullable;
  * on the test's thread.
  */
 final class TestGroup implements ReplicaListener {
-  final Worlds.HandClock clock = new Worlds.HandClock();
-  final Worlds.HandLoop loop = new Worlds.HandLoop();
+  final FakeClock clock = new FakeClock();
+  private final ManualScheduler loop = new ManualScheduler();
   final ManualScheduler scheduler = new ManualScheduler();
   final List<@Nullable Bytes> log;
   final List<PendingEntry> pending = new ArrayList<>();
   final List<CompletableFuture<Long>> rounds = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();
   final List<Integer> batches = new ArrayList<>();
+  final StorageEngine engine;
   final Replica replica;
   int reads;
   int featureLevel = Feature.LATEST_LEVEL;
   long truncatedUpTo;
-  long committed;
 
   TestGroup(StorageEngine engine, ReplicaOptions options, List<@Nullable Bytes> log) {
+    this.engine = engine;
     this.log = log;
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
     this.replica =
@@ -50,18 +53,27 @@ final class TestGroup implements ReplicaListener {
                 new ListLog(),
                 this::propose,
                 this::round,
-                loop,
+                loop::execute,
                 scheduler::execute,
                 HistoryBudget.defaults(clock),
                 platform,
                 options,
                 this,
                 () -> featureLevel));
-    this.committed = replica.appliedIndex();
   }
 
   static TestGroup of(StorageEngine engine, ReplicaOptions options) {
     return new TestGroup(engine, options, new ArrayList<>());
+  }
+
+  /** Opens a group on a new reference engine. */
+  static TestGroup open(Path directory, ReplicaOptions options) {
+    return of(TestEngine.REFERENCE.open(directory.resolve("e"), Platform.system()), options);
+  }
+
+  void close() {
+    replica.close();
+    engine.close();
   }
 
   /** Rejects reads of the entries that a real log could already have dropped. */
@@ -112,13 +124,21 @@ final class TestGroup implements ReplicaListener {
       }
     }
     pending.clear();
-    committed = log.size();
+  }
+
+  /** Runs the loop until it is idle, and returns whether it had any tasks. */
+  boolean runLoop() {
+    boolean hadTasks = loop.size() > 0;
+    while (loop.size() > 0) {
+      loop.runAll();
+    }
+    return hadTasks;
   }
 
   /** Ticks the replica, and runs the loop and the scheduler until both are idle. */
   void settle() {
     replica.tick();
-    while (loop.runAll() || scheduler.size() > 0) {
+    while (runLoop() || scheduler.size() > 0) {
       scheduler.runAll();
     }
   }

@@ -10,9 +10,8 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Edit;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,14 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 class TimeJumpsTest {
   private static final long DAY_MILLIS = 86_400_000;
 
-  private StorageEngine engine;
   private TestGroup group;
   private long tomorrow;
 
   @BeforeEach
   void startThreeLeases(@TempDir Path directory) {
-    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
-    group = TestGroup.of(engine, ReplicaOptions.defaults());
+    group = TestGroup.open(directory, ReplicaOptions.defaults());
     lease("over", 1, 1_000);
     lease("short", 2, 5_000);
     lease("long", 3, 10_000);
@@ -41,8 +38,7 @@ class TimeJumpsTest {
 
   @AfterEach
   void close() {
-    group.replica.close();
-    engine.close();
+    group.close();
   }
 
   private void lease(String key, long id, long millis) {
@@ -56,7 +52,7 @@ class TimeJumpsTest {
   /** Writes afterwards, because reads here see the time of the last entry. */
   private void advance(long millis) {
     group.replica.now();
-    group.clock.forwardMillis(millis);
+    group.clock.advance(Duration.ofMillis(millis));
     group.write(TestGroup.put("other", "v"));
     group.run();
   }

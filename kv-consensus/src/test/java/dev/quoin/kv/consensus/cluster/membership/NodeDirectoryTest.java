@@ -1,10 +1,9 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -27,11 +26,7 @@ class NodeDirectoryTest {
   }
 
   private void assertOpenFails(ErrorCode code, String message) {
-    assertThatThrownBy(() -> open("n1", 7))
-        .isInstanceOf(KvException.class)
-        .hasMessageContaining(message)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(code);
+    assertThrown(code, () -> open("n1", 7), message);
   }
 
   @Test

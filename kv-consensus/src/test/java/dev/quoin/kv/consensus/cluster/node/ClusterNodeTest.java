@@ -137,7 +137,7 @@ class ClusterNodeTest {
       cluster.awaitLeaders();
       cluster.putAll("n1", "before");
       cluster.stop("n3");
-      cluster.loseDisk("n3");
+      TestCluster.deleteRecursively(cluster.directory("n3"));
       cluster.start("n3");
       cluster.awaitReplicas("n1#1", "n2#1", "n3#2");
       assertThat(cluster.getAll("n3")).containsOnly("before");

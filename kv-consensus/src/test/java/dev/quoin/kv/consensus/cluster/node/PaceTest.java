@@ -2,16 +2,17 @@ package dev.quoin.kv.consensus.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class PaceTest {
-  private final Worlds.HandClock clock = new Worlds.HandClock();
+  private final FakeClock clock = new FakeClock();
   private final Pace pace = new Pace(clock);
   private int wakes;
 
   private void advance(int seconds, boolean hasPendingWork) {
-    clock.forwardMillis(1_000L * seconds);
+    clock.advance(Duration.ofSeconds(seconds));
     pace.update(hasPendingWork);
   }
 

@@ -193,8 +193,8 @@ public final class TestCluster implements AutoCloseable {
     return count;
   }
 
-  void loseDisk(String node) throws IOException {
-    try (Stream<Path> all = Files.walk(directory(node))) {
+  public static void deleteRecursively(Path root) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);
       }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,8 +9,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Worlds.HandClock;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RetryQueueTest {
-  private final HandClock clock = new HandClock();
+  private final FakeClock clock = new FakeClock();
   private final RetryQueue queue = new RetryQueue(clock, Duration.ofMillis(500));
   private CompletableFuture<String> answer = Failure.unavailable("no leader");
   private @Nullable KvException obstacle;
@@ -43,23 +44,14 @@ class RetryQueueTest {
         clock.nanos() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));
   }
 
-  private static void failed(CompletableFuture<?> call, ErrorCode code) {
-    assertThat(call).isCompletedExceptionally();
-    assertThatThrownBy(call::join)
-        .cause()
-        .isInstanceOf(KvException.class)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(code);
-  }
-
   @Test
   void attemptTimeoutGrowsAfterATimeoutButNotWhileLeaderless() {
     CompletableFuture<String> call = run(10_000);
     answer = new CompletableFuture<>();
-    clock.forwardMillis(2_000);
+    clock.advance(Duration.ofSeconds(2));
     queue.tick();
     assertThat(timeout).hasMillis(500);
-    clock.forwardMillis(500);
+    clock.advance(Duration.ofMillis(500));
     answer.completeExceptionally(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "timed out"));
     queue.tick();
     assertThat(timeout).hasMillis(1_000);
@@ -110,28 +102,28 @@ class RetryQueueTest {
   void retriesStopShortlyBeforeTheCallersDeadline() {
     CompletableFuture<String> brief = run(80);
     CompletableFuture<String> lengthy = run(10_000);
-    clock.forwardMillis(69);
+    clock.advance(Duration.ofMillis(69));
     queue.tick();
     assertThat(brief).isNotDone();
-    clock.forwardMillis(1);
+    clock.advance(Duration.ofMillis(1));
     queue.tick();
-    failed(brief, ErrorCode.UNAVAILABLE);
-    clock.forwardMillis(9_729);
+    assertFailed(brief, ErrorCode.UNAVAILABLE);
+    clock.advance(Duration.ofMillis(9_729));
     queue.tick();
     assertThat(lengthy).isNotDone();
-    clock.forwardMillis(1);
+    clock.advance(Duration.ofMillis(1));
     queue.tick();
-    failed(lengthy, ErrorCode.UNAVAILABLE);
+    assertFailed(lengthy, ErrorCode.UNAVAILABLE);
   }
 
   @Test
   void callFailsEarlyWhenNoMajorityIsAvailable() {
     obstacle = KvException.notApplied(ErrorCode.UNAVAILABLE, "no majority");
     CompletableFuture<String> call = run(10_000);
-    clock.forwardMillis(124);
+    clock.advance(Duration.ofMillis(124));
     queue.tick();
     assertThat(call).isNotDone();
-    clock.forwardMillis(1);
+    clock.advance(Duration.ofMillis(1));
     queue.tick();
     assertThatThrownBy(call::join).hasRootCauseMessage("no majority");
   }
@@ -158,7 +150,7 @@ class RetryQueueTest {
                 ErrorCode.UNAVAILABLE, "connection lost", new IllegalStateException()));
     CompletableFuture<String> call = run(1_000);
     answer = Failure.unavailable("no leader");
-    clock.forwardMillis(1_000);
+    clock.advance(Duration.ofSeconds(1));
     queue.tick();
     assertThatThrownBy(call::join)
         .cause()
@@ -172,10 +164,10 @@ class RetryQueueTest {
         CompletableFuture.failedFuture(
             KvException.inDoubt(
                 ErrorCode.UNAVAILABLE, "connection lost", new IllegalStateException()));
-    failed(run(1_000), ErrorCode.UNAVAILABLE);
+    assertFailed(run(1_000), ErrorCode.UNAVAILABLE);
     answer =
         CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
-    failed(run(1_000), ErrorCode.OVERLOADED);
+    assertFailed(run(1_000), ErrorCode.OVERLOADED);
     assertThat(attemptCount).isEqualTo(2);
   }
 
@@ -191,8 +183,8 @@ class RetryQueueTest {
   void closeFailsWaitingAndLaterCalls() {
     CompletableFuture<String> call = run(1_000);
     queue.close();
-    failed(call, ErrorCode.UNAVAILABLE);
-    failed(run(1_000), ErrorCode.UNAVAILABLE);
+    assertFailed(call, ErrorCode.UNAVAILABLE);
+    assertFailed(run(1_000), ErrorCode.UNAVAILABLE);
   }
 
   @Test
@@ -204,6 +196,6 @@ class RetryQueueTest {
     assertThat(call).isNotDone();
     isReplaced.set(true);
     queue.tick();
-    failed(call, ErrorCode.UNAVAILABLE);
+    assertFailed(call, ErrorCode.UNAVAILABLE);
   }
 }

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import io.microraft.Ordered;
@@ -34,7 +35,7 @@ public final class SimCluster {
   /** The timeout of a wait, in simulated time. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  final ManualClock clock = new ManualClock();
+  final FakeClock clock = new FakeClock();
   private final ManualScheduler scheduler = new ManualScheduler();
   private final LoopbackTransport network =
       LoopbackTransport.in(Platform.system().withClock(clock).withScheduler(scheduler));
@@ -123,7 +124,7 @@ public final class SimCluster {
     if (!worked) {
       long wait =
           nodes.values().stream().mapToLong(n -> n.loop.nanosUntilWork()).min().orElseThrow();
-      clock.advance(Math.max(1, Math.min(wait, Duration.ofMillis(10).toNanos())));
+      clock.advance(Duration.ofNanos(Math.max(1, Math.min(wait, Duration.ofMillis(10).toNanos()))));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.RaftEndpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class SimNode {
   boolean syncsHeld;
   Listener listener;
 
-  SimNode(NodeId id, MemoryLog log, PeerTransport peers, ManualClock clock) {
+  SimNode(NodeId id, MemoryLog log, PeerTransport peers, FakeClock clock) {
     this.id = id;
     this.log = log;
     this.peers = peers;

@@ -1,10 +1,11 @@
 package dev.quoin.kv.consensus.raft.codec;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
+import static dev.quoin.kv.consensus.Hex.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -36,15 +37,11 @@ class RaftCodecTest {
     return HexFormat.of().formatHex(out.finish().toByteArray());
   }
 
-  private static <T> T decode(Function<BinaryReader, T> decode, String hex) {
+  private static <T> T decode(Function<BinaryReader, T> decoder, String hex) {
     BinaryReader in = new BinaryReader(bytes(hex), "test");
-    T value = decode.apply(in);
+    T value = decoder.apply(in);
     in.end();
     return value;
-  }
-
-  private static Bytes bytes(String hex) {
-    return Bytes.copyOf(HexFormat.of().parseHex(hex));
   }
 
   private static RaftGroupMembersView view() {
@@ -139,12 +136,9 @@ class RaftCodecTest {
         "1 unexpected trailing bytes");
   }
 
-  private static <T> void assertRejected(Function<BinaryReader, T> decode, String hex, String why) {
-    assertThatThrownBy(() -> decode(decode, hex))
-        .isInstanceOf(KvException.class)
-        .hasMessageContaining(why)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+  private static <T> void assertRejected(
+      Function<BinaryReader, T> decoder, String hex, String why) {
+    assertThrown(ErrorCode.INVALID_ARGUMENT, () -> decode(decoder, hex), why);
   }
 
   @Test

@@ -2,11 +2,11 @@ package dev.quoin.kv.consensus.raft.loop;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.ListMachine;
-import dev.quoin.kv.consensus.raft.cluster.ManualClock;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.Ordered;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
@@ -33,7 +33,7 @@ final class IsolatedReplica implements Outbox {
   static final NodeId C = new NodeId("c");
   static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
-  final ManualClock clock = new ManualClock();
+  final FakeClock clock = new FakeClock();
   final MemoryLog log;
   final ListMachine machine = new ListMachine();
   final List<Sent> unflushed = new ArrayList<>();
@@ -92,7 +92,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   void advance(Duration time) {
-    clock.advance(time.toNanos());
+    clock.advance(time);
     run();
   }
 

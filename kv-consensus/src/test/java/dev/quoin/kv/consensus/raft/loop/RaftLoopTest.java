@@ -3,8 +3,8 @@ package dev.quoin.kv.consensus.raft.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.consensus.raft.cluster.ManualClock;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RaftLoopTest {
   private static final long MILLI = 1_000_000;
 
-  private final ManualClock clock = new ManualClock();
+  private final FakeClock clock = new FakeClock();
   private final List<Throwable> halts = new ArrayList<>();
   private final List<String> ran = new ArrayList<>();
   private final RaftLoop loop = loop(10);
@@ -83,32 +83,32 @@ class RaftLoopTest {
   void raftClockAndTimersRunFasterByTheTimeScale() {
     assertThatThrownBy(() -> loop(0)).hasMessageContaining("0 (expected: >= 1)");
     long began = loop.raftClock().millis();
-    clock.advance(300 * MILLI);
+    clock.advance(Duration.ofMillis(300));
     assertThat(loop.raftClock().millis() - began).isEqualTo(3_000);
     loop.schedule(() -> ran.add("exact"), seconds(1) + 7 * MILLI, false);
     loop.runTurn();
     assertThat(loop.nanosUntilWork()).isEqualTo(100_700_000);
-    clock.advance(100_699_999);
+    clock.advance(Duration.ofNanos(100_699_999));
     loop.runTurn();
     assertThat(ran).isEmpty();
-    clock.advance(1);
+    clock.advance(Duration.ofNanos(1));
     loop.runTurn();
     assertThat(ran).containsExactly("exact");
   }
 
   @Test
   void periodicTimersAreAlignedAndDoNotDrift() {
-    clock.advance(40 * MILLI);
+    clock.advance(Duration.ofMillis(40));
     loop.schedule(() -> ran.add("first"), seconds(1), true);
     loop.runTurn();
-    clock.advance(9 * MILLI);
+    clock.advance(Duration.ofMillis(9));
     loop.schedule(() -> ran.add("second"), seconds(1), true);
     loop.runTurn();
-    clock.advance(loop.nanosUntilWork());
+    clock.advance(Duration.ofNanos(loop.nanosUntilWork()));
     loop.runTurn();
     assertThat(ran).containsExactly("first", "second");
     // The timer runs slightly late, but its next run is still one period after the last.
-    clock.advance(MILLI);
+    clock.advance(Duration.ofMillis(1));
     loop.schedule(() -> ran.add("third"), seconds(1), true);
     loop.runTurn();
     assertThat(loop.nanosUntilWork()).isEqualTo(99 * MILLI);
@@ -122,7 +122,7 @@ class RaftLoopTest {
     loop.halt(new IllegalStateException("enough"));
     loop.halt(new IllegalStateException("again"));
     loop.execute(() -> ran.add("after"));
-    clock.advance(seconds(1));
+    clock.advance(Duration.ofSeconds(1));
     assertThat(loop.runTurn()).isFalse();
     assertThat(ran).isEmpty();
     assertThat(halts).singleElement().hasToString("java.lang.IllegalStateException: enough");

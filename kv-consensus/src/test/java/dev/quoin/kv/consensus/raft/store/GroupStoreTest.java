@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.raft.store;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +10,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.log.TestLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
@@ -40,20 +42,20 @@ class GroupStoreTest {
 
   private final CrashableFiles disk = new CrashableFiles();
   private final FaultyFiles files = new FaultyFiles(disk);
-  private StoreWorld world = new StoreWorld(files);
-  private GroupStore store = new GroupStore(world.log.group(7), new PayloadBudget(100));
+  private TestLog shared = new TestLog(files);
+  private GroupStore store = new GroupStore(shared.log.group(7), new PayloadBudget(100));
 
   @AfterEach
   void close() {
     files.heal();
-    world.close();
+    shared.close();
   }
 
   private @Nullable RestoredRaftState reopenAndRestore() {
     close();
-    world = new StoreWorld(files);
-    store = new GroupStore(world.log.group(7), new PayloadBudget(100));
-    return RestoredGroup.of(world.log.group(7));
+    shared = new TestLog(files);
+    store = new GroupStore(shared.log.group(7), new PayloadBudget(100));
+    return RestoredGroup.of(shared.log.group(7));
   }
 
   private void begin() throws IOException {
@@ -104,7 +106,7 @@ class GroupStoreTest {
 
   @Test
   void groupWithoutInitialMembersHasNoStateToRestore() throws IOException {
-    assertThat(RestoredGroup.of(world.log.group(7))).isNull();
+    assertThat(RestoredGroup.of(shared.log.group(7))).isNull();
     store.persistAndFlushLocalEndpoint(identity(true));
     assertThat(reopenAndRestore()).isNull();
   }
@@ -196,12 +198,12 @@ class GroupStoreTest {
     store.persistSnapshotChunk(chunk(5, 1, 0, 3));
     store.persistSnapshotChunk(chunk(5, 1, 2, 3));
     store.persistSnapshotChunk(chunk(5, 1, 2, 3));
-    assertThat(world.log.group(7).state().snapshot().index()).isZero();
+    assertThat(shared.log.group(7).state().snapshot().index()).isZero();
     store.persistSnapshotChunk(chunk(5, 1, 1, 3));
     store.truncateLogEntriesUntil(5);
-    assertThat(world.log.group(7).firstIndex()).isEqualTo(1);
+    assertThat(shared.log.group(7).firstIndex()).isEqualTo(1);
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
-    assertThat(world.log.group(7).lastIndex()).isEqualTo(20);
+    assertThat(shared.log.group(7).lastIndex()).isEqualTo(20);
     store.persistLogEntries(List.of(entry(21, 2)));
     SnapshotEntry snapshot = requireNonNull(requireNonNull(reopenAndRestore()).getSnapshotEntry());
     assertThat(snapshot.getIndex()).isEqualTo(20);
@@ -233,11 +235,11 @@ class GroupStoreTest {
     for (long index = 1; index <= 8; index++) {
       store.persistLogEntries(List.of(entry(index, 1)));
     }
-    world.log.group(7).appliedDurably(3);
+    shared.log.group(7).appliedDurably(3);
     store.persistSnapshotChunk(chunk(6, 1, 0, 1));
     RestoredRaftState state = requireNonNull(reopenAndRestore());
     assertThat(state.getLogEntries()).extracting(LogEntry::getIndex).containsExactly(7L, 8L);
-    GroupLog log = world.log.group(7);
+    GroupLog log = shared.log.group(7);
     assertThat(log.entries(4, 6).map(one -> one.data()))
         .containsExactly(utf8("entry 4"), utf8("entry 5"), utf8("entry 6"));
   }
@@ -265,7 +267,7 @@ class GroupStoreTest {
 
   @Test
   void restoreReportsMissingOrMalformedMembersAsDamage() {
-    GroupLog log = world.log.group(7);
+    GroupLog log = shared.log.group(7);
     log.saveTerm(1, null);
     assertDamaged(log, "identity or initial members are missing");
     log.saveIdentity(utf8("?"));
@@ -274,9 +276,6 @@ class GroupStoreTest {
   }
 
   private static void assertDamaged(GroupLog log, String why) {
-    assertThatThrownBy(() -> RestoredGroup.of(log))
-        .hasMessageContaining(why)
-        .extracting(e -> ((KvException) e).code())
-        .isEqualTo(ErrorCode.DAMAGED);
+    assertThrown(ErrorCode.DAMAGED, () -> RestoredGroup.of(log), why);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.LoggedEntry;
+import dev.quoin.kv.consensus.log.TestLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
@@ -38,12 +39,12 @@ class RestartedNodeTest {
     final Queue<Runnable> tasks = new ArrayDeque<>();
     final Queue<Runnable> flushes = new ArrayDeque<>();
     final List<Bytes> applied = new ArrayList<>();
-    final StoreWorld world;
+    final TestLog shared;
     final RaftNode node;
 
     NodeRun(CrashableFiles disk) {
-      world = new StoreWorld(disk);
-      GroupLog log = world.log.group(1);
+      shared = new TestLog(disk);
+      GroupLog log = shared.log.group(1);
       RestoredRaftState restored = RestoredGroup.of(log);
       RaftNodeBuilder builder = RaftNode.newBuilder().setGroupId(1L);
       builder =
@@ -67,7 +68,7 @@ class RestartedNodeTest {
         while (!tasks.isEmpty()) {
           tasks.remove().run();
         }
-        world.log.sync();
+        shared.log.sync();
         while (!flushes.isEmpty()) {
           flushes.remove().run();
         }
@@ -123,7 +124,7 @@ class RestartedNodeTest {
     public void installSnapshot(long commitIndex, List<Object> chunks) {
       assertThat(chunks).hasSize(1);
       assertThat(((Operation) chunks.get(0)).payload()).isEqualTo(utf8("at " + commitIndex));
-      world
+      shared
           .log
           .group(1)
           .entries(1, commitIndex)
@@ -157,7 +158,7 @@ class RestartedNodeTest {
         assertThat(nodeRun.replicate(payload)).isTrue();
         acknowledged.add(payload);
       }
-      snapshots |= nodeRun.world.log.group(1).state().snapshot().index() > 0;
+      snapshots |= nodeRun.shared.log.group(1).state().snapshot().index() > 0;
       disk = disk.afterPowerLoss(random.nextLong());
     }
     assertThat(snapshots).isTrue();

@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.raft.transport;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.Hex.bytes;
+import static dev.quoin.kv.consensus.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +23,6 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -203,10 +204,6 @@ class FrameTest {
                 .build()));
   }
 
-  private static Bytes bytes(String hex) {
-    return Bytes.copyOf(HexFormat.of().parseHex(hex));
-  }
-
   private static Bytes encode(List<RaftMessage> messages) {
     return encode(A, B, messages);
   }
@@ -218,10 +215,6 @@ class FrameTest {
       Frame.add(out, to, message, entries);
     }
     return out.finish();
-  }
-
-  private static String hex(Bytes bytes) {
-    return HexFormat.of().formatHex(bytes.toByteArray());
   }
 
   @ParameterizedTest

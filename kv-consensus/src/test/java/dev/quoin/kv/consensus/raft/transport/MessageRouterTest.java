@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.ListMachine;
-import dev.quoin.kv.consensus.raft.cluster.ManualClock;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
@@ -13,6 +12,7 @@ import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
+import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -115,7 +115,7 @@ class MessageRouterTest {
 
   @Test
   void messageIsDeliveredOnlyToTheAddressedGroupMember() {
-    ManualClock clock = new ManualClock();
+    FakeClock clock = new FakeClock();
     List<Throwable> halts = new ArrayList<>();
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     RaftLoop loop =

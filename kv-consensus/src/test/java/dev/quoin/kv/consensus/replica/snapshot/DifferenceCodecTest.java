@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.consensus.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage.Stored;
 import dev.quoin.kv.tck.Seeds;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -22,10 +22,6 @@ class DifferenceCodecTest {
   private static final DifferencePage PAGE =
       new DifferencePage(
           utf8("k"), List.of(new Stored(utf8("a"), utf8("bc"))), utf8("1234"), -1, 300);
-
-  private static String hex(Bytes bytes) {
-    return HexFormat.of().formatHex(bytes.toByteArray());
-  }
 
   @Test
   void differenceMessagesRoundTripAndMatchGoldenBytes() {

@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
@@ -20,6 +20,7 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,7 +34,7 @@ class DifferenceTest {
   @TempDir Path directory;
   private final FileStore files = Platform.system().files();
 
-  private SnapshotNode node(Worlds.Engine kind, String name) {
+  private SnapshotNode node(TestEngine kind, String name) {
     return new SnapshotNode(kind, files, directory.resolve(name));
   }
 
@@ -65,7 +66,7 @@ class DifferenceTest {
   /** Uses a random log, of which the lagging replica has a random prefix. */
   @ParameterizedTest
   @EnumSource
-  void laggingReplicaCatchesUpByTransferringOnlyTheDifference(Worlds.Engine kind) {
+  void laggingReplicaCatchesUpByTransferringOnlyTheDifference(TestEngine kind) {
     SplittableRandom random = new SplittableRandom(Seeds.next("histories"));
     List<LogEntry> log = new ArrayList<>();
     for (long index = 1; index <= 3_000; index++) {
@@ -123,9 +124,9 @@ class DifferenceTest {
                   ? new DeleteOperation(1, key, Condition.ALWAYS)
                   : put(1, key, 256, random)));
     }
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind = node(Worlds.Engine.MMAP, "b");
-        SnapshotNode fresh = node(Worlds.Engine.MMAP, "c")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = node(TestEngine.MMAP, "b");
+        SnapshotNode fresh = node(TestEngine.MMAP, "c")) {
       apply(ahead, log);
       apply(behind, log);
       apply(ahead, later);
@@ -150,8 +151,8 @@ class DifferenceTest {
     SplittableRandom random = new SplittableRandom(1);
     Bytes key = Bytes.utf8("key");
     Bytes other = Bytes.utf8("other");
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = node(TestEngine.MMAP, "b")) {
       apply(ahead, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
       apply(behind, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
       assertThat(SnapshotNode.transfer(ahead, behind, 2)).isCompletedWithValue(2L);
@@ -166,8 +167,8 @@ class DifferenceTest {
 
   @Test
   void lostPageIsRetriedAndCorruptPageFallsBackToAFullCopy() {
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = node(TestEngine.MMAP, "b")) {
       ahead.apply(1, 60);
       behind.apply(1, 50);
       EncodingPeer peer = new EncodingPeer(ahead.source);
@@ -200,19 +201,19 @@ class DifferenceTest {
 
   @Test
   void sourceLimitsOpenComparisonsByCountAndIdleTime() {
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 20);
       List<CompletableFuture<Difference>> held = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         held.add(ahead.source.compare(20));
-        ahead.clock.forwardMillis(1);
+        ahead.clock.advance(Duration.ofMillis(1));
         ahead.scheduler.runAll();
       }
       assertThat(read(ahead, held.get(0))).as("evicted by the fifth comparison").isFalse();
       assertThat(read(ahead, held.get(1))).isTrue();
-      ahead.clock.forwardMillis(29_999);
+      ahead.clock.advance(Duration.ofMillis(29_999));
       assertThat(read(ahead, held.get(2))).isTrue();
-      ahead.clock.forwardMillis(1);
+      ahead.clock.advance(Duration.ofMillis(1));
       ahead.source.tick();
       assertThat(read(ahead, held.get(1))).isFalse();
       assertThat(read(ahead, held.get(2))).isTrue();

@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
@@ -22,7 +22,7 @@ class InstallCrashTest {
 
   @TempDir Path directory;
 
-  private static CrashableFiles before(Worlds.Engine kind, long old) {
+  private static CrashableFiles before(TestEngine kind, long old) {
     CrashableFiles files = new CrashableFiles();
     try (SnapshotNode node = new SnapshotNode(kind, files, ROOT)) {
       node.valueBytes = 1_000;
@@ -32,7 +32,7 @@ class InstallCrashTest {
   }
 
   /** Installs a snapshot, and returns whether that finished before the power was lost. */
-  private static boolean install(Worlds.Engine kind, CrashableFiles files, SnapshotNode ahead) {
+  private static boolean install(TestEngine kind, CrashableFiles files, SnapshotNode ahead) {
     try (SnapshotNode node = new SnapshotNode(kind, files, ROOT)) {
       CompletableFuture<Long> done = SnapshotNode.transfer(ahead, node, 40);
       if (done.isCompletedExceptionally()) {
@@ -50,7 +50,7 @@ class InstallCrashTest {
   /** A replica at index 3 copies files; one at index 30 receives only the difference. */
   @ParameterizedTest
   @CsvSource({"REFERENCE, 3, 1", "REFERENCE, 30, 1", "MMAP, 3, 4", "MMAP, 30, 4"})
-  void crashDuringASnapshotInstallLeavesTheOldOrTheNewState(Worlds.Engine kind, long old, int step)
+  void crashDuringASnapshotInstallLeavesTheOldOrTheNewState(TestEngine kind, long old, int step)
       throws IOException {
     try (SnapshotNode ahead =
         new SnapshotNode(kind, Platform.system().files(), directory.resolve("a"))) {

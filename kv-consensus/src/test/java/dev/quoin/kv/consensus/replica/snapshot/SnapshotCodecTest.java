@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
+import static dev.quoin.kv.consensus.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest.SnapshotFile;
 import dev.quoin.kv.tck.Seeds;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -32,12 +32,11 @@ class SnapshotCodecTest {
 
   @Test
   void snapshotMessagesEncodeToGoldenBytes() {
-    HexFormat hex = HexFormat.of();
-    assertThat(hex.formatHex(SnapshotCodec.encode(MANIFEST).toByteArray()))
+    assertThat(hex(SnapshotCodec.encode(MANIFEST)))
         .isEqualTo("0101" + "05ac0202" + "0551554f494e28" + "08303030312e7365678080808020");
-    assertThat(hex.formatHex(SnapshotCodec.encode(LOCATION).toByteArray()))
+    assertThat(hex(SnapshotCodec.encode(LOCATION)))
         .isEqualTo("0102" + "0501" + "8080808010" + "03");
-    assertThat(hex.formatHex(SnapshotCodec.encode(CHUNK).toByteArray()))
+    assertThat(hex(SnapshotCodec.encode(CHUNK)))
         .startsWith("0103" + "0501" + "8080808010" + "03")
         .endsWith("03616263");
   }

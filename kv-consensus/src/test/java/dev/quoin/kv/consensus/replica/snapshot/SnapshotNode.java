@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.replica.snapshot;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
@@ -12,6 +12,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,13 +24,13 @@ import java.util.function.UnaryOperator;
 
 /** The engine and snapshot source of one replica. The test runs its scheduler. */
 final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, SnapshotListener {
-  final Worlds.HandClock clock = new Worlds.HandClock();
+  final FakeClock clock = new FakeClock();
   final ManualScheduler scheduler = new ManualScheduler();
   final Platform platform;
   final ReplicaDirectory home;
   final ReplicaEngine engine;
   final SnapshotSource source;
-  private final Worlds.Engine kind;
+  private final TestEngine kind;
   int valueBytes = 30_000;
 
   /** The causes of each fallback from a difference to a full copy. */
@@ -41,7 +42,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
   /** Runs whenever an engine is opened. */
   Runnable opening = () -> {};
 
-  SnapshotNode(Worlds.Engine kind, FileStore files, Path root) {
+  SnapshotNode(TestEngine kind, FileStore files, Path root) {
     this.kind = kind;
     this.platform = Platform.system().withFiles(files).withClock(clock).withScheduler(scheduler);
     this.home = ReplicaDirectory.open(files, root);
@@ -109,7 +110,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
   }
 
   List<String> content() {
-    return Worlds.content(engine.engine());
+    return TestEngine.content(engine.engine());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
+import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,19 +8,20 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.consensus.replica.Worlds;
+import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -32,20 +34,13 @@ class SnapshotTest {
   @TempDir Path directory;
   private final FileStore files = Platform.system().files();
 
-  private SnapshotNode node(Worlds.Engine kind, String name) {
+  private SnapshotNode node(TestEngine kind, String name) {
     return new SnapshotNode(kind, files, directory.resolve(name));
-  }
-
-  private static void assertFailed(CompletableFuture<?> future, ErrorCode code) {
-    assertThat(future).isCompletedExceptionally();
-    assertThat(future.handle((ok, e) -> e instanceof CompletionException ? e.getCause() : e).join())
-        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code));
   }
 
   @ParameterizedTest
   @EnumSource
-  void laggingReplicaInstallsASnapshotAndAppliesLaterEntries(Worlds.Engine kind)
-      throws IOException {
+  void laggingReplicaInstallsASnapshotAndAppliesLaterEntries(TestEngine kind) throws IOException {
     try (SnapshotNode ahead = node(kind, "a");
         SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 200);
@@ -76,7 +71,7 @@ class SnapshotTest {
   /** A node polls the size of its replicas many times a second, and stops if that fails. */
   @ParameterizedTest
   @EnumSource
-  void diskUsageStaysReadableWhileTheEngineIsReplaced(Worlds.Engine kind) {
+  void diskUsageStaysReadableWhileTheEngineIsReplaced(TestEngine kind) {
     try (SnapshotNode ahead = node(kind, "a");
         SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 100);
@@ -93,9 +88,9 @@ class SnapshotTest {
 
   @Test
   void checkpointIsSharedByReceiversAndDeletedWhenIdle() throws IOException {
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode one = node(Worlds.Engine.MMAP, "b");
-        SnapshotNode other = node(Worlds.Engine.MMAP, "c")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode one = node(TestEngine.MMAP, "b");
+        SnapshotNode other = node(TestEngine.MMAP, "c")) {
       ahead.apply(1, 100);
       CompletableFuture<Long> first = one.install(ahead.source, 100).begin();
       CompletableFuture<Long> second = other.install(ahead.source, 90).begin();
@@ -105,10 +100,10 @@ class SnapshotTest {
       }
       assertThat(files.list(directory.resolve("a"))).hasSize(2);
       assertThat(first.join()).isEqualTo(second.join());
-      ahead.clock.forwardMillis(29_999);
+      ahead.clock.advance(Duration.ofMillis(29_999));
       ahead.source.tick();
       assertThat(ahead.source.hasCheckpoint()).isTrue();
-      ahead.clock.forwardMillis(1);
+      ahead.clock.advance(Duration.ofMillis(1));
       ahead.source.tick();
       ahead.scheduler.runAll();
       assertThat(ahead.source.hasCheckpoint()).isFalse();
@@ -120,7 +115,7 @@ class SnapshotTest {
 
   @Test
   void requestForANewerIndexReplacesTheCheckpoint() {
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 10);
       CompletableFuture<SnapshotManifest> old = ahead.source.open(10);
       ahead.scheduler.runAll();
@@ -146,7 +141,7 @@ class SnapshotTest {
 
   @Test
   void chunkRequestOutsideTheSnapshotFilesIsRejected() {
-    try (SnapshotNode ahead = node(Worlds.Engine.REFERENCE, "a")) {
+    try (SnapshotNode ahead = node(TestEngine.REFERENCE, "a")) {
       ahead.apply(1, 10);
       CompletableFuture<SnapshotManifest> opened = ahead.source.open(10);
       ahead.scheduler.runAll();
@@ -202,7 +197,7 @@ class SnapshotTest {
 
   @ParameterizedTest
   @EnumSource
-  void corruptedChunkFailsTheInstallAndKeepsTheOldState(Worlds.Engine kind) {
+  void corruptedChunkFailsTheInstallAndKeepsTheOldState(TestEngine kind) {
     try (SnapshotNode ahead = node(kind, "a");
         SnapshotNode behind = node(kind, "b")) {
       ahead.apply(1, 200);
@@ -236,8 +231,8 @@ class SnapshotTest {
   /** Not every engine detects damage when it opens. */
   @Test
   void installFailsIfTheReceivedEngineFailsVerification() {
-    try (SnapshotNode ahead = node(Worlds.Engine.REFERENCE, "a");
-        SnapshotNode behind = node(Worlds.Engine.REFERENCE, "b")) {
+    try (SnapshotNode ahead = node(TestEngine.REFERENCE, "a");
+        SnapshotNode behind = node(TestEngine.REFERENCE, "b")) {
       ahead.apply(1, 10);
       behind.received = SnapshotTest::withDamage;
       CompletableFuture<Long> done = behind.install(ahead.source, 10).begin();
@@ -261,7 +256,7 @@ class SnapshotTest {
 
   @Test
   void installRejectsUnsafeFileNamesAndOutdatedManifests() {
-    try (SnapshotNode behind = node(Worlds.Engine.REFERENCE, "b")) {
+    try (SnapshotNode behind = node(TestEngine.REFERENCE, "b")) {
       for (String name : List.of("../engine-1/journal", "/etc/passwd", "..", "", "a/b", ".x")) {
         SnapshotManifest manifest =
             new SnapshotManifest(1, 9, List.of(new SnapshotManifest.SnapshotFile(name, 1)));
@@ -304,8 +299,8 @@ class SnapshotTest {
   @ParameterizedTest
   @ValueSource(longs = {3, 190})
   void closedInstallWritesNoMoreFiles(long here) throws IOException {
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind = node(Worlds.Engine.MMAP, "b")) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = node(TestEngine.MMAP, "b")) {
       ahead.apply(1, 200);
       behind.apply(1, here);
       for (int rounds = 0; rounds < 12; rounds += 3) {
@@ -330,9 +325,8 @@ class SnapshotTest {
   @Test
   void installFailsWhenTheSourceClosesOrTheDiskFails() {
     FaultyFiles faulty = new FaultyFiles(files);
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind =
-            new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = new SnapshotNode(TestEngine.MMAP, faulty, directory.resolve("b"))) {
       ahead.apply(1, 200);
       CompletableFuture<Long> cut = behind.install(ahead.source, 200).begin();
       for (int i = 0; i < 4; i++) {
@@ -343,9 +337,8 @@ class SnapshotTest {
       SnapshotNode.settle(ahead, behind);
       assertFailed(cut, ErrorCode.NOT_FOUND);
     }
-    try (SnapshotNode ahead = node(Worlds.Engine.MMAP, "a");
-        SnapshotNode behind =
-            new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("b"))) {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
+        SnapshotNode behind = new SnapshotNode(TestEngine.MMAP, faulty, directory.resolve("b"))) {
       faulty.limitSpace(1_000_000);
       assertFailed(SnapshotNode.transfer(ahead, behind, 200), ErrorCode.NO_SPACE);
       faulty.heal();
@@ -359,8 +352,7 @@ class SnapshotTest {
   @Test
   void failedCheckpointLeavesNoFilesAndTheNextOneSucceeds() throws IOException {
     FaultyFiles faulty = new FaultyFiles(files);
-    try (SnapshotNode ahead =
-        new SnapshotNode(Worlds.Engine.MMAP, faulty, directory.resolve("a"))) {
+    try (SnapshotNode ahead = new SnapshotNode(TestEngine.MMAP, faulty, directory.resolve("a"))) {
       ahead.apply(1, 100);
       for (int allowed = 0; allowed < 2; allowed++) {
         faulty.failAfter(FileOperation.OPEN, allowed);
@@ -378,13 +370,13 @@ class SnapshotTest {
 
   @Test
   void throttleDelaysTransfersToTheConfiguredRate() {
-    Worlds.HandClock clock = new Worlds.HandClock();
+    FakeClock clock = new FakeClock();
     Throttle throttle = new Throttle(clock, 1_000_000);
     assertThat(throttle.take(500_000)).isZero();
     assertThat(throttle.take(500_000)).isEqualTo(500_000_000L);
-    clock.forwardMillis(700);
+    clock.advance(Duration.ofMillis(700));
     assertThat(throttle.take(100_000)).isEqualTo(300_000_000L);
-    clock.forwardMillis(10_000);
+    clock.advance(Duration.ofSeconds(10));
     assertThat(throttle.take(100_000)).as("unused capacity does not accumulate").isZero();
     assertThat(throttle.take(1)).isEqualTo(100_000_000L);
     assertThatThrownBy(() -> new Throttle(clock, 0)).hasMessageContaining("expected: > 0");
