@@ -190,16 +190,16 @@ class PlacementTest {
     SplittableRandom random = new SplittableRandom(seed);
     int totalPlanned = 0;
     int totalExecuted = 0;
-    for (int round = 0; round < 40; round++) {
+    for (int round = 0; round < Seeds.rounds(40); round++) {
       String label = "seed " + seed + ", round " + round;
       List<PlacedGroup> groups = fresh("catalog", 0, 1);
       groups.addAll(fresh("main", 1, 1 + random.nextInt(20)));
       groups.addAll(fresh("other", 100, random.nextInt(20)));
       Set<String> nodes = nodes(1 + random.nextInt(6));
       for (int change = 0; change < 8; change++) {
-        int planned = Placement.moves(groups, Topology.of(nodes, COPIES)).size();
-        int executed = 0;
         List<Move> left = Placement.moves(groups, Topology.of(nodes, COPIES));
+        int planned = left.size();
+        int executed = 0;
         while (!left.isEmpty()) {
           groups = apply(groups, left.get(0));
           executed++;
@@ -230,7 +230,7 @@ class PlacementTest {
   @Test
   void movesSpreadReplicasWithinThePerZoneLimit() {
     SplittableRandom random = new SplittableRandom(1);
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < Seeds.rounds(300); round++) {
       Set<String> nodes = nodes(5 + random.nextInt(6));
       int copies = random.nextBoolean() ? COPIES : Placement.MAX_COPIES;
       Map<String, String> zones = new TreeMap<>();

@@ -14,7 +14,9 @@ class RandomFaultsTest {
   @Test
   void groupStaysSafeUnderRandomFaultsAndRecovers() {
     long first = Seeds.next("one Raft group");
-    int seeds = Seeds.rounds(1_250);
+    // A scaled-down build runs 120 seeds rather than a fifth of the full run, to stay near 5 s.
+    boolean isFull = Double.parseDouble(System.getProperty("quoin.tck.scale", "1")) >= 1;
+    int seeds = Seeds.rounds(isFull ? 1_250 : 600);
     for (int i = 0; i < seeds; i++) {
       long seed = first + i;
       try {
