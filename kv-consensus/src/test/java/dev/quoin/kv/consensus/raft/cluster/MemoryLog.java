@@ -3,37 +3,40 @@ package dev.quoin.kv.consensus.raft.cluster;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
+import dev.quoin.kv.consensus.raft.simulation.MemoryDisk;
+import dev.quoin.kv.consensus.raft.store.GroupStore;
+import dev.quoin.kv.consensus.raft.store.PayloadBudget;
+import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import io.microraft.persistence.RestoredRaftState;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A log of several groups that knows which of its records would survive a loss of power. A record
- * is a change of a group's image.
- */
+/** A node's shared log on a {@link MemoryDisk}, which can fail and lose power. */
 public final class MemoryLog implements Barrier {
-  private record Change(long group, Consumer<GroupImage> what) {}
-
-  private final List<Change> changes = new ArrayList<>();
-  private int durable;
+  private final MemoryDisk disk = new MemoryDisk();
+  private SharedLog shared = open();
   private int syncs;
   private boolean broken;
 
-  synchronized void append(long group, Consumer<GroupImage> what) {
-    changes.add(new Change(group, what));
+  private SharedLog open() {
+    return SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES, SharedLogListener.NONE);
   }
 
   /** Returns the store of a group. */
-  public MemoryStore store(long group) {
-    return new MemoryStore(this, group);
+  public synchronized GroupStore store(long group) {
+    return new GroupStore(shared.group(group), new PayloadBudget(Long.MAX_VALUE));
+  }
+
+  /** Reads a group's state from the disk. Returns null if the group never started. */
+  public @Nullable RestoredRaftState restore(long group) {
+    return RestoredGroup.of(open().group(group));
   }
 
   @Override
-  public synchronized long written() {
-    return changes.size();
+  public long written() {
+    return disk.size();
   }
 
   @Override
@@ -42,30 +45,22 @@ public final class MemoryLog implements Barrier {
       throw new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the disk is broken");
     }
     syncs++;
-    durable = changes.size();
+    disk.sync();
   }
 
-  /** Makes every sync fail from now on. */
+  /** Makes every later sync fail. */
   public synchronized void failSyncs() {
     broken = true;
   }
 
-  /** Returns how often it was synced. */
+  /** Returns the number of successful syncs. */
   public synchronized int syncs() {
     return syncs;
   }
 
-  /** Loses power: what was not synced is gone. */
+  /** Loses all unsynced records. */
   public synchronized void losePower() {
-    changes.subList(durable, changes.size()).clear();
-  }
-
-  /** Returns what each group has written. */
-  public synchronized Map<Long, GroupImage> images() {
-    Map<Long, GroupImage> images = new HashMap<>();
-    for (Change change : changes) {
-      change.what.accept(images.computeIfAbsent(change.group, group -> new GroupImage()));
-    }
-    return images;
+    disk.loseUnsynced();
+    shared = open();
   }
 }

@@ -52,19 +52,18 @@ final class SimNode {
 
   void startGroups(
       int count, List<RaftEndpoint> originals, GroupOptions options, SplittableRandom random) {
-    Map<Long, GroupImage> images = log.images();
     for (long each = 1; each <= count; each++) {
       long number = each;
       ListMachine machine = new ListMachine();
-      var restored = images.getOrDefault(number, new GroupImage()).restore();
+      var restored = log.restore(number);
       List<String> leaders = new ArrayList<>();
       GroupMember member =
           GroupMember.of(
               reports -> {
                 RaftGroup.Parts parts =
                     new RaftGroup.Parts(log.store(number), machine, random::nextLong, reports);
-                return restored.isPresent()
-                    ? RaftGroup.restore(number, loop, options, parts, restored.get())
+                return restored != null
+                    ? RaftGroup.restore(number, loop, options, parts, restored)
                     : RaftGroup.create(number, loop, options, parts, id, originals);
               },
               (leader, term) -> leaders.add(leader + " in " + term));

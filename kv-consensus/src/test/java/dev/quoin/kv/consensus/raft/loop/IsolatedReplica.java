@@ -16,6 +16,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.report.RaftLogStats;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,11 +54,11 @@ final class IsolatedReplica implements Outbox {
     loop = new RaftLoop(clock, 10, log, syncs::add, this, halts::add);
     RaftGroup.Parts parts = new RaftGroup.Parts(log.store(1), machine, () -> 42, report -> {});
     GroupOptions options = GroupOptions.defaults().snapshotEvery(snapshotEvery);
-    var image = log.images().get(1L);
+    var restored = log.restore(1);
     group =
-        image == null
+        restored == null
             ? RaftGroup.create(1, loop, options, parts, self, members)
-            : RaftGroup.restore(1, loop, options, parts, image.restore().orElseThrow());
+            : RaftGroup.restore(1, loop, options, parts, restored);
     started = group.start();
     run();
   }
@@ -221,7 +222,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   /** Returns the log of a node that has written entries 1 to {@code last} in term 1. */
-  static MemoryLog written(NodeId self, int last) {
+  static MemoryLog written(NodeId self, int last) throws IOException {
     MemoryLog log = new MemoryLog();
     var store = log.store(1);
     store.persistAndFlushLocalEndpoint(
@@ -245,7 +246,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   /** Compacts a log from {@link #written} with a snapshot at {@code index}. */
-  static MemoryLog snapshot(MemoryLog log, long index) {
+  static MemoryLog snapshot(MemoryLog log, long index) throws IOException {
     var store = log.store(1);
     store.persistSnapshotChunk(
         MODELS

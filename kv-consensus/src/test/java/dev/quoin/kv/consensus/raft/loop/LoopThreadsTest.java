@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.raft.loop;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -96,8 +97,7 @@ class LoopThreadsTest {
       }
       assertThat(machine.words()).hasSize(100);
       log.losePower();
-      assertThat(log.images().get(1L).restore().orElseThrow().getLogEntries())
-          .hasSizeGreaterThanOrEqualTo(100);
+      assertThat(requireNonNull(log.restore(1)).getLogEntries()).hasSizeGreaterThanOrEqualTo(100);
       group.terminate().get(Awaits.patienceSeconds(), TimeUnit.SECONDS);
     }
     assertThat(halts).isEmpty();

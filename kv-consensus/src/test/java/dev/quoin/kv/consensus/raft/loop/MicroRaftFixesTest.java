@@ -16,6 +16,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteResponse;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,13 +69,14 @@ class MicroRaftFixesTest {
         .getFlowControlSequenceNumber();
   }
 
-  private static IsolatedReplica restartedWithSuffix() {
+  private static IsolatedReplica restartedWithSuffix() throws IOException {
     return new IsolatedReplica(IsolatedReplica.snapshot(IsolatedReplica.written(A, 12), 10));
   }
 
   @ParameterizedTest
   @CsvSource({"10, 2", "8, 2", "0, 2", "10, 1", "3, 1"})
-  void restartedFollowerAcceptsEntriesAfterItsSnapshot(int previous, int suffixTerm) {
+  void restartedFollowerAcceptsEntriesAfterItsSnapshot(int previous, int suffixTerm)
+      throws IOException {
     IsolatedReplica node = restartedWithSuffix();
     List<LogEntry> entries = new ArrayList<>();
     for (int index = previous + 1; index <= 14; index++) {
@@ -101,7 +103,8 @@ class MicroRaftFixesTest {
 
   @ParameterizedTest
   @CsvSource({"10, 0", "5, 3", "5, 5", "0, 4"})
-  void restartedFollowerAcknowledgesEntriesCoveredByItsSnapshot(int previous, int count) {
+  void restartedFollowerAcknowledgesEntriesCoveredByItsSnapshot(int previous, int count)
+      throws IOException {
     for (int last : new int[] {10, 12}) {
       IsolatedReplica node =
           new IsolatedReplica(IsolatedReplica.snapshot(IsolatedReplica.written(A, last), 10));
@@ -118,7 +121,7 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void restartedFollowerRejectsAnAppendFromAnOlderTerm() {
+  void restartedFollowerRejectsAnAppendFromAnOlderTerm() throws IOException {
     IsolatedReplica node = restartedWithSuffix();
     node.receive(append(B, 2, 10, 1, 10));
     node.take(AppendEntriesSuccessResponse.class);
@@ -132,7 +135,7 @@ class MicroRaftFixesTest {
   /** This node has the longer log, the second has the higher term, and the third is down. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rejectedPreVoteMakesTheNodeAdoptTheHigherTerm(boolean bypassFixes) {
+  void rejectedPreVoteMakesTheNodeAdoptTheHigherTerm(boolean bypassFixes) throws IOException {
     IsolatedReplica node = new IsolatedReplica(IsolatedReplica.written(A, 3));
     node.bypassFixes = bypassFixes;
     int term = node.term();
@@ -153,7 +156,7 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void restartedFollowerRequestsPreVotesWhenItsLeaderDies() {
+  void restartedFollowerRequestsPreVotesWhenItsLeaderDies() throws IOException {
     IsolatedReplica node = new IsolatedReplica(IsolatedReplica.written(A, 3));
     assertThat(node.take(PreVoteRequest.class)).as("pre-vote requests at startup").isNotEmpty();
     node.receive(append(B, 1, 3, 1, 3));
@@ -171,7 +174,7 @@ class MicroRaftFixesTest {
    * receives no more messages.
    */
   @Test
-  void candidateWaitsAFullTimeoutAfterRepeatedElections() {
+  void candidateWaitsAFullTimeoutAfterRepeatedElections() throws IOException {
     IsolatedReplica node = new IsolatedReplica(IsolatedReplica.written(A, 3));
     for (int i = 0; i < 5; i++) {
       int term = node.term() + 1;
@@ -202,7 +205,7 @@ class MicroRaftFixesTest {
   @ParameterizedTest
   @CsvSource({"true, 3, 300", "false, 3, 300", "true, 0, 300", "false, 0, 300"})
   void leaderFindsALaggingFollowersMatchIndexInFewRoundTrips(
-      boolean bypassFixes, int followerEntries, int leaderEntries) {
+      boolean bypassFixes, int followerEntries, int leaderEntries) throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, leaderEntries));
     IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(B, followerEntries));
     leader.elect(C);
@@ -219,7 +222,7 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void leaderCatchesUpAFollowerWithUncommittedEntriesQuickly() {
+  void leaderCatchesUpAFollowerWithUncommittedEntriesQuickly() throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 100));
     leader.elect(C);
     IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(B, 20));
@@ -234,7 +237,7 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void rejectionHintNeverMovesTheLeaderBelowTheMatchIndex() {
+  void rejectionHintNeverMovesTheLeaderBelowTheMatchIndex() throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 100));
     leader.elect(C);
     leader.take(RaftMessage.class);

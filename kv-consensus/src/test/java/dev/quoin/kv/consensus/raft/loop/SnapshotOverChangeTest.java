@@ -18,6 +18,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,7 +100,8 @@ class SnapshotOverChangeTest {
 
   @ParameterizedTest
   @CsvSource({"1, 8", "2, 5"})
-  void entriesAfterASnapshotAreKeptOnlyIfTheLogMatchesIt(int snapshotTerm, long lastIndex) {
+  void entriesAfterASnapshotAreKeptOnlyIfTheLogMatchesIt(int snapshotTerm, long lastIndex)
+      throws IOException {
     IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(A, 8));
     follower.receive(append(C, 2, 20, 2, 1));
     follower.receive(snapshot(5, snapshotTerm));

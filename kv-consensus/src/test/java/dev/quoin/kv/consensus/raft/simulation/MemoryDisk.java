@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** A physical log in memory that can lose unsynced records. Positions count records from 1. */
-final class MemoryDisk implements PhysicalLog {
+public final class MemoryDisk implements PhysicalLog {
   private final List<Bytes> records = new ArrayList<>();
   private int synced;
 
@@ -31,6 +31,11 @@ final class MemoryDisk implements PhysicalLog {
     keep(random.nextInt(synced, records.size() + 1));
   }
 
+  /** Keeps only the synced records. */
+  public synchronized void loseUnsynced() {
+    keep(synced);
+  }
+
   /** Returns the disk as it would be after a power loss that spares {@code count} records. */
   MemoryDisk prefix(int count) {
     MemoryDisk copy = new MemoryDisk();
@@ -39,7 +44,7 @@ final class MemoryDisk implements PhysicalLog {
     return copy;
   }
 
-  int size() {
+  public synchronized int size() {
     return records.size();
   }
 
@@ -49,18 +54,18 @@ final class MemoryDisk implements PhysicalLog {
   }
 
   @Override
-  public long append(ByteBuffer record) {
+  public synchronized long append(ByteBuffer record) {
     records.add(Bytes.copyOf(record));
     return records.size();
   }
 
   @Override
-  public void sync() {
+  public synchronized void sync() {
     synced = Math.max(synced, Math.min(syncLimit, records.size()));
   }
 
   @Override
-  public Bytes read(long position) {
+  public synchronized Bytes read(long position) {
     return records.get((int) position - 1);
   }
 
