@@ -21,6 +21,9 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
   private static final double WARMUP_SECONDS = 5;
   private static final long STEP_MILLIS = 100;
 
+  /** A node gets this long to catch up, plus ten times the length of its pause. */
+  private static final double BASE_TIMEOUT_SECONDS = 120;
+
   /** Pauses the last node for {@code writeCount} writes, resumes it, and returns a summary. */
   String run(int clients, int writeCount, double seconds) throws IOException, InterruptedException {
     ClusterAdmin admin = store.client().admin();
@@ -31,14 +34,19 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
       double before = rate(writes, () -> false, seconds);
       progress.accept("pausing " + node + " for " + writeCount + " writes");
       cluster.pause(node, true);
+      long pausedAt = System.nanoTime();
       long missed = 0;
       while (missed < writeCount) {
         missed += next(writes);
       }
       cluster.pause(node, false);
       long begun = System.nanoTime();
-      double during = rate(writes, () -> Recovery.isRecovered(admin), Double.MAX_VALUE);
+      double timeout = BASE_TIMEOUT_SECONDS + 10 * (begun - pausedAt) / 1e9;
+      double during = rate(writes, () -> Recovery.isRecovered(admin), timeout);
       double took = (System.nanoTime() - begun) / 1e9;
+      if (took >= timeout) {
+        throw cluster.failure(node + " did not catch up within " + Math.round(timeout) + " s");
+      }
       writes.stop();
       return "%s was paused for %s writes and caught up in %s s; %s writes/s before the pause, %s during catch-up (%s)"
           .formatted(
@@ -52,8 +60,8 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
   }
 
   /** Measures writes per second until the time is up or {@code done} returns true. */
-  private static double rate(Runner.Running writes, BooleanSupplier done, double seconds)
-      throws InterruptedException {
+  private double rate(Runner.Running writes, BooleanSupplier done, double seconds)
+      throws IOException, InterruptedException {
     var unused = writes.drainLatencies();
     long begun = System.nanoTime();
     long count = 0;
@@ -65,7 +73,8 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
     return count / took;
   }
 
-  private static long next(Runner.Running writes) throws InterruptedException {
+  private long next(Runner.Running writes) throws IOException, InterruptedException {
+    cluster.checkRunning();
     TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
     return writes.drainLatencies().getTotalCount();
   }

@@ -28,6 +28,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final String READY = "ready: --endpoints ";
   private static final String PROCESS = " is process ";
   private static final long EXIT_TIMEOUT_SECONDS = 30;
+  private static final int LOG_LINES = 40;
 
   private final Process process;
   private final List<String> java;
@@ -144,6 +145,26 @@ public final class LocalCluster implements AutoCloseable {
 
   public boolean isRunning(String node) {
     return node(node).isAlive();
+  }
+
+  /** Throws if a node has exited. The message quotes the end of the log, which closing deletes. */
+  public void checkRunning() throws IOException {
+    for (String node : nodes.keySet()) {
+      if (!isRunning(node)) {
+        throw failure("node " + node + " exited unexpectedly");
+      }
+    }
+  }
+
+  /** Returns an exception that gives {@code problem} and the end of the nodes' log. */
+  public IOException failure(String problem) throws IOException {
+    List<String> lines =
+        new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
+    List<String> last = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
+    return new IOException(
+        last.isEmpty()
+            ? problem + "; the nodes logged nothing"
+            : problem + "; the nodes' log ends with:\n" + String.join("\n", last));
   }
 
   public long pid(String node) {
