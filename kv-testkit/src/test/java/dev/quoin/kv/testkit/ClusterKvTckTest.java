@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A client of one node of a cluster passes what an embedded store does. */
+/** Runs the API kit through a client that is connected to one node of a cluster. */
 class ClusterKvTckTest extends KvTck {
   private static TestCluster cluster;
   private static List<KvClient> nodes;
@@ -35,7 +35,7 @@ class ClusterKvTckTest extends KvTck {
 
   @Override
   protected Kv open() {
-    // The others learn a little later which keyspaces there are.
+    // Each test starts with only the default keyspace.
     KvClient client = cluster.client(cluster.nodes().get(0));
     for (String keyspace : client.keyspaces()) {
       if (!keyspace.equals(Kv.DEFAULT_KEYSPACE)) {
@@ -43,9 +43,9 @@ class ClusterKvTckTest extends KvTck {
       }
     }
     try {
-      // One node has said that they are gone; the others know it soon.
+      // The other nodes apply the catalog changes slightly later.
       for (KvClient node : nodes) {
-        Awaits.until("they are gone", () -> node.keyspaces().size() == 1);
+        Awaits.until("the keyspaces to be dropped", () -> node.keyspaces().size() == 1);
       }
     } catch (Exception e) {
       throw new IllegalStateException(cluster.describe(), e);

@@ -4,7 +4,7 @@ import dev.quoin.kv.tck.replication.ReplicatedStore;
 import dev.quoin.kv.tck.replication.ReplicationTck;
 import java.nio.file.Path;
 
-/** A cluster keeps its promises on disks that lose power. */
+/** Runs the replication kit on a cluster whose disks can lose power. */
 class ClusterReplicationTest extends ReplicationTck {
   @Override
   protected ReplicatedStore open(Path directory) {

@@ -7,13 +7,13 @@ import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import dev.quoin.kv.tck.replication.ReplicatedStore;
 import java.util.Map;
 
-/** The clusters that are tried. */
+/** Creates the in-process clusters that these tests use. */
 final class Clusters {
   private static final int FILE_BYTES = 1 << 20;
 
   private Clusters() {}
 
-  /** A cluster within this process, whose files are so small that memory holds them. */
+  /** Returns options with files small enough for an in-memory disk. */
   static TestClusterOptions inMemory() {
     return TestClusterOptions.of(
             new MmapEngineFactory(),

@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients still reach a node that the other nodes do not, and must not wait for it. */
+/** Clients can still reach a node that is partitioned from its peers, and must not wait for it. */
 class CutOffNodeTest {
   private static final int READERS = 20;
   private static final Duration BOUND = Duration.ofSeconds(2);
 
   @ParameterizedTest
   @EnumSource(names = {"LINEARIZABLE", "SEQUENTIAL", "EVENTUAL"})
-  void nobodyWaitsForItUntilItIsBack(Consistency consistency) {
+  void readsAndWritesFinishPromptlyWhileOneNodeIsPartitioned(Consistency consistency) {
     long seed = Seeds.next("a node that is cut off");
     for (int i = 0; i < 3; i++) {
       try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + i);

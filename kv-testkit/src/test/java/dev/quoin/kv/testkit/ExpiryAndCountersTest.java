@@ -14,12 +14,11 @@ import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Entries that expire, and counters, on a cluster whose nodes die. */
 class ExpiryAndCountersTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   @Test
-  void everyIncrementCountsOnceThoughLeadersDie() {
+  void everyIncrementIsAppliedOnceAcrossLeaderFailures() {
     VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("counters"));
     for (int client = 0; client < 4; client++) {
@@ -45,7 +44,7 @@ class ExpiryAndCountersTest {
   }
 
   @Test
-  void entriesExpireWhileNothingIsWrittenAndLeadersChange() {
+  void entriesExpireInAnIdleClusterAcrossLeaderChanges() {
     VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), Seeds.next("expiry"));
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < 100; i++) {

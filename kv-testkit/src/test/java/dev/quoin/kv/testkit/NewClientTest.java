@@ -15,17 +15,16 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a client meets that has just come to a cluster. */
 class NewClientTest {
   private static final int CLIENTS = 50;
 
-  /** Of 50 clients, three may take longer. */
-  private static final int SOON = 47;
+  /** The number of clients that must finish within {@link #BOUND}. */
+  private static final int MIN_FINISHED = 47;
 
   private static final Duration BOUND = Duration.ofSeconds(1);
 
   @Test
-  void itWritesSoonWhileANodeIsCutOff() {
+  void newClientsWriteWithinASecondWhileOneNodeIsPartitioned() {
     long seed = Seeds.next("new clients");
     for (int node = 0; node < 3; node++) {
       try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + node)) {
@@ -46,14 +45,14 @@ class NewClientTest {
         cluster.run(BOUND);
         assertThat(written.get())
             .as("clients that have written, seed %s", seed + node)
-            .isGreaterThanOrEqualTo(SOON);
+            .isGreaterThanOrEqualTo(MIN_FINISHED);
         cluster.join();
       }
     }
   }
 
   @Test
-  void itUsesAKeyspaceThatNobodyMade() {
+  void clientsShareAKeyspaceThatWasNotCreatedExplicitly() {
     try (TestCluster cluster = TestCluster.start(Clusters.inMemory());
         Kv kv = cluster.client();
         Kv other = cluster.client()) {

@@ -6,22 +6,22 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Things that do what others do, but for some of their methods. */
-final class Changed {
-  private Changed() {}
+/** Creates proxies that intercept selected methods of a real object. */
+final class Proxies {
+  private Proxies() {}
 
-  /** What a method does instead; it may call the one it stands for. */
-  interface Instead {
+  /** Replaces a method, and may call the original. */
+  interface Interceptor {
     @Nullable Object call(Original original, @Nullable Object[] arguments) throws Throwable;
   }
 
-  /** The method it stands for. */
+  /** The intercepted method of the real object. */
   interface Original {
     @Nullable Object call(@Nullable Object... arguments) throws Throwable;
   }
 
-  /** Returns what does as {@code real} does, but for the methods of these names. */
-  static <T> T of(Class<T> type, T real, Map<String, Instead> methods) {
+  /** Returns a proxy for {@code real} that sends the named methods to their interceptors. */
+  static <T> T intercept(Class<T> type, T real, Map<String, Interceptor> methods) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
@@ -29,8 +29,8 @@ final class Changed {
             (proxy, method, arguments) -> {
               Original original = given -> invoke(method, real, given);
               @Nullable Object[] all = arguments == null ? new Object[0] : arguments;
-              Instead instead = methods.get(method.getName());
-              return instead == null ? original.call(all) : instead.call(original, all);
+              Interceptor interceptor = methods.get(method.getName());
+              return interceptor == null ? original.call(all) : interceptor.call(original, all);
             }));
   }
 

@@ -25,7 +25,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
-import dev.quoin.kv.testkit.Changed.Instead;
+import dev.quoin.kv.testkit.Proxies.Interceptor;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,48 +36,49 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Clusters with a defect each, none of which may survive a few seeds. */
+/** Clusters with one defect each, which the simulation must detect within a few seeds. */
 final class SimulationMutants {
   private static final String SESSIONS = "session";
   private static final String TRANSACTIONS = "transaction";
 
   private static final int DEFAULT_KEYSPACE = 1;
 
-  /** What the keys of the records begin with that say what is held. */
+  /** The first key byte of the records that hold a prepared transaction's locks. */
   private static final int PREPARED = 1;
 
-  private static final Check NOTHING =
+  private static final Check EMPTY_RANGE_CHECK =
       new Check.RangeUnchanged(
           Kv.DEFAULT_KEYSPACE, KeyRange.prefix(Bytes.utf8("no such key")), 0, 0);
 
   private SimulationMutants() {}
 
   static Map<String, SimulationOptions> all() {
-    SimulationOptions sound = SimulationOptions.usual();
+    SimulationOptions base = SimulationOptions.usual();
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
-    all.put("the log is not synced", log(sound, Map.of("sync", (original, none) -> null)));
-    all.put("an engine forgets sessions", batches(sound, notInto(SESSIONS)));
-    all.put("an engine forgets one put in a hundred", batches(sound, oneLostIn(100)));
-    all.put("an engine reads what was there before", engine(sound, staleReads()));
-    all.put("reads ask whatever replica there is", requests(sound, SimulationMutants::eventual));
-    all.put("strong writes are fast ones", requests(sound, SimulationMutants::fast));
-    all.put("quorum reads ask one replica", requests(sound, SimulationMutants::local));
-    all.put("conditions are ignored", requests(sound, SimulationMutants::unconditional));
-    all.put("sessions are ignored", sound.door(SimulationMutants::withoutSessions));
+    all.put("the log is not synced", log(base, Map.of("sync", (original, none) -> null)));
+    all.put("an engine forgets sessions", batches(base, droppingPutsTo(SESSIONS)));
+    all.put("an engine forgets one put in a hundred", batches(base, droppingOnePutIn(100)));
+    all.put("an engine returns stale values", engine(base, staleReads()));
+    all.put("linearizable reads go to any replica", requests(base, SimulationMutants::eventual));
+    all.put(
+        "strong writes are acknowledged by one replica", requests(base, SimulationMutants::fast));
+    all.put("quorum reads ask one replica", requests(base, SimulationMutants::local));
+    all.put("conditions are ignored", requests(base, SimulationMutants::unconditional));
+    all.put("sessions are ignored", base.door(SimulationMutants::withoutSessions));
 
-    all.put("every write is a new one", sound.door(SimulationMutants::withoutSequence));
-    all.put("a watch leaves out one change in a hundred", sound.door(withoutOneChangeIn(100)));
+    all.put("retries get new sequence numbers", base.door(SimulationMutants::withoutSequence));
+    all.put("a watch leaves out one change in a hundred", base.door(withoutOneChangeIn(100)));
     all.put(
         "a split forgets the writes made during its copy",
-        batches(sound, untracked(DEFAULT_KEYSPACE)));
+        batches(base, untracked(DEFAULT_KEYSPACE)));
     all.put(
         "a split forgets the latest results of sessions",
-        batches(sound, untracked(CopyPage.SESSIONS)));
+        batches(base, untracked(CopyPage.SESSIONS)));
     return all;
   }
 
   /** Removes one table's keys from the changes that a split copies before its cutover. */
-  private static Instead untracked(int table) {
+  private static Interceptor untracked(int table) {
     return (original, arguments) -> {
       if (!((Table) Objects.requireNonNull(arguments[0])).name().equals("changed")) {
         return original.call(arguments);
@@ -99,56 +100,58 @@ final class SimulationMutants {
     };
   }
 
-  /** Returns those that clients notice who make transactions. */
+  /** Returns the mutants that only clients with transactions can detect. */
   static Map<String, SimulationOptions> ofTransactions() {
-    SimulationOptions sound = SimulationOptions.usual().shards(4);
+    SimulationOptions base = SimulationOptions.usual().shards(4);
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
-    all.put("locks are lost by a restart", batches(sound, withoutLocks()));
-    all.put("a transaction is decided twice", sound.door(SimulationMutants::withoutSessions));
-    all.put("ranges are not checked", requests(sound, SimulationMutants::withoutRanges));
+    all.put("locks are lost by a restart", batches(base, withoutLocks()));
+    all.put("a transaction is decided twice", base.door(SimulationMutants::withoutSessions));
+    all.put("ranges are not checked", requests(base, SimulationMutants::withoutRanges));
     return all;
   }
 
-  static SimulationOptions log(SimulationOptions sound, Map<String, Instead> methods) {
-    PhysicalLogFactory real = sound.log();
-    return sound.log(
+  static SimulationOptions log(SimulationOptions base, Map<String, Interceptor> methods) {
+    PhysicalLogFactory real = base.log();
+    return base.log(
         (directory, platform) ->
-            Changed.of(PhysicalLog.class, real.open(directory, platform), methods));
+            Proxies.intercept(PhysicalLog.class, real.open(directory, platform), methods));
   }
 
-  private static SimulationOptions engine(SimulationOptions sound, Map<String, Instead> methods) {
+  private static SimulationOptions engine(
+      SimulationOptions base, Map<String, Interceptor> methods) {
     StorageEngineFactory real = new MmapEngineFactory();
-    Instead open =
+    Interceptor open =
         (original, arguments) ->
-            Changed.of(
+            Proxies.intercept(
                 StorageEngine.class,
                 (StorageEngine) Objects.requireNonNull(original.call(arguments)),
                 methods);
-    return sound.engine(Changed.of(StorageEngineFactory.class, real, Map.of("open", open)));
+    return base.engine(Proxies.intercept(StorageEngineFactory.class, real, Map.of("open", open)));
   }
 
-  /** Changes what is put into batches. */
-  private static SimulationOptions batches(SimulationOptions sound, Instead put) {
+  /** Intercepts the puts of write batches. */
+  private static SimulationOptions batches(SimulationOptions base, Interceptor put) {
     Map<Object, Object> real = Collections.synchronizedMap(new IdentityHashMap<>());
-    Instead make =
+    Interceptor make =
         (original, arguments) -> {
           WriteBatch batch = (WriteBatch) Objects.requireNonNull(original.call(arguments));
-          WriteBatch changed = Changed.of(WriteBatch.class, batch, Map.of("put", put));
+          WriteBatch changed = Proxies.intercept(WriteBatch.class, batch, Map.of("put", put));
           real.put(changed, batch);
           return changed;
         };
-    Instead write = (original, arguments) -> original.call(real.get(arguments[0]), arguments[1]);
-    return engine(sound, Map.of("newBatch", make, "write", write));
+    Interceptor write =
+        (original, arguments) -> original.call(real.get(arguments[0]), arguments[1]);
+    return engine(base, Map.of("newBatch", make, "write", write));
   }
 
-  private static Instead notInto(String table) {
+  private static Interceptor droppingPutsTo(String table) {
     return (original, arguments) ->
         ((Table) Objects.requireNonNull(arguments[0])).name().equals(table)
             ? null
             : original.call(arguments);
   }
 
-  private static Instead withoutLocks() {
+  private static Interceptor withoutLocks() {
     return (original, arguments) ->
         ((Table) Objects.requireNonNull(arguments[0])).name().equals(TRANSACTIONS)
                 && ((Bytes) Objects.requireNonNull(arguments[1])).byteAt(0) == PREPARED
@@ -156,12 +159,12 @@ final class SimulationMutants {
             : original.call(arguments);
   }
 
-  private static Instead oneLostIn(int count) {
+  private static Interceptor droppingOnePutIn(int count) {
     int[] puts = new int[1];
     return (original, arguments) -> ++puts[0] % count == 0 ? null : original.call(arguments);
   }
 
-  private static Map<String, Instead> staleReads() {
+  private static Map<String, Interceptor> staleReads() {
     Map<Bytes, Object> before = new HashMap<>();
     int[] reads = new int[1];
     return Map.of(
@@ -177,9 +180,8 @@ final class SimulationMutants {
         });
   }
 
-  private static SimulationOptions requests(
-      SimulationOptions sound, UnaryOperator<Request> change) {
-    return sound.door(
+  private static SimulationOptions requests(SimulationOptions base, UnaryOperator<Request> change) {
+    return base.door(
         handler ->
             (context, request, responder) ->
                 handler.handle(context, change.apply(request), responder));
@@ -213,7 +215,7 @@ final class SimulationMutants {
     return request instanceof Request.Transact transact
         ? new Request.Transact(
             transact.checks().stream()
-                .map(check -> check instanceof Check.RangeUnchanged ? NOTHING : check)
+                .map(check -> check instanceof Check.RangeUnchanged ? EMPTY_RANGE_CHECK : check)
                 .toList(),
             transact.then(),
             transact.otherwise())
@@ -230,25 +232,27 @@ final class SimulationMutants {
 
   private static UnaryOperator<RequestHandler> withoutOneChangeIn(int count) {
     int[] changes = new int[1];
-    Instead answer =
+    Interceptor answer =
         (original, arguments) ->
             arguments[0] instanceof Response.Seen seen
-                    && seen.response() instanceof Response.Changes told
+                    && seen.response() instanceof Response.Changes delivered
                 ? original.call(
                     new Response.Seen(
-                        without(told, changed -> ++changes[0] % count == 0), seen.token()),
+                        without(delivered, changed -> ++changes[0] % count == 0), seen.token()),
                     arguments[1])
                 : original.call(arguments);
     return handler ->
         (context, request, responder) ->
             handler.handle(
-                context, request, Changed.of(Responder.class, responder, Map.of("answer", answer)));
+                context,
+                request,
+                Proxies.intercept(Responder.class, responder, Map.of("answer", answer)));
   }
 
-  private static Response without(Response.Changes told, Predicate<Response.Changed> which) {
+  private static Response without(Response.Changes delivered, Predicate<Response.Changed> which) {
     return new Response.Changes(
-        told.keyspace(),
-        told.parts().stream()
+        delivered.keyspace(),
+        delivered.parts().stream()
             .map(
                 part ->
                     new Response.Changes.Part(
@@ -271,17 +275,17 @@ final class SimulationMutants {
 
   /** Reports every range deletion that fails with UNAVAILABLE as NOT_APPLIED. */
   static RequestHandler inferringOutcomes(RequestHandler handler) {
-    Instead fail =
+    Interceptor fail =
         (original, arguments) ->
-            arguments[0] instanceof KvException why && why.code() == ErrorCode.UNAVAILABLE
-                ? original.call(KvException.notApplied(why.code(), "unavailable", why))
+            arguments[0] instanceof KvException failure && failure.code() == ErrorCode.UNAVAILABLE
+                ? original.call(KvException.notApplied(failure.code(), "unavailable", failure))
                 : original.call(arguments);
     return (context, request, responder) ->
         handler.handle(
             context,
             request,
             request instanceof Request.DeleteRange
-                ? Changed.of(Responder.class, responder, Map.of("fail", fail))
+                ? Proxies.intercept(Responder.class, responder, Map.of("fail", fail))
                 : responder);
   }
 }

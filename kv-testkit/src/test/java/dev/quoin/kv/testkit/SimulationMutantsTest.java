@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation finds what it is there to find. */
 @Tag("campaign")
 class SimulationMutantsTest {
   private static final int SEEDS = 60;
@@ -22,7 +21,7 @@ class SimulationMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void everyMutantIsCaught(String mutant) {
+  void simulationDetectsEachInjectedDefect(String mutant) {
     check(mutant, new Simulation(SimulationMutants.all().get(mutant), LENGTH));
   }
 
@@ -32,13 +31,13 @@ class SimulationMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutantsOfTransactions")
-  void everyMutantOfTransactionsIsCaught(String mutant) {
+  void simulationDetectsEachInjectedTransactionDefect(String mutant) {
     SimulationOptions options = SimulationMutants.ofTransactions().get(mutant);
     check(mutant, new Simulation(options, LENGTH).clients(0, 4));
   }
 
   @Test
-  void anOutcomeThatIsInferredFromACodeIsCaught() {
+  void simulationDetectsAnOutcomeWronglyInferredFromTheErrorCode() {
     SimulationOptions options = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
     check("an outcome is inferred from a code", new Simulation(options, LENGTH).clients(0, 0));
   }
@@ -48,11 +47,11 @@ class SimulationMutantsTest {
       try {
         simulation.run(seed);
       } catch (AssertionError e) {
-        String[] told = String.valueOf(e.getMessage()).split("\n", 2);
-        System.out.printf("[simulation] %s: caught by %s%n", mutant, told[0]);
+        String[] lines = String.valueOf(e.getMessage()).split("\n", 2);
+        System.out.printf("[simulation] %s: caught by %s%n", mutant, lines[0]);
         return;
       }
     }
-    assertThat(mutant).as("what %d seeds did not find", SEEDS).isNull();
+    assertThat(mutant).as("mutant that survived %d seeds", SEEDS).isNull();
   }
 }

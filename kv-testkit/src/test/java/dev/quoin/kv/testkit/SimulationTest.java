@@ -16,9 +16,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole clusters in simulated worlds, in which everything fails that can. */
+/** Runs whole simulated clusters under random faults. */
 class SimulationTest {
   private static final Duration LENGTH = Duration.ofSeconds(5);
 
@@ -26,7 +27,7 @@ class SimulationTest {
   static final SimulationOptions WIDE = SimulationOptions.usual().nodes(5).shards(4);
 
   @Test
-  void theSameSeedBringsAboutTheSameRun() {
+  void sameSeedProducesAnIdenticalSimulationRun() {
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
     Simulation.Outcome first = simulation.run(1);
     assertThat(simulation.run(1)).isEqualTo(first);
@@ -34,7 +35,8 @@ class SimulationTest {
   }
 
   @Test
-  void whateverHappensAllAnswersCanBeTrue() {
+  @Tag("campaign")
+  void clientHistoriesStayConsistentUnderRandomFaults() {
     long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
@@ -65,7 +67,7 @@ class SimulationTest {
   }
 
   @Test
-  void writeLargerThanTheLogsRecordsFailsAndStopsNoNode() {
+  void writeAboveTheLogRecordLimitFailsWithoutStoppingANode() {
     int limit = 64 << 10;
     SimulationOptions options =
         SimulationMutants.log(

@@ -18,7 +18,7 @@ import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.testkit.Changed.Instead;
+import dev.quoin.kv.testkit.Proxies.Interceptor;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.VirtualCluster;
@@ -31,10 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Transactions over several groups, on simulated clusters whose nodes die and do not hear. */
+/** Transactions that span shards, on simulated clusters with crashes and partitions. */
 class TransactionsTest {
   @Test
-  void theyAreStrictlySerializableWhateverHappensToNodes() {
+  void transactionsStayStrictlySerializableUnderNodeFaults() {
     long seed = Seeds.next("transactions");
     Simulation simulation =
         new Simulation(SimulationOptions.usual().shards(4), Duration.ofSeconds(10)).clients(0, 4);
@@ -43,21 +43,22 @@ class TransactionsTest {
     }
   }
 
-  /** Does something instead of answering, and has the client ask again after that. */
-  private static Responder losing(Responder responder, Supplier<CompletableFuture<?>> meanwhile) {
-    Instead lose =
+  /** Drops the response, runs {@code meanwhile}, and then makes the client retry. */
+  private static Responder droppingResponse(
+      Responder responder, Supplier<CompletableFuture<?>> meanwhile) {
+    Interceptor lose =
         (original, arguments) -> {
           KvException lost =
               new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the answer is lost", null);
           var unused = meanwhile.get().thenRun(() -> responder.fail(lost));
           return null;
         };
-    return Changed.of(Responder.class, responder, Map.of("answer", lose));
+    return Proxies.intercept(Responder.class, responder, Map.of("answer", lose));
   }
 
-  /** The answer to a call is lost, and what did not hold does when the client asks again. */
+  /** The condition fails at first and holds by the time of the retry. */
   @Test
-  void aCallThatIsRepeatedHasTheFirstAnswer() {
+  void retriedTransactionReturnsTheResultOfItsFirstAttempt() {
     Deque<Supplier<CompletableFuture<?>>> meanwhile = new ArrayDeque<>();
     SimulationOptions options =
         SimulationOptions.usual()
@@ -68,7 +69,7 @@ class TransactionsTest {
                             context,
                             request,
                             request instanceof Request.Transact && !meanwhile.isEmpty()
-                                ? losing(responder, meanwhile.remove())
+                                ? droppingResponse(responder, meanwhile.remove())
                                 : responder));
     Kv kv = VirtualCluster.start(options, 1).client();
     Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
@@ -84,13 +85,13 @@ class TransactionsTest {
                   .ifAbsent(Kv.DEFAULT_KEYSPACE, taken)
                   .then(Operation.put(Kv.DEFAULT_KEYSPACE, free, utf8("x")))
                   .build());
-      assertThat(result.succeeded()).as("of pair %s", i).isFalse();
+      assertThat(result.succeeded()).as("transaction %s", i).isFalse();
       assertThat(meanwhile).isEmpty();
     }
   }
 
   @Test
-  void aScanOfAllShardsIsOfOneMoment() {
+  void transactionalScanSeesOneSnapshotAcrossAllShards() {
     long seed = Seeds.next("scans");
     VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(4), seed);
     Kv kv = cluster.client();
@@ -98,7 +99,7 @@ class TransactionsTest {
       kv.keyspace(Kv.DEFAULT_KEYSPACE).put(utf8("a" + i), utf8("10"));
     }
     for (int client = 0; client < 3; client++) {
-      Kv its = cluster.client();
+      Kv writer = cluster.client();
       Random random = new Random(seed + client);
       cluster.thread(
           "client " + client,
@@ -106,7 +107,7 @@ class TransactionsTest {
             for (int i = 0; i < 20; i++) {
               Bytes from = utf8("a" + random.nextInt(20));
               Bytes to = utf8("a" + random.nextInt(20));
-              its.transact(
+              writer.transact(
                   tx -> {
                     tx.increment(Kv.DEFAULT_KEYSPACE, from, -1);
                     tx.increment(Kv.DEFAULT_KEYSPACE, to, 1);

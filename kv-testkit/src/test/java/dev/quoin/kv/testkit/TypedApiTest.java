@@ -65,7 +65,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aTypedTransactionCommitsOrRollsBack(Kv kv) {
+  void typedTransactionCommitsOnReturnAndRollsBackOnException(Kv kv) {
     TypedKeyspace<String, Long> stock = counts(kv, "stock");
     stock.put("old", 1L);
     assertThatThrownBy(
@@ -96,7 +96,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aWriteThatEscapesItsTransactionIsReportedOnce(Kv kv) {
+  void nonTransactionalWriteInsideATransactionWarnsOncePerKeyspace(Kv kv) {
     String name = "escaped-" + kv.getClass().getSimpleName();
     List<String> warnings = new CopyOnWriteArrayList<>();
     java.util.logging.Logger logger =
@@ -130,7 +130,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aTypedWatchContinuesAfterAValueThatItCannotDecode(Kv kv) {
+  void typedWatchContinuesAfterAnUndecodableValue(Kv kv) {
     TypedKeyspace<String, Long> scores = counts(kv, "scores");
     scores.put("p:a", 1L);
     try (TypedWatch<String, Long> watch =
@@ -159,7 +159,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aTypedWatchPublishesUntilItIsClosed(Kv kv) throws Exception {
+  void typedWatchPublishesChangesAndCompletesOnClose(Kv kv) throws Exception {
     TypedKeyspace<String, Long> ticks = counts(kv, "ticks");
     BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
     try (TypedWatch<String, Long> watch = ticks.watch(KeyRange.all())) {
@@ -193,7 +193,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aResultHasTheValuesOfIncrements(Kv kv) {
+  void transactionResultContainsTheIncrementedValues(Kv kv) {
     TransactionResult result =
         kv.transact(
             TransactionRequest.builder()
@@ -209,7 +209,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void aConditionalWriteKeepsTheExpiry(Kv kv) {
+  void compareAndSetCanKeepTheExistingExpiry(Kv kv) {
     TypedKeyspace<String, Long> tokens = counts(kv, "tokens");
     Version first = tokens.put("a", 1L, PutOptions.ALWAYS.expiresAt(LATER));
     Version second = tokens.compareAndSet("a", first, 2L, Expiry.KEPT).orElseThrow();
@@ -221,7 +221,7 @@ final class TypedApiTest {
 
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
-  void entriesOfABatchExpire(Kv kv) {
+  void batchSetsOrKeepsTheExpiryOfEachEntry(Kv kv) {
     TypedKeyspace<String, Long> codes = counts(kv, "codes");
     codes.put("kept", 1L, PutOptions.ALWAYS.expiresAt(LATER));
     try (TypedWatch<String, Long> watch = codes.watch(codes.single("brief"))) {
@@ -245,7 +245,7 @@ final class TypedApiTest {
   }
 
   @Test
-  void anEventualPoolExpiresTheEntriesOfABatch() throws Exception {
+  void batchEntriesExpireInAnEventualPool() throws Exception {
     KvClient client = (KvClient) clustered;
     client.admin().createPool("fast", PoolMode.EVENTUAL, 1, "");
     client.admin().createKeyspace("carts", "fast", RouteRule.single());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The aging kit must notice a store that goes wrong. */
+/** The aging kit must detect a store that loses or corrupts data. */
 final class AgingWorkloadTest {
   private static final int STEPS = 200;
 
@@ -62,7 +62,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void aLostEntryFailsTheCheckAndTheNextStep() {
+  void agingCheckAndNextStepFailWhenAnEntryIsLost() {
     kv.keyspace("aging-queue").deleteRange(KeyRange.all());
     assertCheckFails("is missing");
     assertThatThrownBy(() -> workload.run(steps, STEPS, STEPS + 1))
@@ -70,7 +70,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void aDeletedEntryThatReturnsFailsTheCheck() {
+  void agingCheckFailsWhenADeletedEntryReappears() {
     kv.keyspace("aging-locks").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("unexpected key");
     kv.keyspace("aging-queue").put(firstKey(), Bytes.EMPTY);
@@ -78,26 +78,26 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void aWrongValueFailsTheCheck() {
+  void agingCheckFailsOnAWrongValue() {
     kv.keyspace("unchanging").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("wrong value");
   }
 
   @Test
-  void aLostExpiryFailsTheCheck() {
+  void agingCheckFailsWhenAnExpiryIsLost() {
     kv.keyspace("aging-renewals").expire(firstKey(), Expiry.NEVER);
     assertCheckFails("does not expire");
   }
 
   @Test
-  void aDroppedKeyspaceThatReturnsFailsTheCheck() {
+  void agingCheckFailsWhenADroppedKeyspaceReappears() {
     kv.keyspace("temporary-0").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("temporary-0");
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void theProbeSeesTheFilesAndMappingsOfTheStore() throws Exception {
+  void processProbeReportsTheStoresFilesAndMemoryMappings() throws Exception {
     ProcessProbe probe = new ProcessProbe(ProcessHandle.current().pid(), directory);
     Footprint open = probe.footprint();
     assertThat(open.diskBytes()).isGreaterThan(20 << 10);

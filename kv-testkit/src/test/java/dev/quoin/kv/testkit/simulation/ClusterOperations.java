@@ -12,17 +12,18 @@ import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.testkit.RandomCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** What the tests of splits and repairs do to a simulated cluster. */
-final class Operator {
+/** Operations on a simulated cluster that the tests of splits and repairs share. */
+final class ClusterOperations {
   static final String POOL = "default";
 
-  private Operator() {}
+  private ClusterOperations() {}
 
   /** Starts a cluster whose nodes rebuild the replicas of a node that is down for three seconds. */
   static VirtualCluster start(int nodes, int shards, UnaryOperator<String> zones) {
@@ -40,6 +41,13 @@ final class Operator {
 
   static VirtualCluster start(int nodes, int shards) {
     return start(nodes, shards, node -> "");
+  }
+
+  static EventualPool createEventualPool(VirtualCluster cluster) {
+    World world = cluster.world();
+    return new EventualPool(
+        cluster,
+        history -> new RandomCalls.Surroundings(world.time(), () -> 0, history, world::defect));
   }
 
   static Response call(VirtualCluster cluster, Request request) {

@@ -28,7 +28,6 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.testkit.RandomCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients of a pool whose shards need no leader. */
 class EventualPoolTest {
   private static final int KEYS = 40;
   private static final ReadOptions QUORUM = ReadOptions.of(Consistency.QUORUM);
@@ -55,9 +53,7 @@ class EventualPoolTest {
 
   private static VirtualCluster start(SimulationOptions options) {
     VirtualCluster cluster = VirtualCluster.start(options, 1);
-    World world = cluster.world();
-    new EventualPool(
-        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     return cluster;
   }
@@ -67,7 +63,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void itReadsWhatWasWritten() {
+  void eventualPoolSupportsPutsBatchesScansExpiryAndDeletes() {
     VirtualCluster cluster = start();
     Kv kv = cluster.client();
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
@@ -93,7 +89,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void whatItCannotGiveIsRefused() {
+  void eventualPoolRejectsOperationsThatNeedConsensus() {
     Kv kv = start().client();
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
     Bytes key = utf8("a");
@@ -116,7 +112,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void bothSidesOfAPartitionTakeFastWritesAndAreEqualAfterwards() {
+  void fastWritesSucceedDuringAPartitionAndReplicasConverge() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     cluster.cut("n1");
@@ -146,8 +142,8 @@ class EventualPoolTest {
     }
   }
 
-  /** Has all shards written by way of one node, so that it asks the others. */
-  private static void writeBy(VirtualCluster cluster, String node, String value) {
+  /** Writes to every shard with {@code node} as the coordinator. */
+  private static void writeThrough(VirtualCluster cluster, String node, String value) {
     Cluster at = Objects.requireNonNull(cluster.node(node).cluster());
     ShardMap map = at.shardMap();
     ShardMap.KeyspaceRoute keyspace = map.keyspace(EventualPool.FAST);
@@ -161,16 +157,16 @@ class EventualPoolTest {
   }
 
   @Test
-  void aNodeThatStoodStillDoesNotUndoWhatWasWrittenMeanwhile() {
+  void resumedNodeDoesNotOverwriteWritesMadeDuringItsPause() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
-    writeBy(cluster, "n1", "before");
+    writeThrough(cluster, "n1", "before");
     for (String node : List.of("n2", "n3")) {
       cluster.pause(node);
-      writeBy(cluster, "n1", "first");
-      // By then it is known to be silent, and has only the first ones before it.
+      writeThrough(cluster, "n1", "first");
+      // The node is now considered down, so only the first writes are queued for it.
       cluster.run(Duration.ofSeconds(2));
-      writeBy(cluster, "n1", "last");
+      writeThrough(cluster, "n1", "last");
       cluster.resume(node);
       cluster.run(Duration.ofSeconds(8));
       assertThat(keyspace.scan(Scan.all()).entries())
@@ -180,9 +176,9 @@ class EventualPoolTest {
     }
   }
 
-  /** Each start of a node sets its clock anew, by up to four seconds. */
+  /** Each restart shifts a node's clock by up to four seconds. */
   @Test
-  void whatIsWrittenAfterARestartIsLaterThanWhatWasThere() {
+  void writesAfterARestartWinOverEarlierWritesDespiteClockShifts() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     putAll(keyspace, "0");
@@ -198,14 +194,10 @@ class EventualPoolTest {
   }
 
   @Test
-  void replicasMoveWithoutWaitingForAPauseInTheWrites() {
+  void eventualReplicasMoveUnderContinuousWrites() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
-    World world = cluster.world();
-    new EventualPool(
-            cluster,
-            told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect))
-        .begin();
+    ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
     assertThat(cluster.timeline()).contains("DrainNode");
@@ -229,12 +221,10 @@ class EventualPoolTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20, 40, 60})
-  void aReplicaThatIsRemovedLosesNoWriteThatItAcknowledged(int millisUntilCut) {
+  void removingAnEventualReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
-    World world = cluster.world();
-    new EventualPool(
-        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
     for (String node : List.of("n1", "n2", "n3")) {
@@ -243,7 +233,7 @@ class EventualPoolTest {
     }
     List<Bytes> acknowledged = new ArrayList<>();
     MembershipChange.EXCHANGE.begin(cluster);
-    cluster.until("a replica to be given up", () -> leaving(cluster).isPresent());
+    cluster.until("a replica to be removed", () -> leaving(cluster).isPresent());
     String node = leaving(cluster).orElseThrow();
     cluster.run(Duration.ofMillis(millisUntilCut));
     cluster.cut(node);
@@ -266,12 +256,10 @@ class EventualPoolTest {
   }
 
   @Test
-  void aNewReplicaLearnsOfRemovals() {
+  void deletedKeysStayDeletedAfterReplicasAreReplaced() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
-    World world = cluster.world();
-    new EventualPool(
-        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     putAll(keyspace, "deleted");
@@ -302,7 +290,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void aKeyspaceThatIsYetToBeMadeCanBeWatchedBesideIt() {
+  void watchOnAnUncreatedKeyspaceWorksWhenAnEventualPoolExists() {
     Keyspace orders = start().client().keyspace("orders");
     try (Watch watch = orders.watch(KeyRange.all(), WatchOptions.DEFAULT)) {
       assertThat(watch.next(Duration.ofSeconds(1))).isEmpty();
@@ -312,7 +300,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void aRestartedNodeLeadsRaftShardsAgain() {
+  void restartedNodeRegainsLeadershipOfRaftShards() {
     try (VirtualCluster cluster = start(SimulationOptions.usual().shards(6))) {
       cluster.kill("n1");
       cluster.run(Duration.ofSeconds(5));
@@ -331,7 +319,7 @@ class EventualPoolTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aLateCopyOverridesNothing(boolean losesRequests) {
+  void delayedDuplicateOfAWriteDoesNotUndoALaterDelete(boolean losesRequests) {
     try (VirtualCluster cluster = start()) {
       Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
       putAll(keyspace, "first");
@@ -348,7 +336,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void clientsWhoseClocksDifferStillWriteInTheOrderOfTheirCalls() {
+  void writesFromClientsWithSkewedClocksKeepTheirCallOrder() {
     try (VirtualCluster cluster = start()) {
       List<Keyspace> clients =
           IntStream.range(0, 6)
@@ -363,7 +351,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void fastWritesNeedOnlyOneNodeWhateverStrictCallsSuffer() {
+  void fastWritesSucceedOnOneNodeWhileRaftReadsAreUnavailable() {
     try (VirtualCluster cluster = start()) {
       cluster.cut("n3");
       cluster.cutClients("n1", true);

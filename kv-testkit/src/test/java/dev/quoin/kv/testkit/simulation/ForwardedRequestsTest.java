@@ -27,42 +27,44 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Callers with neither a map nor a session, as those of RESP: a node does everything for them. */
-class PlainCallersTest {
+/**
+ * Callers without a shard map or session, such as RESP clients, whose node forwards their requests.
+ */
+class ForwardedRequestsTest {
   private static final int CALLERS = 16;
-  private static final Duration TIME = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final List<Response.Failed> failures = new ArrayList<>();
-  private boolean over;
-  private int under;
+  private boolean stopping;
+  private int activeCallers;
   private int done;
 
-  /** Writes and reads in turn, and goes on when it is answered. */
-  private void go(VirtualCluster cluster, Connection node, int caller, int call) {
-    if (over) {
-      under--;
+  /** Alternates writes and reads, sending each when the previous one completes. */
+  private void callRepeatedly(VirtualCluster cluster, Connection node, int caller, int call) {
+    if (stopping) {
+      activeCallers--;
       return;
     }
     var unused =
-        ask(cluster, node, call % 2 == 0, "k" + caller + "/" + call / 2 % 8)
+        send(cluster, node, call % 2 == 0, "k" + caller + "/" + call / 2 % 8)
             .thenAccept(
                 response -> {
                   done++;
                   if (response instanceof Response.Failed failed) {
                     failures.add(failed);
                   }
-                  go(cluster, node, caller, call + 1);
+                  callRepeatedly(cluster, node, caller, call + 1);
                 });
   }
 
-  private static CompletableFuture<Response> ask(
+  private static CompletableFuture<Response> send(
       VirtualCluster cluster, Connection node, boolean write, String key) {
     Request request =
         write
             ? new Request.Put(Kv.DEFAULT_KEYSPACE, utf8(key), utf8("v"), PutOptions.ALWAYS)
             : new Request.Get(Kv.DEFAULT_KEYSPACE, utf8(key), ReadOptions.DEFAULT);
     CompletableFuture<Response> answer = new CompletableFuture<>();
-    long deadline = cluster.world().time().nanos() + TIME.toNanos();
+    long deadline = cluster.world().time().nanos() + TIMEOUT.toNanos();
     var unused =
         node.call(
             RequestContext.until(deadline),
@@ -83,29 +85,29 @@ class PlainCallersTest {
 
   private static Connection connect(VirtualCluster cluster, String node) {
     return cluster.await(
-        cluster.world().network().client().connect(cluster.node(node).endpoint, TIME));
+        cluster.world().network().client().connect(cluster.node(node).endpoint, TIMEOUT));
   }
 
   @Test
-  void nobodyFailsWhenAnotherNodeDies() {
+  void forwardedRequestsDoNotFailWhenAnotherNodeIsKilled() {
     long seed = Seeds.next("plain callers");
     for (int run = 0; run < Seeds.rounds(3); run++) {
-      over = false;
-      under = CALLERS;
+      stopping = false;
+      activeCallers = CALLERS;
       done = 0;
       try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + run)) {
         // The first elections may overlap, and a deposed leader's own writes are rightly in doubt.
         cluster.run(Duration.ofSeconds(1));
         Connection n1 = connect(cluster, "n1");
         for (int caller = 0; caller < CALLERS; caller++) {
-          go(cluster, n1, caller, 0);
+          callRepeatedly(cluster, n1, caller, 0);
         }
         cluster.run(Duration.ofSeconds(2));
         cluster.kill(run == 0 ? "n2" : "n3");
         int before = done;
         cluster.run(Duration.ofSeconds(8));
-        over = true;
-        cluster.until("the callers to end", () -> under == 0);
+        stopping = true;
+        cluster.until("the callers to end", () -> activeCallers == 0);
         assertThat(failures).as("seed %d", seed + run).isEmpty();
         assertThat(done).isGreaterThan(before + 100);
       }
@@ -113,19 +115,19 @@ class PlainCallersTest {
   }
 
   @Test
-  void theFirstForwardedWritesSurviveTheLossOfTheirLeader() {
-    try (VirtualCluster cluster = Operator.start(3, 3)) {
+  void firstForwardedWritesSucceedWhenTheirLeaderIsPaused() {
+    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
     }
   }
 
   @Test
-  void aNodeReopensItsExpiredSession() {
-    try (VirtualCluster cluster = Operator.start(3, 3)) {
+  void forwardingNodeReopensItsExpiredSession() {
+    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
-      for (long group : Operator.groups(cluster, Operator.POOL)) {
+      for (long group : ClusterOperations.groups(cluster, ClusterOperations.POOL)) {
         Submission expireAll = Submission.of(new Command.ExpireSessions(Long.MAX_VALUE));
-        long deadline = cluster.world().time().nanos() + TIME.toNanos();
+        long deadline = cluster.world().time().nanos() + TIMEOUT.toNanos();
         cluster.await(cluster.node("n3").cluster().shard(group).submit(expireAll, deadline));
       }
       List<CompletableFuture<Response>> writes = write(cluster, connect(cluster, "n1"));
@@ -135,15 +137,15 @@ class PlainCallersTest {
   }
 
   @Test
-  void aForwardedWriteSucceedsIfCommitsTakeLongerThanItsFirstAttempt() {
-    try (VirtualCluster cluster = Operator.start(3, 3)) {
+  void forwardedWriteSucceedsIfTheCommitOutlastsItsFirstAttempt() {
+    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       Connection n1 = connect(cluster, "n1");
       awaitLeader(cluster, "n2");
       cluster
           .nodes()
           .forEach(node -> cluster.node(node).slowSyncs(Duration.ofSeconds(1).toNanos()));
       for (int i = 0; i < 8; i++) {
-        assertThat(cluster.await(ask(cluster, n1, true, "k" + i)))
+        assertThat(cluster.await(send(cluster, n1, true, "k" + i)))
             .isInstanceOf(Response.Written.class);
       }
     }
@@ -166,15 +168,16 @@ class PlainCallersTest {
             cluster.node("n1").cluster().replicas().stream()
                 .anyMatch(
                     replica ->
-                        replica.pool().equals(Operator.POOL) && node.equals(replica.leader())));
+                        replica.pool().equals(ClusterOperations.POOL)
+                            && node.equals(replica.leader())));
   }
 
   private static List<CompletableFuture<Response>> write(VirtualCluster cluster, Connection node) {
-    return IntStream.range(0, 32).mapToObj(i -> ask(cluster, node, true, "k" + i)).toList();
+    return IntStream.range(0, 32).mapToObj(i -> send(cluster, node, true, "k" + i)).toList();
   }
 
   @Test
-  void whoeverAsksWithoutAMajorityIsToldSo() {
+  void requestsFailFastAsUnavailableWithoutAMajority() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("no majority"))) {
       Connection n1 = connect(cluster, "n1");
@@ -183,7 +186,7 @@ class PlainCallersTest {
       cluster.run(Duration.ofSeconds(1));
       for (boolean write : new boolean[] {true, false}) {
         long began = cluster.world().time().nanos();
-        Response response = cluster.await(ask(cluster, n1, write, "k"));
+        Response response = cluster.await(send(cluster, n1, write, "k"));
         assertThat(response)
             .isInstanceOfSatisfying(
                 Response.Failed.class,
@@ -199,19 +202,21 @@ class PlainCallersTest {
   }
 
   @Test
-  void whoeverWaitsInVainIsToldHowReplicasDo() {
+  void timedOutWaitReportsTheStatusOfEveryReplica() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("in vain"))) {
+        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a wait that times out"))) {
       cluster.kill("n2");
-      assertThatThrownBy(() -> cluster.until("the moon", () -> false))
+      assertThatThrownBy(() -> cluster.until("the impossible", () -> false))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll(
-              "timed out waiting for the moon", "n1: ReplicaStatus[group=0", "n2 is not running");
+              "timed out waiting for the impossible",
+              "n1: ReplicaStatus[group=0",
+              "n2 is not running");
     }
   }
 
   @Test
-  void oneFullDiskHindersNobody() {
+  void clientsKeepWorkingWhenOneNodesDiskIsNearlyFull() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("one full disk"))) {
       awaitReplicas(cluster);
@@ -236,23 +241,23 @@ class PlainCallersTest {
   }
 
   @Test
-  void aFullDiskRefusesWritesAndNothingElse() {
+  void fullDisksRejectWritesButServeReadsUntilSpaceIsFreed() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("full disks"))) {
       Connection n1 = connect(cluster, "n1");
-      assertThat(cluster.await(ask(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
+      assertThat(cluster.await(send(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
       awaitReplicas(cluster);
       cluster.nodes().forEach(name -> cluster.node(name).fillDisk(0));
       cluster.run(Duration.ofSeconds(1));
-      assertThat(cluster.await(ask(cluster, n1, true, "k")))
+      assertThat(cluster.await(send(cluster, n1, true, "k")))
           .isInstanceOfSatisfying(
               Response.Failed.class,
               failed -> assertThat(failed.code()).isEqualTo(ErrorCode.NO_SPACE));
-      assertThat(cluster.await(ask(cluster, n1, false, "k"))).isInstanceOf(Response.Found.class);
+      assertThat(cluster.await(send(cluster, n1, false, "k"))).isInstanceOf(Response.Found.class);
       cluster.run(Duration.ofSeconds(20));
       cluster.nodes().forEach(name -> cluster.node(name).fillDisk(Long.MAX_VALUE));
       cluster.run(Duration.ofSeconds(2));
-      assertThat(cluster.await(ask(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
+      assertThat(cluster.await(send(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
       assertThat(cluster.nodes()).allMatch(name -> cluster.node(name).isRunning());
     }
   }

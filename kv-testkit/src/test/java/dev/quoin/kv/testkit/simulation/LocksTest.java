@@ -14,13 +14,13 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Locks on simulated clusters whose nodes die, and whose clocks are up to four seconds apart. */
+/** Locks on simulated clusters with node faults and up to four seconds of clock skew. */
 class LocksTest {
   private static final int CLIENTS = 5;
   private static final int TIMES = 6;
 
-  /** Does nothing: the threads of a process that is held up for good. */
-  private static final Scheduler STILL =
+  /** A scheduler that never runs its tasks, as in a paused process. */
+  private static final Scheduler PAUSED =
       new Scheduler() {
         @Override
         public void execute(Runnable task) {}
@@ -31,16 +31,17 @@ class LocksTest {
         }
       };
 
-  private static Platform held(VirtualCluster cluster) {
+  private static Platform pausedPlatform(VirtualCluster cluster) {
     World world = cluster.world();
     return new Platform(
-        world.time(), STILL, world.random().split()::nextLong, Platform.system().files());
+        world.time(), PAUSED, world.random().split()::nextLong, Platform.system().files());
   }
 
-  /** Has the lock, is held up, and goes on as if it still had it. */
-  private static void useLate(VirtualCluster cluster, Kv kv, LockHolder.Register register) {
+  /** Acquires the lock, pauses beyond its lease, and then writes with the stale token. */
+  private static void writeWithExpiredLock(
+      VirtualCluster cluster, Kv kv, LockHolder.Register register) {
     Hold hold =
-        Leases.begin(kv, held(cluster), cluster::run, LockHolder.LEASE)
+        Leases.begin(kv, pausedPlatform(cluster), cluster::run, LockHolder.LEASE)
             .lock("register")
             .lock(Duration.ofMinutes(10));
     register.got(hold.token());
@@ -56,14 +57,15 @@ class LocksTest {
     if (withEarlierClient) {
       Kv slow = cluster.client();
       // Tokens of both protocols are ordered from the first time an earlier client takes the lock.
-      try (Lease first = Leases.begin(slow, held(cluster), cluster::run, LockHolder.LEASE)) {
+      try (Lease first =
+          Leases.begin(slow, pausedPlatform(cluster), cluster::run, LockHolder.LEASE)) {
         first.lock("register").lock(Duration.ofMinutes(10)).close();
       }
-      cluster.thread("slow client", () -> useLate(cluster, slow, register));
+      cluster.thread("slow client", () -> writeWithExpiredLock(cluster, slow, register));
     }
     for (int client = 0; client < CLIENTS; client++) {
-      SplittableRandom its = new SplittableRandom(random.nextLong());
-      cluster.thread("client " + client, new LockHolder(cluster, register, its, TIMES));
+      SplittableRandom holderRandom = new SplittableRandom(random.nextLong());
+      cluster.thread("client " + client, new LockHolder(cluster, register, holderRandom, TIMES));
     }
     for (int i = 0; i < 8; i++) {
       String node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
@@ -84,7 +86,7 @@ class LocksTest {
   }
 
   @Test
-  void tokensOfHoldersGrowWhateverHappensToNodes() {
+  void fencingTokensIncreaseAcrossLockHoldersUnderNodeFaults() {
     long seed = Seeds.next("locks");
     int refused = 0;
     for (int i = 0; i < Seeds.rounds(3); i++) {

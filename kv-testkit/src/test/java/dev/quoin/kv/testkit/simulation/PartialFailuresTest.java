@@ -52,7 +52,7 @@ class PartialFailuresTest {
 
   @ParameterizedTest
   @CsvSource({"n1, n2", "n2, n3", "n3, n1"})
-  void transactionsGoAroundABrokenLink(String one, String other) {
+  void transactionsDoNotStallWhenALinkBetweenTwoNodesFails(String one, String other) {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = new SimulatedKv(cluster.connect(Set.of(one)), cluster);
@@ -65,7 +65,7 @@ class PartialFailuresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
-  void oldAndNewClientsGoAroundANodeThatTheyCannotReach(String node) {
+  void existingAndNewClientsAvoidAnUnreachableNode(String node) {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
@@ -78,7 +78,7 @@ class PartialFailuresTest {
 
   @ParameterizedTest
   @CsvSource({"n1, 1", "n2, 1", "n3, 1", "n1, -1"})
-  void oneWrongClockIsIgnoredAndReported(String node, int days) {
+  void wrongClockOnOneNodeIsIgnoredAndReported(String node, int days) {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
@@ -98,7 +98,7 @@ class PartialFailuresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n3"})
-  void aNodeThatStartsWithAWrongClockLeavesHybridTimeAlone(String node) {
+  void nodeStartedWithAWrongClockDoesNotAdvanceHybridTime(String node) {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       Kv kv = cluster.client();
       transfer(kv);
@@ -112,7 +112,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void aClusterWhoseTimeIsADayAheadKeepsWorking() {
+  void clusterKeepsWorkingAfterItsClocksAreSetBackByADay() {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
@@ -136,7 +136,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void aLockOutlastsAForwardJumpOfAllClocks() {
+  void lockStaysHeldWhenAllClocksJumpForward() {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();

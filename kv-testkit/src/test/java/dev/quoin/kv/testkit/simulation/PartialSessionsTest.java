@@ -45,7 +45,7 @@ class PartialSessionsTest {
   }
 
   @Test
-  void aWriteIsRejectedOnceItsSessionHasBeenIdleForMoreThanAnHour() {
+  void writeIsRejectedAfterItsSessionIsIdleForOverAnHour() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual().nodes(1).shards(1), 1)) {
       cluster.await(cluster.call(new Request.OpenSession(7), UnaryOperator.identity()));
@@ -62,7 +62,7 @@ class PartialSessionsTest {
 
   /** The first copy may still arrive, and must not revive a session that a second copy opened. */
   @Test
-  void aNodeDoesNotResendARegistrationToTheNextLeader() {
+  void sessionRegistrationIsNotResentToTheNextLeader() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(1), 1)) {
       cluster.run(Duration.ofSeconds(3));
       String leader = cluster.shardMap().pools().get("default").shards().get(0).leader();

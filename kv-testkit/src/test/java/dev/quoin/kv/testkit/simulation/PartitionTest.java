@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.testkit.RandomCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +13,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** One node of three is cut off, and clients on both sides go on in a pool of mode eventual. */
+/** Partitions one node of three while clients on both sides use an eventual pool. */
 class PartitionTest {
-  /** How long it lasts; {@code -Dquoin.tck.seconds=60} for more. */
+  /** The length of the partition, which {@code -Dquoin.tck.seconds} overrides. */
   private static final Duration LENGTH =
       Duration.ofSeconds(Integer.getInteger("quoin.tck.seconds", 10));
 
   private static final int CLIENTS = 8;
 
-  /** Writes and reads, one call after the other. */
+  /** Issues random puts and gets, one at a time. */
   private static final class Caller {
     private final VirtualCluster cluster;
     private final AsyncKeyspace keyspace;
@@ -58,12 +57,10 @@ class PartitionTest {
   }
 
   @Test
-  void bothSidesGoOnAndAreEqualSoonAfter() {
+  void eventualPoolServesBothSidesOfAPartitionAndThenConverges() {
     VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a partition"));
-    World world = cluster.world();
-    new EventualPool(
-        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    ClusterOperations.createEventualPool(cluster);
     List<Caller> callers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       callers.add(new Caller(cluster, i % 2 == 0 ? Set.of("n1") : Set.of("n2", "n3")));
@@ -74,10 +71,10 @@ class PartitionTest {
     cluster.run(LENGTH);
     callers.forEach(caller -> caller.ending = true);
     cluster.mend();
-    long mended = world.time().nanos();
+    long healedAt = cluster.world().time().nanos();
     cluster.until(
-        "all to have the same", () -> Simulation.areReplicasEqual(cluster, EventualPool.FAST));
-    long healing = world.time().nanos() - mended;
+        "the replicas to converge", () -> Simulation.areReplicasEqual(cluster, EventualPool.FAST));
+    long healing = cluster.world().time().nanos() - healedAt;
     int calls = callers.stream().mapToInt(caller -> caller.calls).sum();
     int failures = callers.stream().mapToInt(caller -> caller.failures).sum();
     System.out.printf(

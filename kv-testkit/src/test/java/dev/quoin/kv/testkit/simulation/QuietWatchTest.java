@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class QuietWatchTest {
   @Test
-  void aChangeAfterAQuietSecondArrivesAtOnceFromShardsOfOtherNodes() {
+  void idleWatchPromptlyReceivesChangesFromRemoteShards() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual().nodes(5).shards(5), 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);

@@ -1,16 +1,16 @@
 package dev.quoin.kv.testkit.simulation;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.testkit.simulation.Operator.POOL;
-import static dev.quoin.kv.testkit.simulation.Operator.administer;
-import static dev.quoin.kv.testkit.simulation.Operator.call;
-import static dev.quoin.kv.testkit.simulation.Operator.entries;
-import static dev.quoin.kv.testkit.simulation.Operator.failure;
-import static dev.quoin.kv.testkit.simulation.Operator.fill;
-import static dev.quoin.kv.testkit.simulation.Operator.groups;
-import static dev.quoin.kv.testkit.simulation.Operator.holders;
-import static dev.quoin.kv.testkit.simulation.Operator.split;
-import static dev.quoin.kv.testkit.simulation.Operator.start;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.POOL;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.administer;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.call;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.entries;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.failure;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.fill;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.groups;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.holders;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.split;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
@@ -41,7 +41,7 @@ class RepairTest {
     return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
   }
 
-  private static boolean isEverywhere(VirtualCluster cluster, Predicate<List<String>> holds) {
+  private static boolean allGroupsSatisfy(VirtualCluster cluster, Predicate<List<String>> holds) {
     return cluster.catalog().moves().isEmpty()
         && cluster.catalog().groups().keySet().stream()
             .allMatch(group -> holds.test(holders(cluster, group)));
@@ -52,7 +52,7 @@ class RepairTest {
   }
 
   @Test
-  void theReplicasOfALostNodeAreRebuiltAndReturnWithIt() {
+  void replicasOfALostNodeAreRebuiltAndMoveBackWhenItReturns() {
     try (VirtualCluster cluster = start(5, 6)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
       List<Entry> before = fill(keyspace(cluster), 50);
@@ -61,18 +61,18 @@ class RepairTest {
       assertThat(cluster.catalog().moves()).as("moves before the delay").isEmpty();
       cluster.until(
           "three replicas without n1",
-          () -> isEverywhere(cluster, nodes -> nodes.size() == 3 && !nodes.contains("n1")));
+          () -> allGroupsSatisfy(cluster, nodes -> nodes.size() == 3 && !nodes.contains("n1")));
       cluster.kill("n2");
       assertThat(entries(keyspace(cluster))).isEqualTo(before);
       cluster.restart("n1");
       cluster.restart("n2");
       cluster.until("the cluster to settle", cluster::isSettled);
-      assertThat(isEverywhere(cluster, nodes -> !nodes.contains("n1"))).isFalse();
+      assertThat(allGroupsSatisfy(cluster, nodes -> !nodes.contains("n1"))).isFalse();
     }
   }
 
   @Test
-  void aReplicaThatNothingCanReplaceIsKept() {
+  void replicaOfADeadNodeIsKeptIfNoSpareNodeExists() {
     try (VirtualCluster cluster = start(5, 2)) {
       call(cluster, new Request.CreatePool("five", PoolMode.RAFT, 2, "", 5));
       call(cluster, new Request.CreateKeyspace("safe", "five", RouteRule.whole()));
@@ -90,7 +90,7 @@ class RepairTest {
   }
 
   @Test
-  void fiveReplicasNeedFiveNodesAndRaft() {
+  void fiveReplicaPoolRequiresFiveNodesAndRaftMode() {
     try (VirtualCluster cluster = start(3, 1)) {
       assertThat(failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.RAFT, 1, "", 5))))
           .hasMessageContaining("add nodes");
@@ -111,7 +111,7 @@ class RepairTest {
       split(cluster);
       cluster.until("the cluster to settle", cluster::isSettled);
       assertThat(
-              isEverywhere(
+              allGroupsSatisfy(
                   cluster, nodes -> nodes.stream().map(RepairTest::zone).distinct().count() == 3))
           .isTrue();
       assertThat(cluster.catalog().crowdedGroups()).isEmpty();
@@ -125,13 +125,13 @@ class RepairTest {
           .isLessThan(Duration.ofSeconds(3));
       cluster.until(
           "the repair",
-          () -> isEverywhere(cluster, nodes -> !nodes.contains("n1") && !nodes.contains("n4")));
+          () -> allGroupsSatisfy(cluster, nodes -> !nodes.contains("n1") && !nodes.contains("n4")));
       assertThat(cluster.catalog().crowdedGroups()).hasSize(13);
     }
   }
 
   @Test
-  void aShardIsRecoveredFromItsSurvivor() {
+  void shardWithoutAMajorityIsRecoveredFromItsSurvivingReplica() {
     try (VirtualCluster cluster = start(6, 6)) {
       List<String> catalog = holders(cluster, 0);
       long group =
@@ -162,7 +162,7 @@ class RepairTest {
       cluster.until(
           "three replicas again",
           () ->
-              isEverywhere(
+              allGroupsSatisfy(
                   cluster,
                   all ->
                       all.size() == 3
@@ -179,7 +179,7 @@ class RepairTest {
   }
 
   @Test
-  void aCancelledMoveWaitsUntilItIsResumed() {
+  void cancelledReplicaMoveRestartsOnlyWhenMovesAreResumed() {
     try (VirtualCluster cluster = start(4, 1)) {
       String target =
           cluster.nodes().stream()
@@ -209,7 +209,7 @@ class RepairTest {
   }
 
   @Test
-  void aNodeInMaintenanceLeadsNothing() {
+  void nodeInMaintenanceLeadsNoShard() {
     try (VirtualCluster cluster = start(3, 6)) {
       Supplier<Long> led =
           () ->
@@ -227,7 +227,7 @@ class RepairTest {
   }
 
   @Test
-  void aFullKeyspaceRejectsOnlyItsOwnWrites() {
+  void keyspaceOverItsQuotaRejectsOnlyItsOwnWrites() {
     try (VirtualCluster cluster = start(3, 2)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
       for (String pool : List.of(POOL, "fast")) {

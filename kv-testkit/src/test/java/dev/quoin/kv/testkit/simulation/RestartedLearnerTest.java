@@ -11,12 +11,11 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A node that gets replicas, and is killed again and again before it may vote in them. */
 class RestartedLearnerTest {
   private static final String JOINING = "n4";
 
   @Test
-  void getsItsReplicasAllTheSame() {
+  void joiningNodeGetsItsReplicasDespiteRestartsAsALearner() {
     long seed = Seeds.next("a learner that is restarted");
     VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual().nodes(4), LogLimits.TIGHT, 3, seed);
@@ -25,14 +24,14 @@ class RestartedLearnerTest {
     cluster.await(cluster.node("n1").change(new AdmitNode(JOINING), Duration.ofSeconds(10)));
     int restarts = 0;
     while (restarts < 5 && !cluster.isSettled()) {
-      cluster.until("a learner", () -> learns(cluster) || cluster.isSettled());
+      cluster.until("a learner", () -> hasLearner(cluster) || cluster.isSettled());
       restarts++;
-      // By then its log says that it is there.
+      // Gives the learner time to record its membership in its log.
       cluster.run(Duration.ofMillis(restarts));
       cluster.kill(JOINING);
       cluster.restart(JOINING);
     }
-    cluster.until("replicas to be where they should be", cluster::isSettled);
+    cluster.until("placement to settle", cluster::isSettled);
     assertThat(restarts).isPositive();
     assertThat(catalog(cluster).groups().values())
         .anyMatch(group -> group.replicas().contains(JOINING + "#1"));
@@ -42,7 +41,7 @@ class RestartedLearnerTest {
     return Objects.requireNonNull(cluster.node("n1").cluster()).catalog();
   }
 
-  private static boolean learns(VirtualCluster cluster) {
+  private static boolean hasLearner(VirtualCluster cluster) {
     Cluster joining = cluster.node(JOINING).cluster();
     return joining != null
         && joining.replicas().stream().anyMatch(replica -> replica.role() == Role.LEARNER);

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** For how long a transaction may hold its keys. */
+/** Limits on how long a transaction holds its locks. */
 class SlowTransactionsTest {
   private static final TransactionId ID = new TransactionId(Long.MAX_VALUE, 1);
   private static final Operation PUT =
       new PutOperation(1, utf8("k"), utf8("v"), Condition.ALWAYS, 0);
 
   @Test
-  void oneThatTakesOverASecondCommits() {
+  void transactionThatTakesOverASecondCommits() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(16), 1)) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
@@ -45,7 +45,8 @@ class SlowTransactionsTest {
 
   @ParameterizedTest
   @CsvSource({"false, 150, 500", "true, 2900, 3300"})
-  void aLockEndsSoonerWithoutACoordinator(boolean isCoordinated, long least, long most) {
+  void transactionLockIsReleasedSoonerWithoutALiveCoordinator(
+      boolean isCoordinated, long minMillis, long maxMillis) {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
@@ -55,12 +56,13 @@ class SlowTransactionsTest {
       submit(cluster, new Command.Prepare(ID, 2, List.of(), List.of(PUT), false));
       long began = cluster.world().time().nanos();
       submit(cluster, PUT);
-      assertThat((cluster.world().time().nanos() - began) / 1_000_000).isBetween(least, most);
+      assertThat((cluster.world().time().nanos() - began) / 1_000_000)
+          .isBetween(minMillis, maxMillis);
     }
   }
 
   @Test
-  void aLockEndsOnNodesWhoseDisksWereFull() {
+  void abandonedTransactionLockIsReleasedAfterADiskWasFull() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().nodes(1), 1)) {
       cluster.node("n1").fillDisk(0);
       Command large =

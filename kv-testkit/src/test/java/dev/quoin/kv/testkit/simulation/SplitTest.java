@@ -1,15 +1,15 @@
 package dev.quoin.kv.testkit.simulation;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.testkit.simulation.Operator.POOL;
-import static dev.quoin.kv.testkit.simulation.Operator.administer;
-import static dev.quoin.kv.testkit.simulation.Operator.call;
-import static dev.quoin.kv.testkit.simulation.Operator.entries;
-import static dev.quoin.kv.testkit.simulation.Operator.failure;
-import static dev.quoin.kv.testkit.simulation.Operator.fill;
-import static dev.quoin.kv.testkit.simulation.Operator.groups;
-import static dev.quoin.kv.testkit.simulation.Operator.split;
-import static dev.quoin.kv.testkit.simulation.Operator.start;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.POOL;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.administer;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.call;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.entries;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.failure;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.fill;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.groups;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.split;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.AsyncKeyspace;
@@ -70,7 +70,7 @@ class SplitTest {
   }
 
   @Test
-  void entriesKeepTheirVersionsAndExpiry() {
+  void splitPreservesEntryVersionsAndExpiry() {
     try (VirtualCluster cluster = start(3, 3)) {
       Keyspace keyspace = keyspace(cluster);
       Keyspace single = cluster.client().keyspace("single");
@@ -108,7 +108,7 @@ class SplitTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void aSplitResumesAfterACrashInAnyPhase(int entries) {
+  void splitResumesAfterACrashInAnyPhase(int entries) {
     for (boolean crashesAll : List.of(false, true)) {
       try (VirtualCluster cluster = start(3, 1)) {
         Keyspace keyspace = keyspace(cluster);
@@ -143,7 +143,7 @@ class SplitTest {
   }
 
   @Test
-  void aWatchHasNoGapAndNoRepeat() {
+  void watchDeliversEveryChangeOnceAcrossSplits() {
     try (VirtualCluster cluster = start(3, 2)) {
       Keyspace keyspace = keyspace(cluster);
       String token;
@@ -188,7 +188,7 @@ class SplitTest {
   }
 
   @Test
-  void aLeaseKeepsItsEntriesAndItsLockInEveryChild() {
+  void leaseKeepsItsEntriesAndLockAcrossSplits() {
     try (VirtualCluster cluster = start(3, 1)) {
       Kv kv = cluster.client();
       Keyspace keyspace = keyspace(cluster);
@@ -213,7 +213,7 @@ class SplitTest {
   }
 
   @Test
-  void theRetryOfATransactionGetsItsFirstResult() {
+  void transactionRetriedAfterASplitReturnsItsFirstResult() {
     try (VirtualCluster cluster = start(3, 1)) {
       call(cluster, new Request.CreatePool("later", PoolMode.RAFT, 1, ""));
       call(cluster, new Request.CreateKeyspace("other", "later", RouteRule.whole()));
@@ -257,7 +257,7 @@ class SplitTest {
   }
 
   @Test
-  void aCancelledSplitLeavesNothingBehind() {
+  void cancelledSplitLeavesNoReplicasBehind() {
     try (VirtualCluster cluster = start(3, 2)) {
       Keyspace keyspace = keyspace(cluster);
       List<Entry> before = fill(keyspace, 20);
@@ -276,14 +276,14 @@ class SplitTest {
   }
 
   @Test
-  void parentsAreRemovedEvenWithoutAMajority() {
+  void parentShardsOfASplitAreRemovedEvenWithoutAMajority() {
     try (VirtualCluster cluster = start(7, 2)) {
-      List<String> catalog = Operator.holders(cluster, 0);
+      List<String> catalog = ClusterOperations.holders(cluster, 0);
       List<String> victims =
           Stream.of(1, 2)
               .map(
                   parent ->
-                      Operator.holders(cluster, parent).stream()
+                      ClusterOperations.holders(cluster, parent).stream()
                           .filter(node -> !catalog.contains(node))
                           .toList())
               .filter(nodes -> nodes.size() >= 2)
@@ -302,7 +302,7 @@ class SplitTest {
   }
 
   @Test
-  void aSplitIsRefusedBeforehand() {
+  void splitIsRejectedForAnInvalidPoolOrInsufficientDiskSpace() {
     try (VirtualCluster cluster = start(3, 2)) {
       fill(keyspace(cluster), 20);
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
@@ -323,7 +323,7 @@ class SplitTest {
 
   @Test
   @Tag("campaign")
-  void twiceTheNodesTakeTwiceTheWritesOfASlowDisk() {
+  void doublingNodesAndShardsNearlyDoublesDiskBoundThroughput() {
     Map<String, Consumer<Integer>> disks = new HashMap<>();
     SimulationOptions usual = SimulationOptions.usual().nodes(6).shards(3);
     SimulationOptions options =
@@ -357,7 +357,7 @@ class SplitTest {
   /** Each writer overwrites one key or, if {@code appends}, writes ever higher keys. */
   @ParameterizedTest
   @CsvSource({"1, 300000, false", "200, 4096, false", "300, 4096, true"})
-  void aSplitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
+  void splitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
     try (VirtualCluster cluster =
         VirtualCluster.start(
             SimulationOptions.usual().shards(1),
