@@ -4,27 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.quoin.kv.architecture.Modules.Module;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** All modules together keep the rules. */
+/** Checks the {@link Rules} on the main classes of all modules. */
 final class ArchitectureTest {
-  private static JavaClasses classes;
-
-  @BeforeAll
-  static void readAllModules() {
-    classes =
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("dev.quoin.kv");
-  }
+  private final JavaClasses classes = MainClasses.ALL;
 
   static List<Module> modules() {
     return Modules.all();
@@ -44,34 +33,34 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void arrowsPointDown(Module module) {
-    Rules.arrowsOf(module).check(classes);
+  void moduleUsesOnlyItsDeclaredDependencies(Module module) {
+    Rules.allowedDependenciesOf(module).check(classes);
   }
 
   @Test
-  void contractsNeedOnlyTheJdk() {
-    Rules.contractsNeedOnlyTheJdk().check(classes);
+  void apiAndSpiDependOnlyOnTheJdk() {
+    Rules.apiAndSpiDependOnlyOnTheJdk().check(classes);
   }
 
   @ParameterizedTest
   @MethodSource("owners")
-  void librariesStayInsideTheirModule(Map.Entry<String, String> owner) {
-    Rules.staysInside(owner.getKey(), Modules.named(owner.getValue())).check(classes);
+  void thirdPartyLibraryIsUsedOnlyByItsOwningModule(Map.Entry<String, String> owner) {
+    Rules.libraryUsedOnlyBy(owner.getKey(), Modules.named(owner.getValue())).check(classes);
   }
 
   @Test
-  void guiceOnlyInModules() {
-    Rules.guiceOnlyInModules().check(classes);
+  void guiceIsUsedOnlyByGuiceModulesAndTheServer() {
+    Rules.guiceIsUsedOnlyByGuiceModulesAndTheServer().check(classes);
   }
 
   @Test
-  void micrometerOnlyInBinders() {
-    Rules.micrometerOnlyInBinders().check(classes);
+  void micrometerIsUsedOnlyByBindersAndTheServer() {
+    Rules.micrometerIsUsedOnlyByBindersAndTheServer().check(classes);
   }
 
   @Test
-  void packagesHaveNoCircles() {
-    Rules.packagesHaveNoCircles().check(classes);
+  void packagesHaveNoDependencyCycles() {
+    Rules.packagesHaveNoDependencyCycles().check(classes);
   }
 
   @Test
@@ -80,17 +69,17 @@ final class ArchitectureTest {
   }
 
   @Test
-  void honestNames() {
-    Rules.honestNames().check(classes);
+  void noClassIsNamedImplManagerHelperOrUtil() {
+    Rules.noClassIsNamedImplManagerHelperOrUtil().check(classes);
   }
 
   @Test
-  void timeThreadsAndRandomnessAreHandedIn() {
-    Rules.timeThreadsAndRandomnessAreHandedIn().check(classes);
+  void timeThreadsAndRandomnessComeFromThePlatform() {
+    Rules.timeThreadsAndRandomnessComeFromThePlatform().check(classes);
   }
 
   @Test
-  void filesAreHandedIn() {
-    Rules.filesAreHandedIn().check(classes);
+  void fileAccessGoesThroughThePlatform() {
+    Rules.fileAccessGoesThroughThePlatform().check(classes);
   }
 }

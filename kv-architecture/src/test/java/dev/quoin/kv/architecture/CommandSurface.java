@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What people and scripts type: a line for each verb, flag and setting of a node. */
+/** Lists each command, flag and node setting, one per line. */
 final class CommandSurface {
   private CommandSurface() {}
 
@@ -27,6 +27,6 @@ final class CommandSurface {
         lines.add("$ " + command.qualifiedName() + " " + name);
       }
     }
-    command.subcommands().values().forEach(verb -> add(verb.getCommandSpec(), lines));
+    command.subcommands().values().forEach(subcommand -> add(subcommand.getCommandSpec(), lines));
   }
 }

@@ -23,31 +23,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tests of all modules together run nearly every line of what is published. They are run before
- * those of this module; the lines that none of them ran are shown in {@code target/coverage}.
+ * Checks the line coverage of the published modules, whose tests run before this one. The report is
+ * written to {@code target/coverage}.
  */
 @Tag("campaign")
 @Tag("coverage")
 final class CoverageTest {
-  private static final double LEAST_OF_EACH = 0.90;
-  private static final double LEAST_OF_ALL = 0.95;
+  private static final double MIN_PER_MODULE = 0.90;
+  private static final double MIN_OVERALL = 0.95;
 
   private static final Path GENERATED = Path.of("dev/quoin/kv/transport/grpc/v1");
 
   @Test
-  void nearlyEveryLineIsRun() throws IOException {
+  void lineCoverageMeetsThePerModuleAndOverallMinimums() throws IOException {
     ExecFileLoader runs = new ExecFileLoader();
-    List<String> silent = new ArrayList<>();
+    List<String> withoutData = new ArrayList<>();
     for (Modules.Module module : published()) {
       Path run = directory(module).resolve("target/jacoco.exec");
       if (Files.exists(run)) {
         runs.load(run.toFile());
       } else {
-        silent.add(module.name());
+        withoutData.add(module.name());
       }
     }
-    assertThat(silent).as("modules without coverage data; run 'mvn verify -Pfull'").isEmpty();
-    assumeTrue(mayMount(), "the tests on full disks were skipped: this user may mount none");
+    assertThat(withoutData).as("modules without coverage data; run 'mvn verify -Pfull'").isEmpty();
+    assumeTrue(
+        fullDiskTestsRan(), "the full-disk tests were skipped, because this user cannot mount");
 
     List<IBundleCoverage> bundles = new ArrayList<>();
     for (Modules.Module module : published()) {
@@ -63,12 +64,12 @@ final class CoverageTest {
       run += bundle.getLineCounter().getCoveredCount();
       double ratio = bundle.getLineCounter().getCoveredRatio();
       table.append(String.format(Locale.ROOT, "%n%-20s %.3f", bundle.getName(), ratio));
-      if (ratio < LEAST_OF_EACH) {
+      if (ratio < MIN_PER_MODULE) {
         low.add(bundle.getName());
       }
     }
-    assertThat(low).as("modules with less than %s: %s", LEAST_OF_EACH, table).isEmpty();
-    assertThat((double) run / lines).as("all modules: %s", table).isGreaterThan(LEAST_OF_ALL);
+    assertThat(low).as("modules with less than %s: %s", MIN_PER_MODULE, table).isEmpty();
+    assertThat((double) run / lines).as("all modules: %s", table).isGreaterThan(MIN_OVERALL);
   }
 
   private static List<Modules.Module> published() {
@@ -77,8 +78,8 @@ final class CoverageTest {
         .toList();
   }
 
-  /** Returns whether the tests ran that need a file system of their own, and reach much. */
-  private static boolean mayMount() throws IOException {
+  /** These tests cover many lines, but only run if the user may mount a file system. */
+  private static boolean fullDiskTestsRan() throws IOException {
     Path reports = directory(Modules.named("kv-storage-rocks")).resolve("target/surefire-reports");
     try (var files = Files.walk(reports)) {
       for (Path file : (Iterable<Path>) files::iterator) {

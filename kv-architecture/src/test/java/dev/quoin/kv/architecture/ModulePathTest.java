@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that is a module requires what it calls, and finds all else by that. */
+/** A modular application needs to require only the modules that it calls. */
 final class ModulePathTest {
-  /** What a user of these modules has beside them; the library of LMDB can be no module. */
+  /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
           ".*/(kv-(api|spi|opentelemetry|http|json|core|backup|backup-s3|log|client|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
@@ -97,7 +97,6 @@ final class ModulePathTest {
 
   @TempDir Path directory;
 
-  /** What is on the module path; the native library of LMDB is not. */
   private static String modulePath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(place -> ON_THE_PATH.matcher(place).matches())
@@ -112,7 +111,7 @@ final class ModulePathTest {
   }
 
   @Test
-  void anApplicationMayBeAModule() throws Exception {
+  void modularApplicationRunsAllEnginesAndANodeOnTheModulePath() throws Exception {
     Path descriptor = Files.writeString(directory.resolve("module-info.java"), DESCRIPTOR);
     Path program = directory.resolve("shop/Shop.java");
     Files.createDirectories(program.getParent());
@@ -140,7 +139,7 @@ final class ModulePathTest {
   }
 
   @Test
-  void anEmbeddedApplicationBringsItsOwnRuntime() throws Exception {
+  void embeddedApplicationRunsFromAJlinkImage() throws Exception {
     assumeTrue(Files.isDirectory(Path.of(System.getProperty("java.home"), "jmods")), "needs jmods");
     Path sources = Files.createDirectories(directory.resolve("cart/cart"));
     Path descriptor =
@@ -181,7 +180,7 @@ final class ModulePathTest {
         .isEqualTo("full\n");
   }
 
-  /** Returns what it says on standard output, and on the other one if it fails. */
+  /** Runs a JDK tool, and returns its stdout, followed by its stderr if it fails. */
   private String run(String tool, String... arguments) throws Exception {
     return start(Path.of(System.getProperty("java.home"), "bin", tool).toString(), arguments);
   }
@@ -193,7 +192,7 @@ final class ModulePathTest {
             .directory(directory.toFile())
             .redirectError(err.toFile())
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return process.waitFor() == 0 ? said : said + Files.readString(err);
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return process.waitFor() == 0 ? output : output + Files.readString(err);
   }
 }

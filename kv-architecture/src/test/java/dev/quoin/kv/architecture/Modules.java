@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The modules of the design, the packages they own, and the arrows between them. */
+/** The project's modules, with the packages that each owns and its allowed dependencies. */
 final class Modules {
   /**
    * One module.
    *
    * @param name the directory and artifact
    * @param packages ArchUnit patterns of the packages it owns
-   * @param arrows the modules it depends on directly
+   * @param dependencies the modules it depends on directly
    */
-  record Module(String name, List<String> packages, List<String> arrows) {}
+  record Module(String name, List<String> packages, List<String> dependencies) {}
 
   private static final Map<String, Module> ALL = new LinkedHashMap<>();
 
@@ -104,8 +104,8 @@ final class Modules {
 
   private Modules() {}
 
-  private static void module(String name, String packages, String... arrows) {
-    ALL.put(name, new Module(name, List.of(packages), List.of(arrows)));
+  private static void module(String name, String packages, String... dependencies) {
+    ALL.put(name, new Module(name, List.of(packages), List.of(dependencies)));
   }
 
   static List<Module> all() {
@@ -120,25 +120,27 @@ final class Modules {
     return module;
   }
 
-  /** Returns the names of all modules that the arrows of {@code module} lead to. */
+  /** Returns the names of the direct and transitive dependencies of {@code module}. */
   static Set<String> reachable(Module module) {
     Set<String> reached = new TreeSet<>();
-    for (String arrow : module.arrows()) {
-      if (reached.add(arrow)) {
-        reached.addAll(reachable(named(arrow)));
+    for (String dependency : module.dependencies()) {
+      if (reached.add(dependency)) {
+        reached.addAll(reachable(named(dependency)));
       }
     }
     return reached;
   }
 
-  /** Returns the packages of {@code module} and of all that its arrows lead to. */
+  /** Returns the packages of {@code module} and of its transitive dependencies. */
   static String[] visiblePackages(Module module) {
     List<String> packages = new ArrayList<>(module.packages());
     reachable(module).forEach(name -> packages.addAll(named(name).packages()));
     return packages.toArray(String[]::new);
   }
 
-  /** Whether a package is the one of an ArchUnit pattern, or below one that ends in {@code ..}. */
+  /**
+   * Returns whether a package matches an ArchUnit pattern, in which {@code ..} adds subpackages.
+   */
   static boolean matches(String name, String pattern) {
     if (!pattern.endsWith("..")) {
       return name.equals(pattern);

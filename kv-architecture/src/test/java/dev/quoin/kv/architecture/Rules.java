@@ -66,14 +66,14 @@ final class Rules {
     "dev.quoin.kv.client.."
   };
 
-  /** RocksDB and LMDB open their files themselves, so the files of those modules are theirs. */
+  /** These modules are exempt, because RocksDB and LMDB open their files themselves. */
   private static final String[] OWN_FILES = {
     "dev.quoin.kv.storage.rocks..", "dev.quoin.kv.storage.lmdb.."
   };
 
   private Rules() {}
 
-  static ArchRule arrowsOf(Module module) {
+  static ArchRule allowedDependenciesOf(Module module) {
     return classes()
         .that()
         .resideInAnyPackage(module.packages().toArray(String[]::new))
@@ -85,8 +85,8 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  /** The contracts need the JDK and JSpecify, and nothing else in the world. */
-  static ArchRule contractsNeedOnlyTheJdk() {
+  /** The API and SPI may use only the JDK and JSpecify. */
+  static ArchRule apiAndSpiDependOnlyOnTheJdk() {
     return classes()
         .that()
         .resideInAnyPackage("dev.quoin.kv", "dev.quoin.kv.spi..")
@@ -97,8 +97,8 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  /** The benchmarks in kv-bench compare with the bare libraries, so they may see them. */
-  static ArchRule staysInside(String library, Module owner) {
+  /** kv-bench is exempt, because it measures the bare libraries. */
+  static ArchRule libraryUsedOnlyBy(String library, Module owner) {
     return noClasses()
         .that()
         .resideInAPackage("dev.quoin.kv..")
@@ -116,7 +116,7 @@ final class Rules {
   }
 
   /** Guice: the server's assembly, the samples, and one {@code *Module} class per module. */
-  static ArchRule guiceOnlyInModules() {
+  static ArchRule guiceIsUsedOnlyByGuiceModulesAndTheServer() {
     return noClasses()
         .that()
         .resideInAPackage("dev.quoin.kv..")
@@ -131,7 +131,7 @@ final class Rules {
   }
 
   /** Micrometer: the server, the samples, and one {@code *Metrics} class per module. */
-  static ArchRule micrometerOnlyInBinders() {
+  static ArchRule micrometerIsUsedOnlyByBindersAndTheServer() {
     return noClasses()
         .that()
         .resideInAPackage("dev.quoin.kv..")
@@ -151,7 +151,7 @@ final class Rules {
    * transport may assemble their subpackages, which use the public options next to those entry
    * points.
    */
-  static ArchRule packagesHaveNoCircles() {
+  static ArchRule packagesHaveNoDependencyCycles() {
     return SlicesRuleDefinition.slices()
         .matching("dev.quoin.(**)")
         .should()
@@ -177,7 +177,7 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  static ArchRule honestNames() {
+  static ArchRule noClassIsNamedImplManagerHelperOrUtil() {
     return noClasses()
         .that()
         .resideInAPackage("dev.quoin.kv..")
@@ -192,7 +192,7 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  static ArchRule timeThreadsAndRandomnessAreHandedIn() {
+  static ArchRule timeThreadsAndRandomnessComeFromThePlatform() {
     return noClasses()
         .that()
         .resideInAnyPackage(SIMULATED)
@@ -201,7 +201,7 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  static ArchRule filesAreHandedIn() {
+  static ArchRule fileAccessGoesThroughThePlatform() {
     return noClasses()
         .that()
         .resideInAnyPackage(SIMULATED)

@@ -5,62 +5,75 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.quoin.kv.core.fixture.ImpatientHelper;
+import dev.quoin.kv.core.fixture.SystemAccessHelper;
 import dev.quoin.kv.spi.fixture.LeakyContract;
-import dev.quoin.kv.storage.lmdb.fixture.Neighbour;
-import dev.quoin.kv.storage.mmap.fixture.MmapSecret;
-import dev.quoin.kv.storage.mmap.log.fixture.NosyLog;
-import dev.quoin.kv.storage.rocks.fixture.CuriousEngine;
+import dev.quoin.kv.storage.lmdb.fixture.LmdbInternal;
+import dev.quoin.kv.storage.mmap.fixture.MmapInternal;
+import dev.quoin.kv.storage.mmap.log.fixture.EngineDependentLog;
+import dev.quoin.kv.storage.rocks.fixture.EngineWithForbiddenDependencies;
 import org.junit.jupiter.api.Test;
 
-/** Each rule fails when it is broken: the fixtures break them on purpose. */
+/** Checks that each rule fails on a fixture that breaks it. */
 final class RulesTest {
   @Test
-  void aLeafThatSeesAnotherIsCaught() {
+  void ruleFailsWhenOneEngineDependsOnAnother() {
     assertCaught(
-        Rules.arrowsOf(Modules.named("kv-storage-rocks")), CuriousEngine.class, Neighbour.class);
+        Rules.allowedDependenciesOf(Modules.named("kv-storage-rocks")),
+        EngineWithForbiddenDependencies.class,
+        LmdbInternal.class);
   }
 
   @Test
-  void aContractThatNeedsAnEngineIsCaught() {
-    assertCaught(Rules.arrowsOf(Modules.named("kv-spi")), LeakyContract.class, CuriousEngine.class);
-  }
-
-  @Test
-  void aContractThatShowsALibraryIsCaught() {
-    assertCaught(Rules.contractsNeedOnlyTheJdk(), LeakyContract.class);
-  }
-
-  @Test
-  void aLibraryOutsideItsModuleIsCaught() {
+  void ruleFailsWhenTheSpiDependsOnAnEngine() {
     assertCaught(
-        Rules.staysInside("org.lmdbjava..", Modules.named("kv-storage-lmdb")), CuriousEngine.class);
+        Rules.allowedDependenciesOf(Modules.named("kv-spi")),
+        LeakyContract.class,
+        EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void guiceOutsideAModuleIsCaught() {
-    assertCaught(Rules.guiceOnlyInModules(), CuriousEngine.class);
+  void ruleFailsWhenTheSpiExposesAThirdPartyType() {
+    assertCaught(Rules.apiAndSpiDependOnlyOnTheJdk(), LeakyContract.class);
   }
 
   @Test
-  void micrometerOutsideABinderIsCaught() {
-    assertCaught(Rules.micrometerOnlyInBinders(), CuriousEngine.class);
+  void ruleFailsWhenALibraryIsUsedOutsideItsOwningModule() {
+    assertCaught(
+        Rules.libraryUsedOnlyBy("org.lmdbjava..", Modules.named("kv-storage-lmdb")),
+        EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void aLogThatKnowsTheEngineIsCaught() {
-    assertCaught(Rules.arrowsOf(Modules.named("kv-log")), NosyLog.class, MmapSecret.class);
+  void ruleFailsWhenGuiceIsUsedOutsideAGuiceModule() {
+    assertCaught(
+        Rules.guiceIsUsedOnlyByGuiceModulesAndTheServer(), EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void anEmptyNameIsCaught() {
-    assertCaught(Rules.honestNames(), ImpatientHelper.class);
+  void ruleFailsWhenMicrometerIsUsedOutsideABinder() {
+    assertCaught(
+        Rules.micrometerIsUsedOnlyByBindersAndTheServer(), EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void eachReachForTimeThreadsAndRandomnessIsCaught() {
+  void ruleFailsWhenTheLogDependsOnTheMmapEngine() {
+    assertCaught(
+        Rules.allowedDependenciesOf(Modules.named("kv-log")),
+        EngineDependentLog.class,
+        MmapInternal.class);
+  }
+
+  @Test
+  void namingRuleFailsForAClassNamedHelper() {
+    assertCaught(Rules.noClassIsNamedImplManagerHelperOrUtil(), SystemAccessHelper.class);
+  }
+
+  @Test
+  void ruleReportsEachDirectUseOfClocksThreadsAndRandomness() {
     assertThatThrownBy(
-            () -> check(Rules.timeThreadsAndRandomnessAreHandedIn(), ImpatientHelper.class))
+            () ->
+                check(
+                    Rules.timeThreadsAndRandomnessComeFromThePlatform(), SystemAccessHelper.class))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("currentTimeMillis")
         .hasMessageContaining("nanoTime")
@@ -71,14 +84,16 @@ final class RulesTest {
   }
 
   @Test
-  void seededRandomnessIsAllowed() {
-    assertThat(messageOf(Rules.timeThreadsAndRandomnessAreHandedIn(), ImpatientHelper.class))
+  void randomnessRuleAllowsASeededRandom() {
+    assertThat(
+            messageOf(
+                Rules.timeThreadsAndRandomnessComeFromThePlatform(), SystemAccessHelper.class))
         .doesNotContain("Random.<init>(long)");
   }
 
   @Test
-  void eachReachForAFileIsCaught() {
-    assertThat(messageOf(Rules.filesAreHandedIn(), ImpatientHelper.class))
+  void ruleReportsEachDirectFileAccess() {
+    assertThat(messageOf(Rules.fileAccessGoesThroughThePlatform(), SystemAccessHelper.class))
         .contains("Files.exists")
         .contains("FileChannel.open")
         .contains("java.io.FileInputStream.<init>")

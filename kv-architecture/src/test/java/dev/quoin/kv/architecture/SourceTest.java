@@ -21,16 +21,16 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
-/** What only the sources and the poms can show. */
+/** Checks the rules that need the source files or the POMs. */
 final class SourceTest {
   private static final SourceTree SOURCES = SourceTree.find();
 
-  /** What a formatter writes as the user's language has it: {@code %d} may give Arabic digits. */
-  private static final Pattern BY_LANGUAGE =
+  /** Matches locale-sensitive code. For example, {@code %d} may produce Arabic digits. */
+  private static final Pattern LOCALE_SENSITIVE =
       Pattern.compile("%(\\d+\\$)?[-+ 0,(#]*\\d*(\\.\\d+)?[dfegt]\\b|to(Low|Upp)erCase\\(\\)");
 
-  /** What replicates is tried on real logs, engines and wires, which it must not know. */
-  private static final Map<String, Set<String>> TRIED_ON =
+  /** The test-scoped dependencies that each module may have, apart from the kits. */
+  private static final Map<String, Set<String>> TEST_DEPENDENCIES =
       Map.of(
           "kv-backup",
           Set.of("kv-storage-mmap"),
@@ -52,29 +52,29 @@ final class SourceTest {
   }
 
   @Test
-  void thePictureHasEveryModule() {
-    Set<String> drawn = Modules.all().stream().map(Module::name).collect(Collectors.toSet());
-    drawn.addAll(List.of("kv-bom", "kv-architecture"));
-    assertThat(SOURCES.modules()).containsExactlyInAnyOrderElementsOf(drawn);
+  void architectureRulesCoverEveryMavenModule() {
+    Set<String> declared = Modules.all().stream().map(Module::name).collect(Collectors.toSet());
+    declared.addAll(List.of("kv-bom", "kv-architecture"));
+    assertThat(SOURCES.modules()).containsExactlyInAnyOrderElementsOf(declared);
   }
 
   @ParameterizedTest
   @MethodSource("modules")
-  void aPomHasTheArrowsOfThePicture(Module module) throws Exception {
+  void pomDeclaresExactlyTheAllowedModuleDependencies(Module module) throws Exception {
     assertThat(ourDependencies(SOURCES.pom(module.name()), "dependencies", false))
-        .containsExactlyInAnyOrderElementsOf(module.arrows());
+        .containsExactlyInAnyOrderElementsOf(module.dependencies());
   }
 
   @ParameterizedTest
   @MethodSource("modules")
-  void onlyTheKitsAreForTestsOnly(Module module) throws Exception {
+  void pomDeclaresExactlyTheAllowedTestDependencies(Module module) throws Exception {
     Set<String> tests = ourDependencies(SOURCES.pom(module.name()), "dependencies", true);
     tests.removeAll(Set.of("kv-tck", "kv-testkit"));
-    assertThat(TRIED_ON.getOrDefault(module.name(), Set.of())).isEqualTo(tests);
+    assertThat(TEST_DEPENDENCIES.getOrDefault(module.name(), Set.of())).isEqualTo(tests);
   }
 
   @Test
-  void theBomListsEveryPublishedModule() throws Exception {
+  void bomListsEveryPublishedModule() throws Exception {
     Set<String> published = Modules.all().stream().map(Module::name).collect(Collectors.toSet());
     published.removeAll(Set.of("kv-bench", "kv-dist", "kv-examples"));
     assertThat(ourDependencies(SOURCES.pom("kv-bom"), "dependencyManagement", false))
@@ -83,7 +83,7 @@ final class SourceTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void everyPackageSaysWhatItIsForAndIsNullMarked(Module module) {
+  void everyPackageHasJavadocAndIsNullMarked(Module module) {
     Path main = SOURCES.main(module.name());
     Set<Path> packages =
         SourceTree.javaFilesUnder(main).stream()
@@ -102,10 +102,11 @@ final class SourceTest {
   }
 
   @Test
-  void whatIsWrittenIsTheSameInEveryLanguage() {
-    assertThat(byLanguage("int i = 1;\n\"%,d keys\".formatted(i);\nname.toLowerCase();\n"))
+  void mainCodeDoesNotFormatWithTheDefaultLocale() {
+    assertThat(localeSensitive("int i = 1;\n\"%,d keys\".formatted(i);\nname.toLowerCase();\n"))
         .hasSize(2);
-    assertThat(byLanguage("String.format(Locale.ROOT, \"%d\", 1);\n\"%s%08x\".formatted(1, 2);"))
+    assertThat(
+            localeSensitive("String.format(Locale.ROOT, \"%d\", 1);\n\"%s%08x\".formatted(1, 2);"))
         .isEmpty();
     assertThat(
             SOURCES.modules().stream()
@@ -114,15 +115,15 @@ final class SourceTest {
         .isNotEmpty()
         .allSatisfy(
             file ->
-                assertThat(byLanguage(String.join("\n", SOURCES.lines(file))))
+                assertThat(localeSensitive(String.join("\n", SOURCES.lines(file))))
                     .as("%s without Locale.ROOT; %%s writes a whole number as well", file)
                     .isEmpty());
   }
 
-  /** Returns the statements of a source that depend on the language of whoever runs it. */
-  private static List<String> byLanguage(String source) {
+  /** Returns the statements whose result depends on the default locale. */
+  private static List<String> localeSensitive(String source) {
     return Stream.of(source.split(";\n"))
-        .filter(statement -> BY_LANGUAGE.matcher(statement).find())
+        .filter(statement -> LOCALE_SENSITIVE.matcher(statement).find())
         .filter(statement -> !statement.contains("Locale.ROOT"))
         .toList();
   }

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What programs may call, extend and implement, a line for each type, supertype and member. Types
- * are erased, as they are in a compiled program.
+ * Lists the public API, with one line for each type, supertype and member. Types are erased, as in
+ * a compiled program.
  */
 final class TypeSurface {
   /** Packages whose public types programs use; those of the others are internals. */
@@ -111,7 +111,7 @@ final class TypeSurface {
     return lines;
   }
 
-  /** Returns what whoever implements or extends one of {@code types} has to write. */
+  /** Returns the abstract methods that an implementation of one of {@code types} must provide. */
   static SortedSet<String> obligations(List<Class<?>> types) {
     SortedSet<String> lines = new TreeSet<>();
     for (Class<?> type : types) {
@@ -162,7 +162,7 @@ final class TypeSurface {
     return !type.isAnonymousClass() && !type.isLocalClass();
   }
 
-  /** Returns what a type is as well, of ours also by way of another. */
+  /** Returns the public direct supertypes, and the indirect ones that belong to Quoin. */
   private static Set<Class<?>> supertypes(Class<?> type) {
     List<Class<?>> direct = new ArrayList<>(Arrays.asList(type.getInterfaces()));
     if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {

@@ -1,9 +1,7 @@
 /**
- * The rules that hold between modules and inside them, as tests: arrows, owners of libraries,
- * names, sizes, and where time, threads and files come from.
- *
- * <p>{@link dev.quoin.kv.architecture.Modules} is the picture of the design in code. Start there.
- * Classes in {@code *.fixture} packages break a rule on purpose, to show that it can fail.
+ * Tests of the architecture: module dependencies, use of libraries, class names, and access to
+ * time, threads and files. Start at {@link dev.quoin.kv.architecture.Modules}. Classes in {@code
+ * *.fixture} packages break a rule on purpose, to show that its test can fail.
  */
 @NullMarked
 package dev.quoin.kv.architecture;

@@ -9,17 +9,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What stands between two fences of README or a page of docs.
+ * A fenced code block of the README or the manual.
  *
- * @param document the file, from the root of the project
- * @param line where the text begins, from 1
- * @param language what the fence says; empty for shell and drawings
- * @param text the lines, each with its end
+ * @param document the file, relative to the project's root
+ * @param line the first line of the text, counted from 1
+ * @param language the fence's language; empty for shell commands and diagrams
+ * @param text the lines, including their line breaks
  */
 record Block(Path document, int line, String language, String text) {
   private static final String FENCE = "```";
 
-  /** This module is below the root. */
   private static final Path ROOT = Path.of("..");
 
   static List<Path> documents() {
@@ -66,7 +65,7 @@ record Block(Path document, int line, String language, String text) {
     return blocks;
   }
 
-  /** Returns where it stands, as editors take it. */
+  /** Returns the location as {@code file:line}. */
   @Override
   public String toString() {
     return document + ":" + line;

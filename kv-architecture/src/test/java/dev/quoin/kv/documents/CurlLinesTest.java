@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lines of {@code docs/reference/http.md} that call {@code curl}, one after the other. */
+/** Runs the {@code curl} examples of {@code docs/reference/http.md} in order. */
 final class CurlLinesTest {
   private static final Path DOCUMENT = Path.of("docs/reference/http.md");
 
-  /** What is typed, and the status that it is said to have. */
+  /** A command, followed by its expected status in a comment. */
   private static final Pattern LINE =
       Pattern.compile("curl (?<words>.*?) +# (?<status>\\d{3})\\b.*");
 
   @Test
-  void haveTheStatusThatTheySay(@TempDir Path directory) throws Exception {
+  void curlExamplesInTheManualReturnTheDocumentedStatus(@TempDir Path directory) throws Exception {
     String config =
         "quoin { store.data = \"%s\", listeners.web { transport = http, endpoint = \"localhost:0\" } }"
             .formatted(directory);

@@ -18,7 +18,7 @@ final class ErrorCodesPageTest {
   private static final Pattern ROW = Pattern.compile("\\| `\\w+` \\| \\d+ \\| \\w+ \\|");
 
   @Test
-  void listsEveryCodeWithItsNumberAndWhetherItIsRetryable() {
+  void manualListsEveryErrorCodeWithItsNumberAndRetryability() {
     List<String> rows =
         Block.lines(PAGE).stream()
             .map(ROW::matcher)

@@ -52,11 +52,11 @@ final class JavaBlocksTest {
   /** Subclasses of the conformance kits declare no tests, so they are only compiled. */
   private static final Pattern TEST = Pattern.compile("@(?:Test|SimulatedCluster)\\b");
 
-  /** A type as it would stand in a file of its own: its last line is not indented. */
+  /** A top-level type declaration, whose last line is not indented. */
   private static final Pattern TYPE =
       Pattern.compile("(?ms)^(?:(?:public|final) )*(?:class|record|interface) .*?(?:^}|\\{})$");
 
-  /** What a document without imports leaves to the reader's editor. */
+  /** The imports for pages that show none. */
   private static final String USUAL_IMPORTS =
       Stream.of(
               "com.google.inject",
@@ -105,7 +105,7 @@ final class JavaBlocksTest {
 
   @ParameterizedTest
   @MethodSource("blocks")
-  void runsAsItStands(Block block) throws Exception {
+  void javaExampleInTheManualCompilesAndRuns(Block block) throws Exception {
     if (block.text().contains("Tls.open(")) {
       try (Node secure = secureNode()) {
         run(block, String.valueOf(secure.endpoints().get("main")));
@@ -117,7 +117,7 @@ final class JavaBlocksTest {
     }
   }
 
-  /** Makes the certificates of docs/guides/security.md, and a node that wants them. */
+  /** Creates the certificates of docs/guides/security.md, and starts a node that requires them. */
   private Node secureNode() {
     String certs = directory.resolve("certs").toString();
     assertThat(Commands.all().execute("certs", "create", "--dir", certs)).isZero();
@@ -191,7 +191,7 @@ final class JavaBlocksTest {
   }
 
   @Test
-  void theDocumentsHaveJava() {
+  void manualContainsJavaExamples() {
     assertThat(blocks()).hasSizeGreaterThan(5);
   }
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Links between pages, and mentions of pages in the sources, lead somewhere. */
 final class LinksTest {
   private static final Path ROOT = Path.of("..");
   private static final Path INDEX = Path.of("docs/README.md");
@@ -31,7 +30,7 @@ final class LinksTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void linksLeadToFilesAndHeadings(Path page) {
+  void manualLinksPointToExistingFilesAndHeadings(Path page) {
     assertThat(links(page))
         .allSatisfy(
             link -> {
@@ -44,13 +43,13 @@ final class LinksTest {
   }
 
   @Test
-  void theIndexListsEveryPage() {
+  void manualIndexListsEveryPage() {
     assertThat(links(INDEX).stream().map(link -> target(INDEX, link)))
         .containsAll(Block.documents().stream().filter(page -> page.getNameCount() > 2).toList());
   }
 
   @Test
-  void sourcesMentionOnlyPagesThatExist() throws IOException {
+  void sourceFilesMentionOnlyExistingManualPages() throws IOException {
     List<Path> roots;
     try (Stream<Path> all = Files.list(ROOT)) {
       roots =

@@ -5,10 +5,10 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,9 +23,7 @@ import java.util.stream.Stream;
 
 /** Three founders and later nodes in this process, with a clock and a disk that a test controls. */
 final class RunbookCluster implements AutoCloseable {
-  /** Added to the wall clock of every node. */
-  volatile long clockOffsetMillis;
-
+  final FakeClock clock = new FakeClock(Platform.system().clock());
   volatile boolean diskFull;
 
   private final Path directory;
@@ -74,18 +72,6 @@ final class RunbookCluster implements AutoCloseable {
   }
 
   void start(int node, Path config) {
-    Clock clock =
-        new Clock() {
-          @Override
-          public long nanos() {
-            return System.nanoTime();
-          }
-
-          @Override
-          public long wallMillis() {
-            return System.currentTimeMillis() + clockOffsetMillis;
-          }
-        };
     ForwardingFiles disk =
         new ForwardingFiles(Platform.system().files()) {
           @Override

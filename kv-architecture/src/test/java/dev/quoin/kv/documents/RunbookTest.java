@@ -58,16 +58,16 @@ final class RunbookTest {
   }
 
   @Test
-  void everyEntryHasATest() {
+  void everyRunbookEntryHasATest() {
     assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(14);
   }
 
   @Test
-  void aNodeIsDown() throws Exception {
+  void runbookRestoresAStoppedNode() throws Exception {
     open(1, "");
     cluster.stop(2);
     succeed("put later 2");
-    assertThat(type("status").text()).contains("node n2 does not answer");
+    assertThat(runCommand("status").text()).contains("node n2 does not answer");
     next();
     assertThat(remaining.remove()).isEqualTo("server --config quoin.conf");
     cluster.start(2, cluster.config(2));
@@ -78,7 +78,7 @@ final class RunbookTest {
   }
 
   @Test
-  void aDiskIsLost() throws Exception {
+  void runbookReplacesANodeThatLostItsDisk() throws Exception {
     open(2, "");
     cluster.stop(3);
     Files.move(directory.resolve("old/n3"), directory.resolve("lost"));
@@ -94,13 +94,13 @@ final class RunbookTest {
   }
 
   @Test
-  void aMajorityIsLost() throws Exception {
+  void runbookRecoversAClusterThatLostItsMajority() throws Exception {
     open(3, "");
     // The entry is on n1 once a majority that includes n1 has acknowledged a later write.
     cluster.stop(2);
     succeed("put user:1 Alice --keyspace users");
     cluster.stop(3);
-    assertThat(type("status --timeout 2").code()).isEqualTo(3);
+    assertThat(runCommand("status --timeout 2").code()).isEqualTo(3);
     cluster.close();
     assertThat(next()).contains("(yes/no)");
     cluster.found("recovered", "");
@@ -108,11 +108,11 @@ final class RunbookTest {
   }
 
   @Test
-  void dataWasOverwritten() throws Exception {
-    cluster.clockOffsetMillis = -Duration.ofMinutes(15).toMillis();
+  void runbookRestoresOverwrittenDataFromABackup() throws Exception {
+    cluster.clock.shiftWallTime(Duration.ofMinutes(-15));
     open(4, backups());
     awaitArchive();
-    cluster.clockOffsetMillis = 0;
+    cluster.clock.shiftWallTime(Duration.ofMinutes(15));
     awaitArchive();
     succeed("put user:1 mistake --keyspace users");
     next();
@@ -121,7 +121,7 @@ final class RunbookTest {
   }
 
   @Test
-  void everythingIsGone() throws Exception {
+  void runbookRestoresALostClusterFromABackup() throws Exception {
     open(5, backups());
     awaitArchive();
     cluster.close();
@@ -133,7 +133,7 @@ final class RunbookTest {
   }
 
   @Test
-  void theDisksAreFull() throws Exception {
+  void runbookDropsAKeyspaceWhileTheDisksAreFull() throws Exception {
     open(6, "");
     succeed("put a 1 --keyspace old-events");
     cluster.diskFull = true;
@@ -148,7 +148,7 @@ final class RunbookTest {
   }
 
   @Test
-  void backupsFail() throws Exception {
+  void runbookDiagnosesAndClearsFailingBackups() throws Exception {
     Path blocker = Files.writeString(directory.resolve("backups"), "not a directory");
     open(7, backups());
     repeat("status", result -> result.text().contains("backup problem"));
@@ -162,7 +162,7 @@ final class RunbookTest {
   }
 
   @Test
-  void callsAreSlow() throws Exception {
+  void runbookShowsRoutesAndRatesWhenCallsAreSlow() throws Exception {
     open(8, "");
     succeed("keyspace create hot --route single");
     assertThat(next()).containsPattern("hot.*single");
@@ -171,7 +171,7 @@ final class RunbookTest {
   }
 
   @Test
-  void aCertificateHasExpired() throws Exception {
+  void runbookReplacesAnExpiredCertificate() throws Exception {
     Path certs = directory.resolve("certs");
     succeed("certs create --days 1 --dir " + certs);
     String tls = "{ certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(certs);
@@ -182,7 +182,7 @@ final class RunbookTest {
     repeat(
         "status --ca certs/ca.pem --timeout 2",
         result -> result.code() != 0 && result.text().contains("certificate"));
-    assertThat(type(remaining.element()).text()).contains("not valid now");
+    assertThat(runCommand(remaining.element()).text()).contains("not valid now");
     succeed("certs create --force --dir " + certs);
     next();
     repeatNext(result -> result.code() == 0 && !result.text().contains("does not answer"));
@@ -214,7 +214,7 @@ final class RunbookTest {
   }
 
   @Test
-  void anUpgradeIsStuck() throws Exception {
+  void runbookFinishesAStuckUpgrade() throws Exception {
     read(10);
     List<Path> configs = Release.SECOND.unpackCluster(directory);
     for (int node = 1; node <= 3; node++) {
@@ -229,7 +229,7 @@ final class RunbookTest {
   }
 
   @Test
-  void aShardHasLostItsMajority() throws Exception {
+  void runbookRecoversAShardThatLostItsMajority() throws Exception {
     open(11, "");
     addFourthNode("");
     repeat("upgrade check", result -> result.code() == 0);
@@ -241,8 +241,9 @@ final class RunbookTest {
       catalog = shards(client, "catalog").get(0).replicas();
       shard = shardOutsideTheCatalog(client).orElseThrow();
     }
-    assertThat(type("shard recover --yes " + shard.group()).text()).contains("has a majority");
-    assertThat(type("shard recover --yes 99").text()).contains("not a shard");
+    assertThat(runCommand("shard recover --yes " + shard.group()).text())
+        .contains("has a majority");
+    assertThat(runCommand("shard recover --yes 99").text()).contains("not a shard");
     shard.replicas().stream()
         .sorted(Comparator.comparing(catalog::contains))
         .limit(2)
@@ -283,7 +284,7 @@ final class RunbookTest {
   }
 
   @Test
-  void aKeyspaceHasReachedItsQuota() throws Exception {
+  void runbookRaisesTheQuotaOfAFullKeyspace() throws Exception {
     open(12, "");
     succeed("keyspace quota users 10");
     repeat("put b 1 --keyspace users", result -> result.text().contains("quota of 10 bytes"));
@@ -295,7 +296,7 @@ final class RunbookTest {
   }
 
   @Test
-  void aSplitAndAMoveDoNotFinish() throws Exception {
+  void runbookCancelsAStuckSplitAndAStuckMove() throws Exception {
     open(13, "");
     cluster.holdNewReplicas();
     succeed("pool split default --no-wait");
@@ -325,7 +326,7 @@ final class RunbookTest {
   }
 
   @Test
-  void replicasShareAZone() throws Exception {
+  void runbookSpreadsReplicasThatShareAZone() throws Exception {
     read(14);
     for (int node = 1; node <= 3; node++) {
       cluster.start(node, cluster.configure(node, "old", "node.zone = " + (node < 3 ? "a" : "b")));
@@ -374,7 +375,7 @@ final class RunbookTest {
   }
 
   private void awaitArchive() throws Exception {
-    Instant now = Instant.now().plusMillis(cluster.clockOffsetMillis);
+    Instant now = Instant.ofEpochMilli(cluster.clock.wallMillis());
     Awaits.until("a backup", () -> !cluster.facts("backup_latest").isEmpty());
     Awaits.until(
         "the archive",
@@ -398,7 +399,7 @@ final class RunbookTest {
       Awaits.until(
           "kv " + command,
           () -> {
-            last.set(type(command));
+            last.set(runCommand(command));
             return condition.test(last.get());
           });
     } catch (AssertionError e) {
@@ -407,12 +408,12 @@ final class RunbookTest {
   }
 
   private String succeed(String command) {
-    Result result = type(command);
+    Result result = runCommand(command);
     assertThat(result.code()).as("kv %s: %s", command, result.text()).isZero();
     return result.text();
   }
 
-  private Result type(String command) {
+  private Result runCommand(String command) {
     List<String> words = new ArrayList<>();
     for (String word : command.split(" +", -1)) {
       if (word.equals("quoin.conf")) {

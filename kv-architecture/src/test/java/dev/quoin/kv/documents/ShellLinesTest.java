@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What the documents tell people to type. */
+/** Checks the {@code kv} command lines of the README and the manual. */
 final class ShellLinesTest {
   private static final CommandLine ALL = Commands.all();
 
@@ -47,13 +47,13 @@ final class ShellLinesTest {
 
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
-  /** Lines of README's first block that are the build this test is a part of. */
+  /** The prefix of the README's build commands, which this test must not run. */
   private static final String BUILD = "mvn ";
 
-  /** Three nodes, whose ports are 10 apart and four each. */
+  /** Three nodes use four ports each, starting 10 apart. */
   private static final int PORTS_OF_DEV = 24;
 
-  /** What {@code ./kv} does once it is built, on the ports of this test. */
+  /** A replacement for {@code ./kv} that skips the build and uses this test's ports. */
   private static final String KV =
       """
       #!/usr/bin/env bash
@@ -66,7 +66,7 @@ final class ShellLinesTest {
         -Dorg.slf4j.simpleLogger.defaultLogLevel=error dev.quoin.kv.cli.Main "$@"
       """;
 
-  /** Not every machine has one. This one knows answers of one line. */
+  /** A replacement for {@code redis-cli}, which may not be installed. It reads one-line replies. */
   private static final String REDIS_CLI =
       """
       #!/usr/bin/env bash
@@ -77,7 +77,7 @@ final class ShellLinesTest {
 
   @TempDir Path directory;
 
-  /** A line that calls {@code kv}, with its place. */
+  /** A {@code kv} command line and its location. */
   record Call(Path document, int line, String words) {
     @Override
     public String toString() {
@@ -108,12 +108,12 @@ final class ShellLinesTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void isUnderstood(Call call) {
+  void commandLineInTheManualParses(Call call) {
     assertThatCode(() -> ALL.parseArgs(words(call.words()))).doesNotThrowAnyException();
   }
 
   @Test
-  void theReferenceListsEveryCommandWithOptionsThatItHas() {
+  void commandReferenceListsEveryCommandWithValidOptions() {
     Set<String> listed = new TreeSet<>();
     for (String line : Block.lines(REFERENCE)) {
       Matcher row = COMMAND_ROW.matcher(line);
@@ -133,7 +133,7 @@ final class ShellLinesTest {
   }
 
   @Test
-  void theReferenceMentionsOnlyOptionsThatExist() {
+  void commandReferenceMentionsOnlyExistingOptions() {
     Set<String> flags = new TreeSet<>();
     collectFlags(ALL.getCommandSpec(), flags);
     assertThat(Block.lines(REFERENCE))
@@ -147,12 +147,15 @@ final class ShellLinesTest {
 
   private static void collectFlags(CommandSpec command, Set<String> flags) {
     command.options().forEach(option -> flags.addAll(List.of(option.names())));
-    command.subcommands().values().forEach(verb -> collectFlags(verb.getCommandSpec(), flags));
+    command
+        .subcommands()
+        .values()
+        .forEach(subcommand -> collectFlags(subcommand.getCommandSpec(), flags));
   }
 
-  /** Types the first block of README, with free ports in the place of the usual ones. */
+  /** Runs the README's first block, on free ports. */
   @Test
-  void theFirstLinesOfTheReadmeDoWhatTheySay() throws Exception {
+  void readmeQuickStartCommandsSucceed() throws Exception {
     int port = FreePorts.next(PORTS_OF_DEV);
     script("kv", KV.formatted(port, port));
     script("redis-cli", REDIS_CLI);
@@ -166,11 +169,11 @@ final class ShellLinesTest {
             .filter(line -> !line.startsWith(BUILD))
             .toList();
     assertThat(lines.get(0)).startsWith("./kv dev ");
-    Process dev = type("exec " + lines.get(0));
-    try (BufferedReader said = dev.inputReader(UTF_8)) {
-      assertThat(said.lines().filter(line -> line.startsWith("ready")).findFirst()).isPresent();
+    Process dev = startShell("exec " + lines.get(0));
+    try (BufferedReader output = dev.inputReader(UTF_8)) {
+      assertThat(output.lines().filter(line -> line.startsWith("ready")).findFirst()).isPresent();
       for (String line : lines.subList(1, lines.size())) {
-        Process process = type(line);
+        Process process = startShell(line);
         String answer = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as("%s: %s", line, Files.readString(errors())).isZero();
         if (line.contains("get user:1")) {
@@ -188,7 +191,7 @@ final class ShellLinesTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
   }
 
-  private Process type(String line) throws IOException {
+  private Process startShell(String line) throws IOException {
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", line).directory(directory.toFile());
     Map<String, String> environment = shell.environment();
     environment.put("CLASSPATH", System.getProperty("java.class.path"));

@@ -1,4 +1,4 @@
-/** README and docs tried as a reader would: what they show is compiled, parsed and run. */
+/** Tests that compile, parse and run the examples of the README and the manual. */
 @NullMarked
 package dev.quoin.kv.documents;
 

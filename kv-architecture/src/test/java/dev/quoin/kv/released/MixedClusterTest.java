@@ -62,11 +62,11 @@ final class MixedClusterTest {
 
   private final int port = FreePorts.next(2 * NODES);
   private final Process[] old = new Process[NODES];
-  private final Map<Integer, Node> today = new HashMap<>();
+  private final Map<Integer, Node> current = new HashMap<>();
 
   @AfterEach
   void stop() {
-    today.values().forEach(Node::close);
+    current.values().forEach(Node::close);
     for (Process process : old) {
       if (process != null) {
         process.destroyForcibly();
@@ -75,17 +75,17 @@ final class MixedClusterTest {
   }
 
   @Test
-  void aClusterIsUpgradedNodeByNode() throws Exception {
+  void rollingUpgradeKeepsDataReadableByOldAndNewClients() throws Exception {
     for (int node = 1; node < NODES; node++) {
       startOld(node);
     }
-    startToday(0);
+    startCurrent(0);
     try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
       for (int node = 1; node < NODES; node++) {
         end(old[node]);
-        startToday(node);
+        startCurrent(node);
         exchange(keyspace, "after-" + node + "-");
       }
       await(kv, UpgradeStatus::canFinish);
@@ -100,15 +100,15 @@ final class MixedClusterTest {
   }
 
   @Test
-  void aHundredClientsNoticeNeitherAnUpgradeNorItsRollback() throws Exception {
+  void upgradeAndRollbackUnderLoadFailNoCall() throws Exception {
     for (int node = 0; node < NODES; node++) {
       startOld(node);
     }
     try (KvClient kv = connect()) {
       assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isEqualTo(release.featureLevel);
-      Path said = directory.resolve("load.log");
+      Path output = directory.resolve("load.log");
       Process oldLoad =
-          release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+          release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
 
@@ -124,8 +124,8 @@ final class MixedClusterTest {
             .isEqualTo(release.featureLevel);
 
         end(oldLoad);
-        assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
-        System.out.print(Files.readString(said));
+        assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
+        System.out.print(Files.readString(output));
       } finally {
         oldLoad.destroyForcibly();
       }
@@ -133,18 +133,18 @@ final class MixedClusterTest {
   }
 
   @Test
-  void aHundredClientsDoNotNoticeTwoSplits() throws Exception {
+  void shardSplitsUnderLoadFailNoCallOfOldOrNewClients() throws Exception {
     assumeTrue(
         release.featureLevel < Feature.ELASTIC_POOLS.level(),
         "only for clients that predate splits");
     for (int node = 0; node < NODES; node++) {
-      startToday(node);
+      startCurrent(node);
     }
     try (KvClient kv = connect()) {
       await(kv, UpgradeStatus::canStop);
-      Path said = directory.resolve("load.log");
+      Path output = directory.resolve("load.log");
       Process oldLoad =
-          release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+          release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
         for (int shards : List.of(3, 6)) {
@@ -156,7 +156,7 @@ final class MixedClusterTest {
           poll(load::writes, now -> now >= writes);
         }
         end(oldLoad);
-        assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
+        assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
       } finally {
         oldLoad.destroyForcibly();
       }
@@ -207,17 +207,17 @@ final class MixedClusterTest {
   /** Restarts nodes on the build that they do not run now, as docs/guides/upgrade.md describes. */
   private void replaceNodes(KvClient kv, UpgradeLoad load) throws Exception {
     for (int node = 0; node < REPLACED; node++) {
-      Node running = today.remove(node);
+      Node running = current.remove(node);
       if (running == null) {
         end(old[node]);
-        startToday(node);
+        startCurrent(node);
       } else {
         running.close();
         startOld(node);
       }
       long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
       UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
-      if (!today.isEmpty() && today.size() < NODES) {
+      if (!current.isEmpty() && current.size() < NODES) {
         assertThat(status.canFinish()).as("%s", status).isEqualTo(hasLatestLevel());
       }
     }
@@ -268,12 +268,12 @@ final class MixedClusterTest {
     for (int i = 0; i < ENTRIES; i++) {
       keyspace.put(utf8("new-" + prefix + i), utf8("" + i));
     }
-    Path said = directory.resolve("client.log");
+    Path output = directory.resolve("client.log");
     Process client =
         release.run(
-            OldClient.class, said, endpoints(), "old-" + prefix, "new-" + prefix, "" + ENTRIES);
+            OldClient.class, output, endpoints(), "old-" + prefix, "new-" + prefix, "" + ENTRIES);
     assertThat(client.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(client.exitValue()).as(Files.readString(said)).isZero();
+    assertThat(client.exitValue()).as(Files.readString(output)).isZero();
     check(keyspace, "old-" + prefix);
   }
 
@@ -288,8 +288,8 @@ final class MixedClusterTest {
         release.run(OldNode.class, directory.resolve(node + ".log"), config(node).toString());
   }
 
-  private void startToday(int node) throws IOException {
-    today.put(node, Node.start(NodeConfig.read(config(node), Map.of())));
+  private void startCurrent(int node) throws IOException {
+    current.put(node, Node.start(NodeConfig.read(config(node), Map.of())));
   }
 
   private Path config(int node) throws IOException {

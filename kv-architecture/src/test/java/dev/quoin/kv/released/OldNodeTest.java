@@ -55,7 +55,7 @@ final class OldNodeTest {
   }
 
   @Test
-  void expiryAndUpdatesAreRefused() {
+  void oldNodeRejectsExpiryAndIncrementsAsUnsupported() {
     try (Kv kv =
         KvClient.builder()
             .transport(NettyTransport.client())
@@ -65,17 +65,17 @@ final class OldNodeTest {
       Keyspace keyspace = kv.keyspace("default");
       keyspace.put(utf8("a"), utf8("1"));
       PutOptions expiring = PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1));
-      refused(() -> keyspace.put(utf8("a"), utf8("2"), expiring));
-      refused(() -> keyspace.increment(utf8("a"), 1));
-      refused(() -> keyspace.expiry(utf8("a")));
-      refused(
+      assertUnsupported(() -> keyspace.put(utf8("a"), utf8("2"), expiring));
+      assertUnsupported(() -> keyspace.increment(utf8("a"), 1));
+      assertUnsupported(() -> keyspace.expiry(utf8("a")));
+      assertUnsupported(
           () ->
               keyspace.batch(Batch.builder().put(utf8("a"), utf8("2"), expiring.expiry()).build()));
       assertThat(keyspace.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("1"));
     }
   }
 
-  private static void refused(ThrowingCallable call) {
+  private static void assertUnsupported(ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             KvException.class,

@@ -44,7 +44,7 @@ final class ReleasedStoresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void anEmbeddedStore(String engine) throws Exception {
+  void embeddedStoreOfTheFirstReleaseOpensWithAllData(String engine) throws Exception {
     Map<Bytes, Bytes> expected = unpack("embedded-" + engine);
     for (int opened = 0; opened < 2; opened++) {
       try (Kv kv = embedded(engine)) {
@@ -56,7 +56,7 @@ final class ReleasedStoresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void theStoreOfANode(String engine) throws Exception {
+  void nodeStoreOfTheFirstReleaseOpensWithAllData(String engine) throws Exception {
     Map<Bytes, Bytes> expected = unpack("node-" + engine);
     String config =
         """
@@ -75,7 +75,7 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void aCluster() throws Exception {
+  void clusterOfTheFirstReleaseStartsWithAllData() throws Exception {
     Map<Bytes, Bytes> expected = unpack("cluster-mmap");
     List<Node> nodes = new ArrayList<>();
     try {
@@ -95,19 +95,19 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void embeddedStoresOfTheLatestRelease() throws Exception {
-    embeddedStoresWithExpiries(LATEST);
+  void embeddedStoresOfTheLatestReleaseKeepDataAndExpiry() throws Exception {
+    embeddedStoresOfEarlierReleasesKeepDataAndExpiry(LATEST);
   }
 
   @Test
-  void clusterAndBackupOfTheLatestRelease() throws Exception {
-    aClusterWithAnEventualPoolAndItsBackup(LATEST);
+  void clusterAndBackupOfTheLatestReleaseKeepDataAndExpiry() throws Exception {
+    clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(LATEST);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("campaign")
-  void embeddedStoresWithExpiries(Release release) throws Exception {
+  void embeddedStoresOfEarlierReleasesKeepDataAndExpiry(Release release) throws Exception {
     release.unpack("embedded-", directory);
     for (String engine : List.of("mmap", "rocks", "lmdb")) {
       checkEmbeddedStore(engine);
@@ -128,7 +128,7 @@ final class ReleasedStoresTest {
   @ParameterizedTest
   @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("campaign")
-  void aClusterWithAnEventualPoolAndItsBackup(Release release) throws Exception {
+  void clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(Release release) throws Exception {
     List<Path> configs = release.unpackCluster(directory);
     List<Node> nodes = new ArrayList<>();
     try (Backups backups = Backups.open(directory.resolve("backup"));

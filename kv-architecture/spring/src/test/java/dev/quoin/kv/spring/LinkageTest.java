@@ -29,7 +29,7 @@ class LinkageTest {
   private final Linker linker = new Linker();
 
   @Test
-  void everyReferenceResolves() throws IOException {
+  void publishedClassesLinkAgainstSpringBootsLibraryVersions() throws IOException {
     Set<String> unchecked = publishedModules();
     Set<String> problems = new TreeSet<>();
     for (Resource file :
@@ -57,7 +57,7 @@ class LinkageTest {
   }
 
   @Test
-  void brokenReferencesAreReported() {
+  void linkerReportsEachKindOfUnresolvableReference() {
     ClassWriter broken = new ClassWriter(0);
     broken.visit(
         Opcodes.V17, 0, "Broken", null, "java/lang/Void", new String[] {"java/lang/Runnable"});

@@ -54,7 +54,7 @@ class ShopIT {
   }
 
   @Test
-  void anEmbeddedStoreKeepsEverythingAcrossACrash() throws Exception {
+  void embeddedStoreKeepsSessionsCountersAndCacheAcrossACrash() throws Exception {
     String store = "--quoin.data=" + directory.resolve("data");
     Process shop = startShop(store);
     String quote = use(1);
@@ -66,7 +66,7 @@ class ShopIT {
   }
 
   @Test
-  void aClusterSurvivesTheLossOfOneNodeAndReportsTheLossOfTwo() throws Exception {
+  void applicationSurvivesLosingOneNodeAndIsUnhealthyAfterLosingTwo() throws Exception {
     int[] ports = freePorts(6);
     List<Process> nodes = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -102,7 +102,7 @@ class ShopIT {
   }
 
   @Test
-  void aMissingStoreIsExplained() throws Exception {
+  void startupFailsWithAnExplanationIfNoStoreIsConfigured() throws Exception {
     Process shop =
         start(
             System.getProperty("shop.java.home", JAVA_HOME),

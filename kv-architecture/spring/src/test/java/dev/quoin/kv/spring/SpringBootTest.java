@@ -50,7 +50,7 @@ class SpringBootTest {
   }
 
   @Test
-  void everyProtocolServesWhatTheClientWrote(@TempDir Path data) throws Exception {
+  void entryWrittenByTheNativeClientIsReadableOverGrpcAndHttp(@TempDir Path data) throws Exception {
     try (ConfigurableApplicationContext context =
         SpringApplication.run(
             Application.class, "--data=" + data, "--spring.main.web-application-type=none")) {
