@@ -45,6 +45,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The tests run the client against the real store. -->
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-tck</artifactId>
       <scope>test</scope>

@@ -12,7 +12,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -69,7 +72,8 @@ class EveryCallEndsTest {
   private final ScheduledExecutorService loop = new ScheduledThreadPoolExecutor(1);
   private final LoopbackTransport network =
       LoopbackTransport.in(Platform.system().withScheduler(new Loop(loop)));
-  private final MemoryNode node = new MemoryNode();
+  private final MemoryNode node =
+      new MemoryNode(Platform.system(), SessionOptions.defaults().limit(1));
   private final CountDownLatch testEnded = new CountDownLatch(1);
   private Listener listener;
   private KvClient client;
@@ -105,6 +109,7 @@ class EveryCallEndsTest {
     testEnded.countDown();
     client.close();
     listener.close();
+    node.close();
     loop.shutdown();
   }
 
@@ -285,7 +290,9 @@ class EveryCallEndsTest {
       assertThat(await(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
       assertThat(await(keyspace.async().get(KEY))).isPresent();
     }
-    node.expireSessions();
+    // The node keeps only one session, so this evicts the client's.
+    assertThat(node.execute(RequestContext.until(Long.MAX_VALUE), new Request.OpenSession(1)))
+        .isEqualTo(Response.Done.INSTANCE);
     assertThat(await(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
     client.close();
     assertThat(events).hasValueGreaterThan(2 * CALLS);

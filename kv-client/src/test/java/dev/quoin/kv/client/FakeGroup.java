@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** A shard whose replicas may be as stale as a read's token allows. */
 final class FakeGroup {
   private final long number;
-  private final MemoryNode state = new MemoryNode();
+  private final MemoryNode state = MemoryNode.withStoppedClock();
   private final Map<Bytes, TreeMap<Long, Entry>> history = new HashMap<>();
   private long latest;
 

@@ -8,14 +8,22 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.tck.api.KvTck;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 
 /** Runs the API conformance kit on a client, with default and with optional settings. */
 class KvClientTckTest {
-  private static KvClientBuilder toNewNode() {
+  private final MemoryNode node = new MemoryNode();
+
+  @AfterEach
+  void closeNode() {
+    node.close();
+  }
+
+  private KvClientBuilder newClient() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
     Listener listener =
-        network.server().listen(ListenOptions.at(new Endpoint("localhost", 0)), new MemoryNode());
+        network.server().listen(ListenOptions.at(new Endpoint("localhost", 0)), node);
     return KvClient.builder().transport(network.client()).endpoints(listener.endpoint().toString());
   }
 
@@ -23,7 +31,7 @@ class KvClientTckTest {
   class Defaults extends KvTck {
     @Override
     protected Kv open() {
-      return toNewNode().build();
+      return newClient().build();
     }
   }
 
@@ -31,7 +39,7 @@ class KvClientTckTest {
   class Batching extends KvTck {
     @Override
     protected Kv open() {
-      return toNewNode()
+      return newClient()
           .batching(BatcherOptions.defaults())
           .hedgeReadsAfter(Duration.ofMillis(1))
           .pool(PoolOptions.defaults().connections(2, 4).callsPerConnection(16))
@@ -43,7 +51,7 @@ class KvClientTckTest {
   class WithoutSessions extends KvTck {
     @Override
     protected Kv open() {
-      return toNewNode()
+      return newClient()
           .sessions(false)
           .bulkhead(new BulkheadOptions(8, 10_000))
           .retry(RetryOptions.never())

@@ -1,118 +1,104 @@
 package dev.quoin.kv.client;
 
-import dev.quoin.kv.ErrorCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.StoreService;
+import dev.quoin.kv.core.session.SessionListener;
+import dev.quoin.kv.core.session.SessionOptions;
+import dev.quoin.kv.core.session.SessionWindow;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
-import java.util.ArrayList;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.reference.ReferenceEngine;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
-/**
- * A node in memory that carries a write of a session out once, as the contract of sessions says.
- */
-public final class MemoryNode implements RequestHandler {
-  static final int WINDOW = 1024;
+/** A standalone node: the real store, on the reference engine and an in-memory file system. */
+public final class MemoryNode implements RequestHandler, AutoCloseable {
+  private final EmbeddedKv store;
+  private final StoreService service;
+  private final Map<Long, Long> acknowledgedBySession = new HashMap<>();
+  private int largestBatch;
 
-  private final MemoryStore store = new MemoryStore();
-  private final Map<Long, Remembered> sessions = new HashMap<>();
-  private int largestMany;
+  /** Creates a node that runs in real time, and that the caller must close. */
+  public MemoryNode() {
+    this(Platform.system(), SessionOptions.defaults());
+  }
 
-  private static final class Remembered {
-    final TreeMap<Long, Response> answers = new TreeMap<>();
-    long acknowledged;
+  MemoryNode(Platform base, SessionOptions sessions) {
+    Platform platform = base.withFiles(new CrashableFiles());
+    store =
+        EmbeddedKv.open(
+            ReferenceEngine.open(Path.of("/store"), platform, StorageListener.NONE),
+            EmbeddedOptions.defaults().platform(platform));
+    service = StoreService.open(store, sessions, SessionListener.NONE);
+  }
+
+  /**
+   * Returns a node for a test in virtual time. Its own clock never advances, so it applies even
+   * requests that are past their deadline, and it runs no background tasks and needs no closing.
+   */
+  public static MemoryNode withStoppedClock() {
+    return new MemoryNode(new VirtualTime(1).platform(), SessionOptions.defaults());
   }
 
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
-    Response answer = execute(context, request);
-    if (answer instanceof Response.Failed failed) {
-      responder.fail(failed.toException());
+    if (request instanceof Request.Watch watch) {
+      var unused =
+          service
+              .watch(context, watch)
+              .<Response>thenApply(changes -> changes)
+              .exceptionally(failure -> Response.Failed.of((KvException) Futures.unwrap(failure)))
+              .thenAccept(response -> responder.answer(response, true));
     } else {
-      responder.answer(answer, true);
+      responder.answer(execute(context, request), true);
     }
   }
 
-  /** Returns the answer, or a failure in its place. */
-  public synchronized Response execute(RequestContext context, Request request) {
-    if (request instanceof Request.OpenSession open) {
-      sessions.computeIfAbsent(open.session(), number -> new Remembered());
-      return Response.Done.INSTANCE;
-    }
-    if (request instanceof Request.Many many) {
-      return many(context, many);
-    }
-    if (request instanceof Request.Watch) {
-      return new Response.Failed(ErrorCode.UNSUPPORTED, Outcome.NOT_APPLIED, "no watches here");
-    }
-    return request.isWrite() && context.session() != RequestContext.NO_SESSION
-        ? once(context, request)
-        : failing(request);
-  }
-
-  /** Forgets all sessions. */
-  synchronized void expireSessions() {
-    sessions.clear();
-  }
-
-  /** Returns how many requests travelled together at most. */
-  public synchronized int largestMany() {
-    return largestMany;
-  }
-
-  private Response many(RequestContext context, Request.Many many) {
-    largestMany = Math.max(largestMany, many.requests().size());
-    List<Response> answers = new ArrayList<>();
-    long sequence = context.sequence();
-    for (Request part : many.requests()) {
-      RequestContext its = context;
-      if (part.isWrite() && context.session() != RequestContext.NO_SESSION) {
-        its = context.withSession(context.session(), sequence++, context.acknowledged());
-      }
-      answers.add(execute(its, part));
-    }
-    return new Response.Many(answers);
-  }
-
-  private Response once(RequestContext context, Request request) {
-    Remembered session = sessions.get(context.session());
-    if (session == null) {
-      return new Response.Failed(
-          ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT, "the session has expired");
-    }
-    if (context.acknowledged() > session.acknowledged) {
-      session.acknowledged = context.acknowledged();
-      session.answers.headMap(session.acknowledged, true).clear();
-    }
-    long sequence = context.sequence();
-    if (sequence <= session.acknowledged) {
-      return new Response.Failed(
-          ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT, "acknowledged and forgotten: " + sequence);
-    }
-    Response before = session.answers.get(sequence);
-    if (before != null) {
-      return before;
-    }
-    if (sequence > session.acknowledged + WINDOW) {
-      throw new AssertionError(
-          "sequence " + sequence + " with " + session.acknowledged + " acknowledged");
-    }
-    Response answer = failing(request);
-    session.answers.put(sequence, answer);
-    return answer;
-  }
-
-  private Response failing(Request request) {
+  /** Executes any request but a watch. Returns a {@link Response.Failed} if it fails. */
+  public Response execute(RequestContext context, Request request) {
+    track(context, request instanceof Request.Many many ? many.requests() : List.of(request));
     try {
-      return store.execute(request);
+      return service.execute(context, request);
     } catch (KvException e) {
       return Response.Failed.of(e);
     }
+  }
+
+  /** Records the batch size, and asserts that the client stays within the session window. */
+  private synchronized void track(RequestContext context, List<Request> parts) {
+    largestBatch = Math.max(largestBatch, parts.size());
+    long writes = parts.stream().filter(Request::isWrite).count();
+    if (writes > 0 && context.session() != RequestContext.NO_SESSION) {
+      long acknowledged =
+          acknowledgedBySession.merge(context.session(), context.acknowledged(), Math::max);
+      assertThat(context.sequence() + writes - 1)
+          .as("last sequence number of the request")
+          .isLessThanOrEqualTo(acknowledged + SessionWindow.SIZE);
+    }
+  }
+
+  /** Returns the largest number of requests that arrived in one call. */
+  public synchronized int largestBatch() {
+    return largestBatch;
+  }
+
+  @Override
+  public void close() {
+    service.close();
+    store.close();
   }
 }

@@ -88,17 +88,16 @@ class VerbsTest {
   @Test
   void pingDescribeAndStatusReportAHealthyNode() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
-    try (Listener listener =
-            network
-                .server()
-                .listen(ListenOptions.at(new Endpoint("localhost", 0)), new MemoryNode());
+    try (MemoryNode server = new MemoryNode();
+        Listener listener =
+            network.server().listen(ListenOptions.at(new Endpoint("localhost", 0)), server);
         KvClient client =
             KvClient.builder()
                 .transport(network.client())
                 .endpoints(listener.endpoint().toString())
                 .build()) {
       client.ping();
-      assertThat(client.describe()).containsEntry("engine", "memory");
+      assertThat(client.describe()).containsEntry("engine", "reference");
       assertThat(client.status().nodes())
           .allMatch(node -> node.connections() == 1 && node.breaker() == BreakerState.CLOSED);
     }

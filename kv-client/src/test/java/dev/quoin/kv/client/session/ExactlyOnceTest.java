@@ -37,7 +37,7 @@ class ExactlyOnceTest {
 
   private SplittableRandom random = new SplittableRandom();
   private ClientFixture fixture = new ClientFixture();
-  private MemoryNode node = new MemoryNode();
+  private MemoryNode node = MemoryNode.withStoppedClock();
 
   /** Increments its own counter repeatedly. */
   private final class Worker {
@@ -112,7 +112,7 @@ class ExactlyOnceTest {
 
   private List<Worker> run(long seed, KvClientBuilder options, Duration timeout) {
     random = new SplittableRandom(seed);
-    node = new MemoryNode();
+    node = MemoryNode.withStoppedClock();
     fixture.node.opensSessions = false;
     fixture.node.behaviour = this::handleWithFaults;
     assertThat(options).isSameAs(fixture.builder);
@@ -175,7 +175,7 @@ class ExactlyOnceTest {
             assertThat(worker.inDoubt).isZero();
             assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
           }
-          assertThat(node.largestMany()).isGreaterThan(1);
+          assertThat(node.largestBatch()).isGreaterThan(1);
         });
   }
 
