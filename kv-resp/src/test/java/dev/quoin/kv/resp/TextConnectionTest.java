@@ -128,7 +128,7 @@ final class TextConnectionTest {
     try (EmbeddedClient client = resp((c, request, responder) -> responders.add(responder))) {
       client.send("GET a\r\n");
       assertThat(responders.get(0).isCancelled()).isFalse();
-      client.channel().close();
+      var unused = client.channel().close();
       client.channel().runPendingTasks();
       assertThat(responders.get(0).isCancelled()).isTrue();
       answer(responders.get(0));

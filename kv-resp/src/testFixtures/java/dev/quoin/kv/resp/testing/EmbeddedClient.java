@@ -53,7 +53,7 @@ public final class EmbeddedClient implements AutoCloseable {
               @Override
               public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 uncaught = cause;
-                ctx.close();
+                var unused = ctx.close();
               }
             });
   }
