@@ -1,4 +1,7 @@
-/** Support for Quoin's own build, which is not part of the API. May use kv-spi and JUnit. */
+/**
+ * Support for Quoin's own build, which is not part of the API. May use kv-spi, JUnit, AssertJ and
+ * the reference implementations.
+ */
 @NullMarked
 package dev.quoin.kv.tck.internal;
 

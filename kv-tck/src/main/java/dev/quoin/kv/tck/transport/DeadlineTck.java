@@ -30,7 +30,7 @@ abstract class DeadlineTck extends TransportSuite {
   @BeforeEach
   void warmUp() throws Exception {
     assertUsable(connection);
-    node.keeps();
+    node.queueRequests();
   }
 
   @Test
@@ -71,14 +71,14 @@ abstract class DeadlineTck extends TransportSuite {
     assertThat(numberOf(arrival.request())).as("first request to reach the server").isEqualTo(2);
     arrival.answer(TestNode.echoOf(read(2)));
     last.answer();
-    assertThat(node.kept()).isZero();
+    assertThat(node.queuedRequests()).isZero();
   }
 
   @Test
   void callsTimeOutWhileTheHandlerIsBlocked() throws Exception {
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
-    node.does((context, request, responder) -> await(stuck));
+    node.handleWith((context, request, responder) -> await(stuck));
     List<CallProbe> reads = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       reads.add(call(connection, within(SHORT), read(i)));
@@ -115,7 +115,7 @@ abstract class DeadlineTck extends TransportSuite {
     node.echoes();
     CallProbe answered = call(connection, within(Duration.ofMillis(500)), read(1));
     assertThat(answered.answer()).isEqualTo(TestNode.echoOf(read(1)));
-    node.keeps();
+    node.queueRequests();
     CallProbe later = call(connection, within(Duration.ofMillis(700)), read(2));
     later.failure();
     assertThat(answered.faults()).isEmpty();

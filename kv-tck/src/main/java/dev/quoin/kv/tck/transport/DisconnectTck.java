@@ -54,7 +54,7 @@ abstract class DisconnectTck extends TransportSuite {
     assertFailed(call(on, within(LONG), read(3)).failure(), code, Outcome.NOT_APPLIED);
     assertFailed(call(on, within(LONG), write(3)).failure(), code, Outcome.NOT_APPLIED);
     assertThat(on.callsUnderWay()).as("in-flight calls").isZero();
-    assertThat(node.kept()).as("requests that reached the server").isZero();
+    assertThat(node.queuedRequests()).as("requests that reached the server").isZero();
   }
 
   @Test
@@ -135,7 +135,7 @@ abstract class DisconnectTck extends TransportSuite {
     assertUsable(connection);
     listener.close();
     Awaits.until("the client to see the connection as closed", () -> !connection.isOpen());
-    node.keeps();
+    node.queueRequests();
     assertRefusesCalls(connection, ErrorCode.UNAVAILABLE);
   }
 

@@ -77,7 +77,7 @@ abstract class DrainTck extends TransportSuite {
     second.answer(TestNode.echoOf(write(2)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(2)));
     assertThat(awaitResult(draining)).as("result of drain()").isTrue();
-    assertThat(node.kept()).as("new requests that reached the server").isZero();
+    assertThat(node.queuedRequests()).as("new requests that reached the server").isZero();
     assertThat(listener.connections()).isZero();
   }
 

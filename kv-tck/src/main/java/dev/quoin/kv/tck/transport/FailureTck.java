@@ -38,7 +38,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   private void assertDelivered(Request request, KvException sent) throws Exception {
-    node.does((context, ignored, responder) -> responder.fail(sent));
+    node.handleWith((context, ignored, responder) -> responder.fail(sent));
     KvException received = call(request).failure();
     assertThat(received.code()).as("code of %s", sent).isEqualTo(sent.code());
     assertThat(received.outcome()).as("outcome of %s", sent).isEqualTo(sent.outcome());
@@ -51,7 +51,7 @@ abstract class FailureTck extends TransportSuite {
     String beginning = "key: 0x00ff ".repeat(10);
     KvException sent =
         new KvException(ErrorCode.NO_SPACE, Outcome.PARTIAL, beginning + "ß".repeat(100_000));
-    node.does((context, request, responder) -> responder.fail(sent));
+    node.handleWith((context, request, responder) -> responder.fail(sent));
     KvException received = call(write(1)).failure();
     assertThat(received.code()).isEqualTo(ErrorCode.NO_SPACE);
     assertThat(received.outcome()).isEqualTo(Outcome.PARTIAL);
@@ -63,13 +63,13 @@ abstract class FailureTck extends TransportSuite {
   void aHandlerThatThrowsFailsThatCallOnly() throws Exception {
     CallProbe before = call(read(0));
     TestNode.Arrival waiting = node.next();
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           throw new IllegalStateException("thrown by the test");
         });
     assertFailed(call(read(1)).failure(), ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
     assertFailed(call(write(1)).failure(), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           throw new AssertionError("thrown by the test");
         });
@@ -81,7 +81,7 @@ abstract class FailureTck extends TransportSuite {
 
   @Test
   void aHandlerThatThrowsAfterRespondingDoesNotFailTheCall() throws Exception {
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           TestNode.echo(context, request, responder);
           throw new IllegalStateException("thrown by the test");
@@ -94,7 +94,7 @@ abstract class FailureTck extends TransportSuite {
   void responsesAfterTheLastOneAreDiscarded() throws Exception {
     KvException failure = KvException.notApplied(ErrorCode.NOT_FOUND, "first failure");
     Response first = TestNode.echoOf(read(1));
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           responder.answer(first, true);
           responder.answer(Response.Found.NOTHING, true);
@@ -103,7 +103,7 @@ abstract class FailureTck extends TransportSuite {
         });
     CallProbe answered = call(read(1));
     assertThat(answered.answer()).isEqualTo(first);
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           responder.fail(failure);
           responder.answer(first, true);
@@ -119,7 +119,7 @@ abstract class FailureTck extends TransportSuite {
 
   @Test
   void anErrorResponseIsDeliveredToTheFailureCallback() throws Exception {
-    node.does(
+    node.handleWith(
         (context, request, responder) ->
             responder.answer(
                 new Response.Failed(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, "full"), true));
@@ -148,7 +148,7 @@ abstract class FailureTck extends TransportSuite {
     node.echoes();
     connection.call(within(LONG), read(1), broken);
     connection.call(within(LONG), write(1), broken).cancel();
-    node.does(
+    node.handleWith(
         (context, request, responder) ->
             responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "gone")));
     connection.call(within(LONG), read(2), broken);

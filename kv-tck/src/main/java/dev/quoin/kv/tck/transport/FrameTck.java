@@ -108,10 +108,10 @@ abstract class FrameTck extends TransportSuite {
   private void assertTooLarge(Connection on, int size) throws Exception {
     KvException refusal = call(on, within(LONG), put(noise(size))).failure();
     assertFailed(refusal, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
-    assertThat(node.kept()).as("requests that reached the server").isZero();
+    assertThat(node.queuedRequests()).as("requests that reached the server").isZero();
     if (on.isOpen()) {
       assertUsable(on);
-      node.keeps();
+      node.queueRequests();
     }
   }
 

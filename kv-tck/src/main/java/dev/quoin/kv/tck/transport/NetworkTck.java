@@ -51,7 +51,7 @@ abstract class NetworkTck extends TransportSuite {
     proxy = closing(new Proxy(listener.endpoint(), way));
     proxied = connect(client, proxy.endpoint());
     assertUsable(proxied);
-    node.keeps();
+    node.queueRequests();
   }
 
   private CallProbe callThroughProxy(Request request) {
@@ -102,7 +102,7 @@ abstract class NetworkTck extends TransportSuite {
     KvException failure = callThroughProxy(large).failure();
     assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.UNAVAILABLE);
     assertDisconnected();
-    assertThat(node.kept()).as("requests that reached the server").isZero();
+    assertThat(node.queuedRequests()).as("requests that reached the server").isZero();
   }
 
   @Test
@@ -141,7 +141,7 @@ abstract class NetworkTck extends TransportSuite {
     BlockingQueue<PageSource> sources = new LinkedBlockingQueue<>();
     BlockingQueue<TestNode.Arrival> scans = new LinkedBlockingQueue<>();
     Bytes page = UnsafeBytes.wrap(new byte[PAGE_BYTES]);
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.SCAN) {
             PageSource source = new PageSource(responder, 2_048, page);
@@ -162,7 +162,7 @@ abstract class NetworkTck extends TransportSuite {
         .as("bytes sent to a client that reads nothing")
         .isLessThanOrEqualTo(READ_AHEAD_BYTES);
     assertUsable(connection);
-    node.keeps();
+    node.queueRequests();
     Awaits.until("the server to cancel the stalled scan", scans.remove().responder()::isCancelled);
     Awaits.until("the server to drop the connection", () -> listener.connections() == 1);
     way.towardsCaller().resume();

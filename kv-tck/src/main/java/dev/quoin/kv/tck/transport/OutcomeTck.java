@@ -36,7 +36,7 @@ abstract class OutcomeTck extends TransportSuite {
 
   @BeforeEach
   void recordHandledWrites() {
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.PUT) {
             handled.add(numberOf(request));

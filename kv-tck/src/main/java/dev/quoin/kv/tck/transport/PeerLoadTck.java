@@ -105,7 +105,7 @@ abstract class PeerLoadTck extends PeerSuite {
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
     CountDownLatch blocked = new CountDownLatch(1);
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           blocked.countDown();
           await(stuck);

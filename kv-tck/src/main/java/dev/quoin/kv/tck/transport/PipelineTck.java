@@ -118,7 +118,7 @@ abstract class PipelineTck extends TransportSuite {
   @Test
   void responsesMayBeSentFromAnyThread() throws Exception {
     Workers workers = new Workers();
-    node.does(
+    node.handleWith(
         (context, request, responder) ->
             workers.start(() -> TestNode.echo(context, request, responder)));
     List<CallProbe> calls = new ArrayList<>();

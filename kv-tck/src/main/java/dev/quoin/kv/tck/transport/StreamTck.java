@@ -37,7 +37,7 @@ abstract class StreamTck extends TransportSuite {
 
   /** Makes the server respond to scans with this many pages, and echo other requests. */
   private void servePages(int pages, Bytes value) {
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.SCAN) {
             PageSource source = new PageSource(responder, pages, value);
@@ -51,7 +51,7 @@ abstract class StreamTck extends TransportSuite {
 
   /** Makes the server queue scans for the test, and echo other requests. */
   private void queueScans() {
-    node.does(
+    node.handleWith(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.SCAN) {
             node.keep(context, request, responder);
@@ -254,7 +254,7 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void aStreamMayFailBeforeItsFirstResponse() throws Exception {
-    node.does(
+    node.handleWith(
         (context, request, responder) ->
             responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "no such keyspace")));
     assertFailed(call(scan()).failure(), ErrorCode.NOT_FOUND, Outcome.NOT_APPLIED);

@@ -40,12 +40,12 @@ final class TestNode implements RequestHandler {
   }
 
   /** Passes later requests to {@code other}. */
-  void does(RequestHandler other) {
+  void handleWith(RequestHandler other) {
     script = other;
   }
 
   /** Queues later requests for {@link #next}. */
-  void keeps() {
+  void queueRequests() {
     script = this::keep;
   }
 
@@ -66,7 +66,7 @@ final class TestNode implements RequestHandler {
   }
 
   /** Returns the number of queued requests. */
-  int kept() {
+  int queuedRequests() {
     return arrivals.size();
   }
 
