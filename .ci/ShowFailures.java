@@ -6,21 +6,28 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
 
 /**
- * Prints the failed tests in Surefire's reports, each with its message, line, seeds and output file.
- * Usage: {@code java ShowFailures.java PROJECT_DIRECTORY}.
+ * Prints the failed tests in Surefire's reports, each with its message, line, seeds and output
+ * file. Usage: {@code java ShowFailures.java PROJECT_DIRECTORY}.
  */
 final class ShowFailures {
   private static final int MAX_FAILURES = 3;
-  private static final int MAX_MESSAGE_LINES = 8;
+  private static final int MAX_MESSAGE_LINES = 10;
   private static final String HINT = "FailureHints$Hint: ";
 
   public static void main(String[] arguments) throws Exception {
     List<String> failures = new ArrayList<>();
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     for (Path report : reports(Path.of(arguments[0]))) {
-      NodeList tests = parser.parse(report.toFile()).getElementsByTagName("testcase");
+      NodeList tests;
+      try {
+        tests = parser.parse(report.toFile()).getElementsByTagName("testcase");
+      } catch (SAXException e) {
+        failures.add("\nFAILED to read " + report + "; its JVM may have crashed");
+        continue;
+      }
       for (int i = 0; i < tests.getLength(); i++) {
         Element test = (Element) tests.item(i);
         for (String kind : List.of("failure", "error")) {
@@ -41,11 +48,7 @@ final class ShowFailures {
     String type = test.getAttribute("classname");
     List<String> lines = new ArrayList<>();
     lines.add("\nFAILED " + type + "." + test.getAttribute("name"));
-    trace.stream()
-        .takeWhile(line -> !line.startsWith("\tat "))
-        .filter(line -> !line.isBlank())
-        .limit(MAX_MESSAGE_LINES)
-        .forEach(lines::add);
+    lines.addAll(message(trace));
     trace.stream()
         .filter(line -> line.startsWith("\tat dev.quoin."))
         .limit(2)
@@ -59,6 +62,22 @@ final class ShowFailures {
         .forEach(line -> lines.add(line.substring(line.indexOf(HINT) + HINT.length())));
     lines.add("the full report is " + report);
     return String.join("\n  ", lines);
+  }
+
+  /** Returns the failure's message. A long one loses its middle, as the actual value is last. */
+  private static List<String> message(List<String> trace) {
+    List<String> lines = new ArrayList<>();
+    trace.stream()
+        .takeWhile(line -> !line.startsWith("\tat "))
+        .filter(line -> !line.isBlank())
+        .forEach(lines::add);
+    int omitted = lines.size() - MAX_MESSAGE_LINES;
+    if (omitted > 1) {
+      int half = MAX_MESSAGE_LINES / 2;
+      lines.subList(half, half + omitted).clear();
+      lines.add(half, "[" + omitted + " more lines]");
+    }
+    return lines;
   }
 
   private static List<Path> reports(Path project) throws Exception {

@@ -9,8 +9,19 @@ if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
 fi
 export MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
 
-# Shortens absolute paths so that logs of two machines can be compared. "sed -u" would read byte by byte.
-shorten() { stdbuf -oL sed -e "s|${root}|.|g" -e "s|${HOME:-/nonexistent}|~|g"; }
+if ! hash java mvn 2>/dev/null; then
+  echo "java or mvn is not on the PATH. Install a JDK (17 or later) and Maven." >&2
+  exit 1
+fi
+
+# Shortens absolute paths so that logs of two machines can be compared.
+shorten() {
+  local line repository='~/.m2'
+  while IFS= read -r line || [ -n "$line" ]; do
+    line=${line//"$root"/.}
+    printf '%s\n' "${line//"${HOME:-}/.m2"/"$repository"}"
+  done
+}
 
 # verify ARGUMENT...: runs "mvn verify". After a failure, it repeats the failed tests at the end of
 # the output, because the modules that were built in parallel print theirs in between.

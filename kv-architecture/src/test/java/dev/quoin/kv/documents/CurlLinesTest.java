@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code curl} examples of {@code docs/reference/http.md} in order. */
+@Tag("campaign")
 final class CurlLinesTest {
   private static final Path DOCUMENT = Path.of("docs/reference/http.md");
 

@@ -122,10 +122,10 @@ class RouteRuleTest {
         }
       }
     }
-    assertThat(checked[0]).isZero();
-    assertThat(checked[1]).isGreaterThan(50);
-    assertThat(checked[2]).isGreaterThan(5_000);
-    assertThat(checked[3]).isGreaterThan(1_000);
+    assertThat(checked[0]).as("seed %d", seed).isZero();
+    assertThat(checked[1]).as("seed %d", seed).isGreaterThan(50);
+    assertThat(checked[2]).as("seed %d", seed).isGreaterThan(5_000);
+    assertThat(checked[3]).as("seed %d", seed).isGreaterThan(1_000);
   }
 
   private static Bytes key(SplittableRandom random) {

@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.netty.BufferLeaks;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import java.io.DataInputStream;
@@ -188,7 +189,7 @@ final class TextSocketsTest {
   @Test
   void randomBytesCloseOnlyTheirOwnConnection() throws Exception {
     listen(new StoreHandler(pool));
-    Random random = new Random();
+    Random random = new Random(Seeds.next("random bytes"));
     try (Socket good = connect()) {
       for (int i = 0; i < 200; i++) {
         try (Socket bad = connect()) {
