@@ -55,7 +55,7 @@ class LoopbackTimeTest {
         probe);
     time.advance(Duration.ofMinutes(59));
     assertThat(probe.hasEnded()).isFalse();
-    assertThat(node.kept()).isEqualTo(1);
+    assertThat(node.queuedRequests()).isEqualTo(1);
     time.advance(Duration.ofMinutes(1));
     TransportSuite.assertFailed(probe.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
   }
