@@ -63,7 +63,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRestoresAStoppedNode() throws Exception {
+  void documentedProcedureRestoresAStoppedNode() throws Exception {
     open(1, "");
     cluster.stop(2);
     succeed("put later 2");
@@ -78,7 +78,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookReplacesANodeThatLostItsDisk() throws Exception {
+  void documentedProcedureReplacesANodeThatLostItsDisk() throws Exception {
     open(2, "");
     cluster.stop(3);
     Files.move(directory.resolve("old/n3"), directory.resolve("lost"));
@@ -94,7 +94,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRecoversAClusterThatLostItsMajority() throws Exception {
+  void documentedProcedureRecoversAClusterThatLostItsMajority() throws Exception {
     open(3, "");
     // The entry is on n1 once a majority that includes n1 has acknowledged a later write.
     cluster.stop(2);
@@ -108,7 +108,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRestoresOverwrittenDataFromABackup() throws Exception {
+  void documentedProcedureRestoresOverwrittenDataFromABackup() throws Exception {
     cluster.clock.shiftWallTime(Duration.ofMinutes(-15));
     open(4, backups());
     awaitArchive();
@@ -121,7 +121,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRestoresALostClusterFromABackup() throws Exception {
+  void documentedProcedureRestoresALostClusterFromABackup() throws Exception {
     open(5, backups());
     awaitArchive();
     cluster.close();
@@ -133,7 +133,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookDropsAKeyspaceWhileTheDisksAreFull() throws Exception {
+  void documentedProcedureDropsAKeyspaceWhileTheDisksAreFull() throws Exception {
     open(6, "");
     succeed("put a 1 --keyspace old-events");
     cluster.diskFull = true;
@@ -148,7 +148,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookDiagnosesAndClearsFailingBackups() throws Exception {
+  void documentedProcedureDiagnosesAndRepairsFailingBackups() throws Exception {
     Path blocker = Files.writeString(directory.resolve("backups"), "not a directory");
     open(7, backups());
     repeat("status", result -> result.text().contains("backup problem"));
@@ -162,7 +162,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookShowsRoutesAndRatesWhenCallsAreSlow() throws Exception {
+  void documentedProcedureForSlowCallsShowsRoutingAndRequestRates() throws Exception {
     open(8, "");
     succeed("keyspace create hot --route single");
     assertThat(next()).containsPattern("hot.*single");
@@ -171,7 +171,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookReplacesAnExpiredCertificate() throws Exception {
+  void documentedProcedureReplacesAnExpiredCertificate() throws Exception {
     Path certs = directory.resolve("certs");
     succeed("certs create --days 1 --dir " + certs);
     String tls = "{ certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(certs);
@@ -214,7 +214,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookFinishesAStuckUpgrade() throws Exception {
+  void documentedProcedureFinishesAStuckUpgrade() throws Exception {
     read(10);
     List<Path> configs = Release.SECOND.unpackCluster(directory);
     for (int node = 1; node <= 3; node++) {
@@ -229,7 +229,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRecoversAShardThatLostItsMajority() throws Exception {
+  void documentedProcedureRecoversAShardThatLostItsMajority() throws Exception {
     open(11, "");
     addFourthNode("");
     repeat("upgrade check", result -> result.code() == 0);
@@ -284,7 +284,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookRaisesTheQuotaOfAFullKeyspace() throws Exception {
+  void documentedProcedureRaisesTheQuotaOfAFullKeyspace() throws Exception {
     open(12, "");
     succeed("keyspace quota users 10");
     repeat("put b 1 --keyspace users", result -> result.text().contains("quota of 10 bytes"));
@@ -296,7 +296,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookCancelsAStuckSplitAndAStuckMove() throws Exception {
+  void documentedProcedureCancelsAStuckShardSplitAndReplicaMove() throws Exception {
     open(13, "");
     cluster.holdNewReplicas();
     succeed("pool split default --no-wait");
@@ -326,7 +326,7 @@ final class RunbookTest {
   }
 
   @Test
-  void runbookSpreadsReplicasThatShareAZone() throws Exception {
+  void documentedProcedureSpreadsReplicasOverAvailabilityZones() throws Exception {
     read(14);
     for (int node = 1; node <= 3; node++) {
       cluster.start(node, cluster.configure(node, "old", "node.zone = " + (node < 3 ? "a" : "b")));

@@ -100,7 +100,7 @@ final class MixedClusterTest {
   }
 
   @Test
-  void upgradeAndRollbackUnderLoadFailNoCall() throws Exception {
+  void noClientCallFailsDuringARollingUpgradeAndRollback() throws Exception {
     for (int node = 0; node < NODES; node++) {
       startOld(node);
     }
@@ -133,7 +133,7 @@ final class MixedClusterTest {
   }
 
   @Test
-  void shardSplitsUnderLoadFailNoCallOfOldOrNewClients() throws Exception {
+  void noCallOfOldOrNewClientsFailsDuringShardSplits() throws Exception {
     assumeTrue(
         release.featureLevel < Feature.ELASTIC_POOLS.level(),
         "only for clients that predate splits");

@@ -129,7 +129,7 @@ class IntegrationTest {
   }
 
   @Test
-  void requestTypesMapToTheirVerbs() {
+  void eachRequestTypeMapsToTheOperationNameThatListenersSee() {
     assertThat(Verbs.of(new Request.Ping())).isEqualTo(Verb.PING);
     assertThat(Verbs.of(new Request.OpenSession(1))).isEqualTo(Verb.OPEN_SESSION);
     assertThat(Verbs.of(new Request.Many(List.of()))).isEqualTo(Verb.MANY);

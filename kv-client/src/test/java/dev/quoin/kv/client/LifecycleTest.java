@@ -85,7 +85,7 @@ class LifecycleTest {
   }
 
   @Test
-  void keepTransportClosesConnectionsButNotTheTransport() {
+  void closingAClientLeavesASharedTransportOpen() {
     fixture.builder.keepTransport();
     fixture.answerAllCalls();
     CompletableFuture<?> read = fixture.keyspace().get(KEY);

@@ -53,7 +53,7 @@ class UpgradeStatusTest {
   }
 
   @Test
-  void olderNodeBlocksFinishingTheUpgradeRegardlessOfTheCatalog() {
+  void upgradeCannotFinishWhileANodeRunsAnOlderVersion() {
     for (String registered : List.of("a=2,b=2,c=1", ALL_NEW)) {
       UpgradeStatus status = status(FOLLOWING, Map.of("version", "1.0"), registered);
       assertThat(status.canStop()).isTrue();

@@ -151,7 +151,7 @@ class ExpiriesTest {
   }
 
   @Test
-  void writersBoundTheExpiryIndexWhenNoBackgroundSweepRuns() {
+  void expiryIndexStaysBoundedEvenIfTheBackgroundCleanupNeverRuns() {
     Keyspace users = kv.keyspace("users");
     PutOptions past = PutOptions.ALWAYS.expiresAt(Instant.ofEpochSecond(1));
     for (int i = 0; i < 100_000; i++) {

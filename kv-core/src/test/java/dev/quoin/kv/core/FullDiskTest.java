@@ -206,7 +206,7 @@ class FullDiskTest {
 
   /** The entries are already deleted, so evaluating the request again would count none. */
   @Test
-  void deleteWhoseSyncHitsAFullDiskIsRewrittenAndKeepsItsResult() {
+  void deleteIsRetriedWithTheSameResultWhenItsSyncHitsAFullDisk() {
     FullDiskEngine engine = engine();
     try (ServedStore store = new ServedStore(engine, Durability.SYNC)) {
       for (String key : new String[] {"a", "b", "c", "d"}) {

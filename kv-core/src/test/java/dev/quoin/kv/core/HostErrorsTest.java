@@ -133,7 +133,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void watchDeliversAFailedButAppliedWriteOrEndsWithHistoryGone() {
+  void watchNeverSilentlySkipsAWriteThatWasAppliedDespiteAnError() {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
       failToWrite();
       assertThat(watch.next(Duration.ZERO).orElseThrow().value()).contains(utf8("1"));
@@ -224,7 +224,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void sessionStillExpiresAfterErrorsInItsSyncAndItsRemoval() {
+  void sessionStillExpiresAfterEarlierAttemptsThrewErrors() {
     SessionOptions options = SessionOptions.defaults();
     try (StoreService service = StoreService.open(kv, options, SessionListener.NONE)) {
       RequestContext context =

@@ -241,7 +241,7 @@ class SessionTest {
   }
 
   @Test
-  void retryExecutesANotAppliedWriteButNotAnInDoubtOne() {
+  void retryReexecutesAWriteOnlyIfItWasCertainlyNotApplied() {
     FailingEngine engine = new FailingEngine(engine());
     try (ServedStore store = new ServedStore(engine)) {
       store.openSession();

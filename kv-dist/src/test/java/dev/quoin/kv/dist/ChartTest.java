@@ -146,7 +146,7 @@ class ChartTest {
   }
 
   @Test
-  void maintenanceModeRendersAShellWithoutProbeOrJob() throws IOException {
+  void helmMaintenanceModeRendersIdlePodsWithoutProbesOrJobs() throws IOException {
     Manifests chart = render(EVERYTHING + "maintenance: true");
     assertThat(chart.container().getCommand()).startsWith("sh");
     assertThat(chart.container().getLivenessProbe()).isNull();

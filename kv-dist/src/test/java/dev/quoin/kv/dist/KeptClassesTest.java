@@ -87,7 +87,7 @@ class KeptClassesTest {
   }
 
   @Test
-  void launcherIgnoresTheClassDataArchiveWhenItsStampIsTruncated() throws Exception {
+  void launcherIgnoresTheClassDataArchiveIfItsVersionFileIsTruncated() throws Exception {
     kv();
     Path stamp = awaitArchive();
     Files.writeString(stamp, "");

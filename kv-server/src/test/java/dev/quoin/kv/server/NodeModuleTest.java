@@ -70,7 +70,7 @@ class NodeModuleTest {
   }
 
   @Test
-  void boundPartsTakePrecedenceOverDiscoveredOnes() {
+  void guiceBindingsTakePrecedenceOverServiceLoaderComponents() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new Parts(), new NodeModule());
     NodeParts parts = injector.getInstance(NodeParts.class);
     assertThat(parts.transports().get(0)).isInstanceOf(Nodes.ListenerTransport.class);

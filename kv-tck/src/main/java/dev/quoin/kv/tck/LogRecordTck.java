@@ -193,7 +193,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void everythingIsRefusedAfterClose() {
+  void everyCallOnAClosedLogIsRejected() {
     long position = append(log, record(1));
     LogCursor cursor = log.cursor(0);
     log.close();

@@ -192,7 +192,7 @@ abstract class MaintenanceTck extends StorageSuite {
 
   /** Flips bits in the largest file. Each read must return correct data or fail with DAMAGED. */
   @Test
-  void withChecksumsDamageIsReportedAndNeverReturnedAsData() throws IOException {
+  void engineWithChecksumsReportsDamageAndNeverReturnsItAsData() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.CHECKSUMS),
         "the engine does not declare CHECKSUMS");

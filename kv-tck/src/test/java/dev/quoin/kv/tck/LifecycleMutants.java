@@ -74,7 +74,7 @@ final class LifecycleMutants {
         Mutant.opening(
             "damaged data is silently discarded",
             maintenance,
-            "withChecksumsDamageIsReportedAndNeverReturnedAsData",
+            "engineWithChecksumsReportsDamageAndNeverReturnsItAsData",
             wipingOn(ErrorCode.DAMAGED)),
         Mutant.of(
             "compaction drops a key",

@@ -34,7 +34,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void kitDetectsEachDefectiveEngine(Mutant mutant) {
+  void conformanceKitDetectsEachDefectiveEngine(Mutant mutant) {
     MutantSubject.current = mutant.factory();
     assertThat(KitRunner.failsWithin(ATTEMPTS, selector(mutant)))
         .as("%s detects the defect: %s", mutant.test(), mutant.defect())
@@ -42,7 +42,7 @@ class MutantsTest {
   }
 
   @Test
-  void kitPassesAForwardingEngineWithoutDefects() {
+  void conformanceKitPassesAnEngineWithoutDefects() {
     MutantSubject.current =
         Mutant.of("none", MutantSubject.class, "", ForwardingEngine::new).factory();
     List<DiscoverySelector> selectors =

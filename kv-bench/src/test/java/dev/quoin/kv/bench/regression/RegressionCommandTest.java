@@ -31,7 +31,7 @@ class RegressionCommandTest {
   }
 
   @Test
-  void slowdownIsFlaggedOnlyBeyondNoiseAndTolerance() {
+  void benchmarkFlagsASlowdownOnlyIfItExceedsNoiseAndTolerance() {
     Rates steady = rates(89, 90, 91, 90);
     assertThat(steady.ratio()).isCloseTo(0.9, within(0.001));
     assertThat(steady.noise()).isCloseTo(1.0145, within(0.001));

@@ -89,7 +89,7 @@ class ReportTest {
   }
 
   @Test
-  void reportComparesWithRawLibrarySingleWriterAndIdleStore() {
+  void benchmarkReportComputesEachRatioAgainstItsBaseline() {
     rate("rocks", Rows.MISS, 84);
     rate("rocksdb-raw", Rows.MISS, 100);
     rate("mmap", Rows.DURABLE_1, 10);

@@ -19,7 +19,7 @@ final class AgingCommandTest {
 
   @Test
   @Tag("campaign")
-  void agingRunReportsItsLastRoundAndTheReopenTime() {
+  void soakTestCommandReportsItsLastRoundAndTheReopenTime() {
     int code =
         torture(
             "--aging --workloads queue,expiring-queue --keys 3000 --live 100 --writers 2 --unchanging-mib 1 --pause-millis 0 --kill-after 10 --heap 64m");
@@ -42,7 +42,7 @@ final class AgingCommandTest {
     "--aging --workloads stack, stack",
     "--aging --engine paper, paper"
   })
-  void agingRunRejectsInvalidOptions(String arguments, String message) {
+  void soakTestCommandRejectsInvalidOptions(String arguments, String message) {
     assertThat(torture(arguments)).isEqualTo(2);
     assertThat(bench.output()).contains(message);
   }

@@ -84,7 +84,7 @@ class ConnectionCallerTest {
   }
 
   @Test
-  void callerUsesConnectionsRoundRobinAndClassifiesResponses() {
+  void loadGeneratorUsesConnectionsRoundRobinAndClassifiesResponses() {
     ConnectionCaller caller =
         new ConnectionCaller(new Requests(payload, Operation.GET), List.of(one, other), clock);
     long start = clock.nanos();

@@ -24,7 +24,7 @@ class DatasetTest {
   }
 
   @Test
-  void permutationRarelyKeepsNeighboursTogether() {
+  void keyShuffleRarelyKeepsAdjacentKeysTogether() {
     Permutation permutation = new Permutation(100_000, 1);
     int neighbours = 0;
     for (long i = 1; i < 100_000; i++) {

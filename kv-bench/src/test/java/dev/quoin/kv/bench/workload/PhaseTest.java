@@ -41,7 +41,7 @@ class PhaseTest {
   }
 
   @Test
-  void allocationMetricExcludesPreparation() throws Exception {
+  void benchmarkAllocationMetricExcludesSetupWork() throws Exception {
     Phase.Result result =
         new Phase(1, 64, Long.MAX_VALUE / 4)
             .run(10_000, t -> marking(new BitSet(), new long[64], new Object[64]));
@@ -71,7 +71,7 @@ class PhaseTest {
   }
 
   @Test
-  void latencyAndRateExcludePreparationTime() throws Exception {
+  void benchmarkLatencyAndThroughputExcludeSetupTime() throws Exception {
     Phase.Result result =
         new Phase(1, 4, Long.MAX_VALUE / 4)
             .run(

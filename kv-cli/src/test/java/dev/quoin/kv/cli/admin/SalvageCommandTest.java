@@ -164,7 +164,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void aMissingSegmentIsReportedOnceAndMakesOnlyOlderEntriesStale() throws IOException {
+  void salvageReportsAMissingSegmentOnceAndFlagsOnlyOlderEntries() throws IOException {
     put("default", 100, 300);
     Files.delete(data.resolve("INDEX"));
     Files.delete(data.resolve(SegmentFiles.name(2)));

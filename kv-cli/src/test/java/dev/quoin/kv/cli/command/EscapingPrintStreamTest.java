@@ -31,7 +31,7 @@ class EscapingPrintStreamTest {
   }
 
   @Test
-  void alarmIsColouredButEscapeSequencesInItsTextAreEscaped() {
+  void colouredWarningEscapesControlSequencesInItsText() {
     Terminal terminal =
         new Terminal(InputStream.nullInputStream(), screen, screen, false, /* outHasColor= */ true);
     terminal.alarm("\u001b[0m!");

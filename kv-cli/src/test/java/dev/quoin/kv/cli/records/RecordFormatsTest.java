@@ -236,7 +236,7 @@ class RecordFormatsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a, 1 ", "key,value\na, 1 ", "key, value\na, \" 1 \" "})
-  void csvKeepsSpacesThatAreData(String text) throws IOException {
+  void csvReaderPreservesSignificantSpaces(String text) throws IOException {
     assertThat(read(text.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(new FileRecord(utf8("a"), utf8(" 1 ")));
   }
@@ -251,7 +251,8 @@ class RecordFormatsTest {
 
   @ParameterizedTest
   @CsvSource({"CSV,id;name", "TSV,key\tvalue"})
-  void possibleHeaderIsLoadedWithAWarning(RecordFormat format, String text) throws IOException {
+  void csvRowThatLooksLikeAHeaderIsLoadedWithAWarning(RecordFormat format, String text)
+      throws IOException {
     RecordReader reader = new RecordReader(new ByteArrayInputStream(text.getBytes(UTF_8)), format);
     assertThat(reader.next()).isNotNull();
     assertThat(reader.warning()).startsWith("line 1 looks like a header");

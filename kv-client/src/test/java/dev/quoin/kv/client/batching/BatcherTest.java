@@ -164,7 +164,7 @@ class BatcherTest {
   }
 
   @Test
-  void splitBatchStaysInDoubtWhenItsSessionExpires() {
+  void writesResentFromAnOversizedBatchStayInDoubtIfTheSessionExpires() {
     ScriptedCall first = oneInFlight();
     puts(2);
     first.answer(WRITTEN);

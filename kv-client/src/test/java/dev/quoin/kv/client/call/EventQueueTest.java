@@ -30,7 +30,7 @@ class EventQueueTest {
   }
 
   @Test
-  void anEventMayFlushItsOwnQueue() {
+  void flushCalledFromAnEventCallbackDeliversTheRemainingEvents() {
     EventQueue queue = new EventQueue(guard, time.platform());
     queue.add(
         () -> {

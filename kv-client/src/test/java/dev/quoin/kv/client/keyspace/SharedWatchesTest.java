@@ -76,7 +76,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void sharedResponseGivesEachWatchOnlyItsUnseenChanges() {
+  void watchesThatShareAPollEachReceiveOnlyChangesTheyHaveNotSeen() {
     var first = poll(10);
     var same = poll(10);
     var ahead = poll(11);
@@ -96,7 +96,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void watchWithAnEarlierTokenOtherRangeOrShorterWaitPollsSeparately() {
+  void watchesShareAPollOnlyIfPositionRangeAndTimeoutAreCompatible() {
     var all =
         List.of(
             poll(10),
@@ -117,7 +117,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void historyGoneFailsOnlyTheWatchesThatNeedThatHistory() {
+  void truncatedChangeHistoryFailsOnlyTheWatchesThatNeedIt() {
     var slow = poll(10);
     var fast = poll(500);
     sent.remove(0).reply().failed(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));

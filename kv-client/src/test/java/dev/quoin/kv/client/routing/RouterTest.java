@@ -341,7 +341,7 @@ class RouterTest {
   }
 
   @Test
-  void aRangeDeletionAcrossShardsStaysInDoubtIfTheNodeReportsThat() {
+  void clientReportsAnInDoubtMultiShardRangeDeletionAsInDoubt() {
     cluster.started();
     cluster.members.forEach(
         name ->

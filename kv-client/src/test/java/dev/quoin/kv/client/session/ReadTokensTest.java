@@ -70,7 +70,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void responseTokensAdvanceTheReadTokenMonotonically() {
+  void clientReadTokenOnlyMovesForwardWithEachResponse() {
     nodesAnswer(seen(new Response.Counted(1), 3, 600));
     CompletableFuture<Boolean> deletion = cluster.keyspace().delete(cluster.key(3));
     cluster.advanceMillis(5);
@@ -103,7 +103,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void malformedResponseTokenFailsTheCallAsInternal() {
+  void malformedReadTokenInAResponseFailsTheCallWithAnInternalError() {
     nodesAnswer(new Response.Seen(new Response.Counted(1), Bytes.utf8("?")));
     CompletableFuture<?> deletion = cluster.keyspace().delete(cluster.key(3));
     cluster.advanceMillis(5);

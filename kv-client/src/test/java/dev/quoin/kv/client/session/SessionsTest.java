@@ -123,7 +123,7 @@ class SessionsTest {
   }
 
   @Test
-  void timedOutWriteIsAcknowledgedByTheNextWrite() {
+  void nextWriteReleasesTheSequenceNumberOfATimedOutWrite() {
     CompletableFuture<?> lost = fixture.withTimeout(Duration.ofSeconds(1)).put(KEY, VALUE);
     fixture.advanceMillis(10);
     fixture.advanceMillis(1_000);
@@ -141,7 +141,7 @@ class SessionsTest {
   }
 
   @Test
-  void firstAttemptWritesMoveToANewSessionWhenTheSessionExpires() {
+  void writesOnTheirFirstAttemptAreResentInANewSessionAfterExpiry() {
     List<CompletableFuture<?>> writes = puts(2);
     fixture.advanceMillis(10);
     long session = fixture.node.calls.get(0).context.session();

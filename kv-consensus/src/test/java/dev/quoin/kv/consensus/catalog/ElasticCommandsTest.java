@@ -65,7 +65,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void onlyTheLatestAttemptCanFinishASplit() {
+  void onlyTheLatestAttemptOfAShardSplitCanCompleteIt() {
     apply(START);
     assertThat(refusal(START)).isEqualTo(Refusal.WRONG_STATE);
     long first = apply(new RenewSplit(3));

@@ -32,7 +32,7 @@ class QuorumCollectorTest {
   }
 
   @Test
-  void oldAndNewReplicaAloneAreNoQuorumDuringAMove() {
+  void sourceAndTargetOfAReplicaMoveDoNotFormAQuorumAlone() {
     respond("n1#1");
     respond("n4#1");
     assertThat(votes).isNotDone();
@@ -41,7 +41,7 @@ class QuorumCollectorTest {
   }
 
   @Test
-  void twoUnmovedReplicasFormAQuorumDuringAMove() {
+  void twoOtherReplicasFormAQuorumWhileTheThirdIsBeingMoved() {
     respond("n2#1");
     respond("n3#1");
     assertThat(votes.join()).containsEntry("n3#1", "from n3#1");

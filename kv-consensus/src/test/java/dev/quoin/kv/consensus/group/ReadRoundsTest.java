@@ -60,7 +60,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void followerConfirmsAReadWithOnlyItsLeader() {
+  void followerContactsOnlyItsLeaderToConfirmALinearizableRead() {
     CompletableFuture<Long> index = rounds.confirm(follower);
     assertThat(calls).extracting(Call::node).containsExactly(leader.self().name());
     calls.get(0).respond(leading);
@@ -68,7 +68,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void leaderConfirmsAReadWithOneFollowerOfSameTermAndMembers() {
+  void leaderConfirmsAReadOnlyWithAFollowerInItsTermAndMembership() {
     CompletableFuture<Long> index = rounds.confirm(leader);
     calls.get(0).respond(new Standing(leading.term() + 1, leading.membershipIndex(), 0));
     assertThat(index).isNotDone();
@@ -104,7 +104,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void leaderTimeoutAlsoFailsQueuedReadRounds() {
+  void queuedReadsAlsoFailWhenTheRequestToTheLeaderTimesOut() {
     List<CompletableFuture<Long>> both =
         List.of(rounds.confirm(follower), rounds.confirm(follower));
     calls

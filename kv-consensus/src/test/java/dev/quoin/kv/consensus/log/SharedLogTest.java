@@ -186,7 +186,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void forgottenGroupRestartsWithEmptyState() {
+  void raftGroupDeletedFromTheLogRestartsWithEmptyState() {
     GroupLog former = group(1);
     former.saveTerm(7, utf8("x"));
     append(former, 7, 1, 5);

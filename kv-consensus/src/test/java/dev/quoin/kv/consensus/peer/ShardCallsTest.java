@@ -245,7 +245,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void snapshotDifferenceAndPageAreFetchedFromAPeer() {
+  void incrementalSnapshotAndItsPagesAreFetchedFromAPeer() {
     SnapshotPeer peer = calls.snapshots("b", GROUP);
     CompletableFuture<Difference> difference = peer.compare(30);
     DifferencePage.Location location = new DifferencePage.Location(6, 9, "d1", utf8("a"));
@@ -294,7 +294,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void standingsAreReturnedInTheOrderOfTheRequestedGroups() {
+  void raftStatusOfSeveralGroupsIsReturnedInRequestOrder() {
     var call = calls.standings("b", List.of(GROUP + 1, GROUP), soon);
     pair.time.run();
     assertThat(call).isCompletedWithValue(List.of(Standing.NONE, replica.standing()));

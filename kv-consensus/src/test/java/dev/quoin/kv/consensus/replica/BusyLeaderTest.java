@@ -52,7 +52,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void postponedWritesAreVisibleToLaterWritesAndFlushedWhenIdle() {
+  void bufferedEngineWritesAreVisibleToLaterWritesAndFlushedWhenIdle() {
     group.write(TestGroup.put("a", "1"));
     CompletableFuture<Result> second = commitBefore(TestGroup.putIfAbsent("a", "2"));
     var unused = commitBefore(TestGroup.put("b", "3"));
@@ -66,7 +66,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void eventualReadSeesAnAcknowledgedPostponedWrite() {
+  void eventualReadSeesAnAcknowledgedWriteThatIsStillBuffered() {
     postponeOnePut();
     CompletableFuture<Long> read = group.replica.eventual(LATER);
     assertThat(read).isNotDone();
@@ -76,7 +76,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void newWatchStartsAfterAnAcknowledgedPostponedWrite() {
+  void newWatchStartsAfterAnAcknowledgedWriteThatIsStillBuffered() {
     postponeOnePut();
     var start =
         group.replica.changes(
@@ -86,7 +86,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void postponedBatchIsWrittenEvenIfTheNextEntryNeverCommits() {
+  void bufferedBatchReachesTheEngineEvenIfTheNextEntryNeverCommits() {
     postponeOnePut();
     group.clock.advance(Duration.ofMillis(100));
     group.settle();
@@ -94,14 +94,14 @@ class BusyLeaderTest {
   }
 
   @Test
-  void sessionRegistrationIsAppliedWithoutPostponement() {
+  void sessionRegistrationIsAppliedImmediatelyWithoutBuffering() {
     group.write(new Command.RegisterSession(7));
     var unused = commitBefore(TestGroup.put("a", "1"));
     assertThat(group.replica.appliedIndex()).isEqualTo(1);
   }
 
   @Test
-  void writesAreCombinedOnlyFromTheRequiredFeatureLevel() {
+  void writesShareALogEntryOnlyAfterTheClusterIsUpgraded() {
     for (int level :
         List.of(Feature.COMBINED_WRITES.level() - 1, Feature.COMBINED_WRITES.level())) {
       group.featureLevel = level;

@@ -38,7 +38,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void transactionResolveIsBatchedWithTheNextEntry() {
+  void transactionCommitRecordIsBatchedWithTheNextLogEntry() {
     group.write(new Command.Resolve(FIRST, 1));
     group.run();
     assertThat(group.log).hasSize(1);
@@ -49,7 +49,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void transactionResolveIsProposedAloneAfterADelay() {
+  void transactionCommitRecordIsProposedAloneIfNoWriteFollows() {
     group.write(new Command.Resolve(FIRST, 1));
     group.clock.advance(Duration.ofMillis(25));
     group.run();
@@ -71,7 +71,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void repeatedPrepareBypassesTransactionsWaitingForItsLock() {
+  void retriedTransactionPrepareDoesNotQueueBehindWaitersForItsLock() {
     CompletableFuture<Result> second = group.submit(prepare(SECOND));
     group.run();
     CompletableFuture<Result> repeated = group.submit(prepare(FIRST));

@@ -49,7 +49,7 @@ class ProposalsTest {
   }
 
   @Test
-  void commandsOfOneTurnShareAnEntryAndGetSeparateResults() {
+  void commandsSubmittedTogetherShareALogEntryAndGetSeparateResults() {
     CompletableFuture<Result> first = group.submit(TestGroup.putIfAbsent("a", "1"));
     CompletableFuture<Result> second = group.submit(TestGroup.putIfAbsent("a", "2"));
     CompletableFuture<Result> third = group.submit(TestGroup.put("b", "3"));

@@ -203,7 +203,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void mergeReportsAWriteThatLosesATieButNotADuplicate() {
+  void lastWriteWinsMergeReportsATimestampTieButNotADuplicate() {
     Cell put = put("k", SECOND, "v");
     long[] winners = new long[3];
     one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);

@@ -32,7 +32,7 @@ final class ArrivalEstimatorTest {
   }
 
   @Test
-  void estimatedWaitIncludesThePreviousLoopIteration() {
+  void estimatedQueueTimeIncludesThePreviousEventLoopIteration() {
     iterate(30);
     assertThat(iterate(20)).isEqualTo(50);
     assertThat(iterate(0)).isEqualTo(20);

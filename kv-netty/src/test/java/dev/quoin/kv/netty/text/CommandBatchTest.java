@@ -20,7 +20,7 @@ final class CommandBatchTest {
   }
 
   @Test
-  void batchRejectsDuplicateKeysPlainRepliesAndCallsOverItsLimit() {
+  void commandBatchAcceptsOnlyStoreCallsOnDistinctKeysUpToItsLimit() {
     Step.Call first = getCall(Bytes.utf8("a"));
     CommandBatch batch = new CommandBatch(first, 3);
     assertThat(batch.add(getCall(Bytes.utf8("a")))).isFalse();

@@ -87,7 +87,7 @@ final class KeyCountsTest {
   }
 
   @Test
-  void flushThatFailsHalfwayReportsWhatItDeleted() {
+  void flushdbThatFailsHalfwayReportsHowManyKeysItDeleted() {
     deletionsUntilFailure = 20;
     assertThat(client.ask("FLUSHDB\r\n"))
         .startsWith("-TIMEOUT")
@@ -95,14 +95,14 @@ final class KeyCountsTest {
   }
 
   @Test
-  void dbsizeCountsInPagesAfterATimeout() {
+  void dbsizeFallsBackToCountingPageByPageAfterATimeout() {
     assertThat(client.ask("DBSIZE\r\n")).isEqualTo(":2000\r\n");
     failing = true;
     assertThat(client.ask("DBSIZE\r\n")).startsWith("-TIMEOUT");
   }
 
   @Test
-  void infoReadsOnePageUntilTheCountIsOutdated() {
+  void redisInfoReusesItsCachedKeyCountUntilItExpires() {
     assertThat(info()).contains("# Keyspace").doesNotContain("db0");
     client.ask("SET another v\r\n");
     pages = 0;
@@ -118,7 +118,7 @@ final class KeyCountsTest {
   }
 
   @Test
-  void infoKeepsTheLastCountAfterAFailureAndCountsAgain() {
+  void redisInfoKeepsTheLastKeyCountWhenARecountFails() {
     info();
     clock.advance(Duration.ofNanos(1000));
     client.send("DEL k0\r\nINFO keyspace\r\n");

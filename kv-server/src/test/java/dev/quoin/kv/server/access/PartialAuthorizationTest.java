@@ -42,7 +42,7 @@ final class PartialAuthorizationTest {
   }
 
   @Test
-  void fullyAuthorizedBatchIsNotFiltered() {
+  void authorizationKeepsABatchUnchangedIfEveryPartIsPermitted() {
     assertThat(select("mine", "mine")).isNull();
   }
 

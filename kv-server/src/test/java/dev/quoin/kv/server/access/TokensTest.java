@@ -129,7 +129,7 @@ class TokensTest {
   }
 
   @Test
-  void unsignedAlgorithmConfusedAndSelfKeyedTokensAreRejected() throws Exception {
+  void forgedJwtsAreRejectedWhetherUnsignedOrSignedWithAnAttackersKey() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     Base64.Encoder pem = Base64.getMimeEncoder();
     String text =

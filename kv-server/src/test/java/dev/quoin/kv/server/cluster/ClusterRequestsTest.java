@@ -394,7 +394,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void rangeDeletionFinishedElsewhereDoesNotExemptTheNextFromTheSessionCheck() {
+  void newRangeDeletionChecksItsSessionOnEveryShardBeforeDeleting() {
     fill("default", 5 * RangeDeletions.REMOVED_PER_STEP);
     Request delete = new Request.DeleteRange("default", KeyRange.all());
     fixture.call(new Request.OpenSession(7));

@@ -49,7 +49,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void throwingReadFailsAloneAndReleasesItsReservation() {
+  void readThatThrowsReleasesItsMemoryAndDoesNotBlockLaterReads() {
     assertThat(
             limit.run(
                 () -> {
@@ -62,7 +62,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void keyspacesShareTheMemoryLimitButEachCanRunOneRead() {
+  void eachKeyspaceCanRunOneReadEvenIfTheSharedMemoryLimitIsReached() {
     var unused = new GatherLimit(1_000, reserved, 1_000).run(CompletableFuture::new);
     for (int i = 0; i < 50; i++) {
       unused = read();

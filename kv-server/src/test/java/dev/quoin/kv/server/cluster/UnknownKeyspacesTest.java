@@ -37,7 +37,7 @@ class UnknownKeyspacesTest {
   }
 
   @Test
-  void firstWriteCreatesASingleRouteKeyspace() {
+  void firstWriteToAnUnknownKeyspaceCreatesItOnASingleShard() {
     assertThat(fixture.call(ClusterFixture.put("users", "a", "1")))
         .isInstanceOf(Response.Written.class);
     assertThat(fixture.cluster.shardMap().keyspace("users").rule()).isEqualTo(RouteRule.single());

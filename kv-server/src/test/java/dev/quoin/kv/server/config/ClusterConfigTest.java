@@ -28,7 +28,7 @@ class ClusterConfigTest {
   }
 
   @Test
-  void founderNeedsOnlyItsNameAndTheListOfFounders() {
+  void minimalClusterConfigurationIsANodeNameAndTheInitialMembers() {
     NodeConfig config = parse("n2", "");
     ClusterConfig cluster = Objects.requireNonNull(config.cluster());
     assertThat(cluster.founders()).containsEntry("n3", new Endpoint("c", 3)).hasSize(3);

@@ -45,7 +45,7 @@ class ValueFileTest {
   }
 
   @Test
-  void variableOfASettingNamedFileIsNotTreatedAsAValueFile() throws IOException {
+  void environmentVariableOfAPathSettingIsNotReadAsAFileReference() throws IOException {
     String file = file("audit.log");
     assertThat(read(Map.of("QUOIN_SECURITY_AUDIT_FILE", file)).security().audit().file())
         .isEqualTo(Path.of(file));
@@ -54,7 +54,7 @@ class ValueFileTest {
   }
 
   @Test
-  void variableSubstitutedInTheConfigurationIsNotTreatedAsAValueFile() {
+  void substitutedEnvironmentVariableIsNotReadAsAFileReference() {
     String variable = "QUOIN_SECURITY_TOKENS_KEYS_FILE";
     String text = "quoin.security.tokens.keys = ${" + variable + "}";
     assertThat(NodeConfig.parse(text, "text", Map.of(variable, "k.pem")).security().tokens().keys())

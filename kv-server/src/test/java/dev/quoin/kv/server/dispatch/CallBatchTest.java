@@ -103,7 +103,7 @@ class CallBatchTest {
   }
 
   @Test
-  void syncedWritesOfABatchShareATaskSeparateFromTheReads() throws Exception {
+  void dispatcherGroupsTheSyncedWritesOfABatchAndRunsItsReadsSeparately() throws Exception {
     Dispatcher dispatching = start("pool", 100, true);
     service.pause();
     handleAll(dispatching, List.of(PUT, GET, PUT, GET));

@@ -47,21 +47,21 @@ class CoDelTest {
   }
 
   @Test
-  void requestMayQueueForTheFullIntervalWithoutOverload() {
+  void coDelLetsARequestQueueForTheFullIntervalWhenNotOverloaded() {
     assertThat(delay.shouldRun(500 * MILLI, 0)).isTrue();
     assertThat(delay.shouldRun(500 * MILLI, 10_000 * MILLI)).as("a second long wait").isTrue();
     assertThat(delay.shouldRun(501 * MILLI, 10_000 * MILLI)).isFalse();
   }
 
   @Test
-  void requestMayQueueOnlyForTheTargetDelayAfterARejection() {
+  void coDelShortensTheAllowedQueueDelayAfterARejection() {
     delay.recordRejection(0);
     assertThat(delay.shouldRun(5 * MILLI, MILLI)).isTrue();
     assertThat(delay.shouldRun(6 * MILLI, 2 * MILLI)).isFalse();
   }
 
   @Test
-  void standingQueueBelowCapacityIsNeverShed() {
+  void queuedRequestsAreNeverShedWhileLoadIsBelowCapacity() {
     // Keeps 800 requests in flight: each completed request is replaced.
     load(800, 1);
     for (int i = 0; i < 5_000; i++) {

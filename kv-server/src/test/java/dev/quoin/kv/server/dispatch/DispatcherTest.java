@@ -397,7 +397,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void requestUnderBackPressureRunsAfterALongWait(String model) {
+  void requestDelayedByBackPressureIsNotShedForWaitingTooLong(String model) {
     FakeResponder late =
         new FakeResponder()
             .waitingSince(clock.nanos() - Duration.ofSeconds(2).toNanos())

@@ -53,7 +53,7 @@ final class TrafficTest {
   }
 
   @Test
-  void trafficLogKeepsABoundedNumberOfSteps() {
+  void trafficHistoryKeepsABoundedNumberOfSamples() {
     totals = totals(0, 0, 0L, 0L, 0L);
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
       log.sample();
@@ -69,7 +69,7 @@ final class TrafficTest {
   }
 
   @Test
-  void trafficIsSummedUpToTheLastStepThatAllLiveNodesReported() {
+  void clusterTrafficIsSummedOnlyForIntervalsThatAllLiveNodesReported() {
     List<Step> first =
         List.of(step(7, 1, 1L, 0L, 0L), step(8, 1, 1L, 0L, 0L), step(9, 1, 1L, 0L, 0L));
     List<Step> second = List.of(step(7, 5, 5L, 0L, 0L), step(8, 5, 5L, 0L, 0L));

@@ -96,7 +96,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void routeDerivedFromARangeMatchesEveryKeyInTheRange() {
+  void routingKeyDerivedFromARangeMatchesEveryKeyInTheRange() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     List<RouteRule> rules =

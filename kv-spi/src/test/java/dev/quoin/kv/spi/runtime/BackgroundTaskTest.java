@@ -104,7 +104,7 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void serialBoundedAndCallbackExecutorsRecoverFromARejection() {
+  void executorsKeepWorkingAfterTheSchedulerRejectsATask() {
     SerialTask serial = new SerialTask(this::execute, this::work);
     BoundedExecutor bounded = new BoundedExecutor(this::execute, 1);
     for (Runnable request : List.<Runnable>of(serial::run, () -> bounded.execute(this::work))) {

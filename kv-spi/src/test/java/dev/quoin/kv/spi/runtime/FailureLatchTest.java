@@ -35,7 +35,7 @@ class FailureLatchTest {
   }
 
   @Test
-  void latchedNoSpaceFailureIsReportedAsAnIoError() {
+  void permanentOutOfSpaceFailureIsReportedAsAnIoError() {
     latch.set(new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "a sync met a full disk"));
     assertThat(rejection().code()).isEqualTo(ErrorCode.IO_ERROR);
   }

@@ -48,7 +48,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void onlyPresentSettingsAreParsedAndPassedOn() {
+  void settingsReaderParsesPresentSettingsAndSkipsAbsentOnes() {
     readAll(settings("bytes", "5000000000", "fast", "true"));
     readAll(settings("files", "-7", "ratio", "0.5"));
     readAll(settings("colour", "green"));

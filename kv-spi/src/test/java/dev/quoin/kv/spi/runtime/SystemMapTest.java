@@ -34,7 +34,7 @@ class SystemMapTest {
   }
 
   @Test
-  void bytesStoredThroughAMapReachTheFileWithAnyTrailingZeros() throws IOException {
+  void bytesWrittenThroughAMemoryMapReachTheFile() throws IOException {
     assertThat(map.prepare(100, SIZE - 100)).isTrue();
     for (int ones = 0; ones <= 20; ones++) {
       byte[] bytes = new byte[23];
@@ -50,7 +50,7 @@ class SystemMapTest {
 
   /** The loops are long enough for the JIT compiler, whose code reports a fault only later. */
   @Test
-  void storeToATruncatedMapReturnsFalseAndLeavesNoErrorPending() throws IOException {
+  void writeToATruncatedMemoryMapReturnsFalseAndThrowsNoLaterError() throws IOException {
     ByteBuffer source = ByteBuffer.allocateDirect(1000);
     for (int i = 0; i < source.limit(); i++) {
       source.put(i, (byte) (i | 1));

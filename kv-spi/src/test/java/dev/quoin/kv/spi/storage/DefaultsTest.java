@@ -30,7 +30,7 @@ class DefaultsTest {
   }
 
   @Test
-  void singleValuePutDelegatesWithAnEmptyHeader() {
+  void putOfAPlainValueDelegatesToTheOverloadWithAnEmptyHeader() {
     Table table = () -> "t";
     Bytes key = Bytes.utf8("k");
     recording(StorageEngine.class).put(table, key, key, Durability.NONE);

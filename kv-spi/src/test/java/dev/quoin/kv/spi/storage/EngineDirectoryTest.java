@@ -167,7 +167,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void scanRangeStatisticsAndDurabilityTypesKeepTheirContracts() {
+  void storageValueTypesHaveTheExpectedDefaultsAndCopyTheirInput() {
     assertThat(ScanRange.all().reverse()).isFalse();
     assertThat(ScanRange.all().keysOnly()).isFalse();
     ScanRange reverse = ScanRange.reverse(KeyRange.all()).withoutValues();

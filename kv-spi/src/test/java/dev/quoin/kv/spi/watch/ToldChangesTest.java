@@ -19,7 +19,7 @@ class ToldChangesTest {
   }
 
   @Test
-  void watchChangesAreEqualOnlyAtTheSameResumeToken() {
+  void watchEventsAreEqualOnlyIfTheirResumeTokensAreEqual() {
     Change first = changeAfter(WatchToken.NOW);
     Change again = changeAfter(WatchToken.NOW);
     assertThat(again)

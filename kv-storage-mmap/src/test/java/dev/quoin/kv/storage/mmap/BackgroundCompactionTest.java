@@ -66,7 +66,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void compactionSlotIsReleasedWhenAManualCompactFinishesTheRound() {
+  void manualCompactionReleasesTheBackgroundCompactionsPermit() {
     queueRounds();
     time.run();
     assertThat(running).isEqualTo(CompactionQueue.MAX_ROUNDS);

@@ -40,7 +40,7 @@ class BackgroundSyncTest {
   }
 
   @Test
-  void aReplicaDoesNotSyncInTheBackground() {
+  void backgroundSyncIsDisabledInTheEngineOfARaftReplica() {
     MmapEngine engine = open(Duration.ofSeconds(1));
     engine.markAsReplica();
     write(engine);

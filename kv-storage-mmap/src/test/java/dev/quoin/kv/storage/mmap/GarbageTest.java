@@ -107,7 +107,7 @@ class GarbageTest {
   }
 
   @Test
-  void higherBusyGarbageRatioMakesCompactionCopyLess() {
+  void higherGarbageThresholdUnderLoadMakesCompactionCopyLess() {
     long eager = bytesCopiedDuringWrites(options -> options.busyGarbageRatio(0.12));
     long lazy = bytesCopiedDuringWrites(options -> options);
     assertThat(lazy).isPositive().isLessThan(eager / 2);
@@ -150,7 +150,7 @@ class GarbageTest {
 
   /** Virtual time does not advance here, so no background task runs. */
   @Test
-  void writersBoundDiskUsageWhenBackgroundCompactionNeverRuns() {
+  void diskUsageStaysBoundedEvenIfBackgroundCompactionNeverRuns() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
       load(engine, table);

@@ -78,7 +78,7 @@ class MmapOptionsTest {
   }
 
   @Test
-  void busyGarbageRatioIsNeverBelowGarbageRatio() {
+  void garbageThresholdUnderLoadIsNeverBelowTheIdleThreshold() {
     assertThat(MmapOptions.builder(dir).garbageRatio(0.7).build().busyGarbageRatio())
         .isEqualTo(0.7);
     MmapOptions.Builder less = MmapOptions.builder(dir).garbageRatio(0.3).busyGarbageRatio(0.2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AgingRunTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-  void agingRunReportsALeakEvenIfACrashResetsTheUsage(int resource) throws Exception {
+  void soakTestReportsAResourceLeakEvenIfACrashResetsTheUsage(int resource) throws Exception {
     assertThat(violations(resource, 5, 5, 10, 15, 20, 25, 30, 35, 5, 10))
         .singleElement()
         .asString()
@@ -19,7 +19,7 @@ final class AgingRunTest {
   }
 
   @Test
-  void agingRunAcceptsResourceUsageThatRisesAndFalls() throws Exception {
+  void soakTestAcceptsResourceUsageThatRisesAndFalls() throws Exception {
     assertThat(violations(0, 5, 8, 10, 50, 90, 12, 50, 90, 20, 50)).isEmpty();
   }
 

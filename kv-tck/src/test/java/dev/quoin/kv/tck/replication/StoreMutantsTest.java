@@ -51,7 +51,7 @@ class StoreMutantsTest {
     "FAILS_WITH_INTERNAL, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "ACCEPTS_UNDECLARED_FAULTS, Histories, injectingAnUndeclaredFaultFailsWithUnsupported",
   })
-  void kitDetectsEachDefectiveReplicatedStore(Defect defect, String suite, String test)
+  void conformanceKitDetectsEachDefectiveReplicatedStore(Defect defect, String suite, String test)
       throws Exception {
     StoreMutantSubject.current = defect;
     Class<?> nested = Class.forName(ReplicationTck.class.getName() + "$" + suite);

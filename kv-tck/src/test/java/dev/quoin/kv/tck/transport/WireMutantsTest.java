@@ -43,7 +43,7 @@ class WireMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void kitDetectsEachDefectiveTransport(WireMutant mutant) {
+  void conformanceKitDetectsEachDefectiveTransport(WireMutant mutant) {
     WireMutantSubject.current = mutant.decorators();
     assertThat(KitRunner.failsWithin(ATTEMPTS, selector(mutant)))
         .as("%s detects the defect: %s", mutant.test(), mutant.defect())
@@ -51,7 +51,7 @@ class WireMutantsTest {
   }
 
   @Test
-  void kitPassesAForwardingTransportWithoutDefects() {
+  void conformanceKitPassesATransportWithoutDefects() {
     System.clearProperty(TIMEOUT);
     WireMutantSubject.current =
         new WireMutant.Decorators(

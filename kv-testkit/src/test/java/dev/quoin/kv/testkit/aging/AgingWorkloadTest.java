@@ -62,7 +62,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void agingCheckAndNextStepFailWhenAnEntryIsLost() {
+  void workloadVerifierDetectsALostEntry() {
     kv.keyspace("aging-queue").deleteRange(KeyRange.all());
     assertCheckFails("is missing");
     assertThatThrownBy(() -> workload.run(steps, STEPS, STEPS + 1))
@@ -70,7 +70,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void agingCheckFailsWhenADeletedEntryReappears() {
+  void workloadVerifierDetectsADeletedEntryThatReappears() {
     kv.keyspace("aging-locks").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("unexpected key");
     kv.keyspace("aging-queue").put(firstKey(), Bytes.EMPTY);
@@ -78,19 +78,19 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void agingCheckFailsOnAWrongValue() {
+  void workloadVerifierDetectsAWrongValue() {
     kv.keyspace("unchanging").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("wrong value");
   }
 
   @Test
-  void agingCheckFailsWhenAnExpiryIsLost() {
+  void workloadVerifierDetectsALostExpiry() {
     kv.keyspace("aging-renewals").expire(firstKey(), Expiry.NEVER);
     assertCheckFails("does not expire");
   }
 
   @Test
-  void agingCheckFailsWhenADroppedKeyspaceReappears() {
+  void workloadVerifierDetectsADroppedKeyspaceThatReappears() {
     kv.keyspace("temporary-0").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("temporary-0");
   }

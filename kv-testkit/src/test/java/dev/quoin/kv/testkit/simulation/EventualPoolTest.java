@@ -112,7 +112,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void fastWritesSucceedDuringAPartitionAndReplicasConverge() {
+  void eventualWritesSucceedDuringAPartitionAndReplicasConverge() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     cluster.cut("n1");
@@ -194,7 +194,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void eventualReplicasMoveUnderContinuousWrites() {
+  void replicasOfAnEventualPoolCanBeMovedUnderContinuousWrites() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster).begin();
@@ -351,7 +351,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void fastWritesSucceedOnOneNodeWhileRaftReadsAreUnavailable() {
+  void eventualWritesSucceedOnOneNodeWhileRaftReadsAreUnavailable() {
     try (VirtualCluster cluster = start()) {
       cluster.cut("n3");
       cluster.cutClients("n1", true);

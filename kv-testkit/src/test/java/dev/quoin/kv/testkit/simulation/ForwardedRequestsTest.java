@@ -202,7 +202,7 @@ class ForwardedRequestsTest {
   }
 
   @Test
-  void timedOutWaitReportsTheStatusOfEveryReplica() {
+  void simulationTimeoutErrorListsTheStatusOfEveryReplica() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a wait that times out"))) {
       cluster.kill("n2");

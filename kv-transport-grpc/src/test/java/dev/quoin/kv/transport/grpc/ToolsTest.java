@@ -43,7 +43,7 @@ final class ToolsTest {
   private static final Executor THREADS = Platform.system().scheduler()::execute;
 
   @Test
-  void healthIsServingUntilTheNodeDrains() throws Exception {
+  void grpcHealthCheckReportsServingUntilTheNodeDrains() throws Exception {
     CompletableFuture<Responder> held = new CompletableFuture<>();
     try (Listener listener =
             GrpcTransport.server()

@@ -415,7 +415,7 @@ final class TlsTest {
   }
 
   @Test
-  void dataRecordWithTheSizeOfATlsAlertIsNotLostOnHalfClose() throws Exception {
+  void tlsDataRecordIsNotMistakenForACloseAlertOfTheSameSize() throws Exception {
     Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
     String plain = send("PING\r\nPING\r\n", listen(ListenOptions.at(new Endpoint("localhost", 0))));
     Endpoint at = listener.endpoint();

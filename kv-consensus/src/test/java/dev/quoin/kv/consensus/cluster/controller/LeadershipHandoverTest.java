@@ -27,7 +27,7 @@ class LeadershipHandoverTest {
   }
 
   @Test
-  void successorIsTheCaughtUpNodeWithTheFewestLeaderships() {
+  void leadershipGoesToTheCaughtUpNodeThatLeadsTheFewestShards() {
     heartbeat("b", 1, false, 5);
     heartbeat("c", 1, false, 2);
     assertThat(
@@ -41,7 +41,7 @@ class LeadershipHandoverTest {
   }
 
   @Test
-  void leavingReplacedOrAbsentNodeIsNeverTheSuccessor() {
+  void leadershipIsNeverHandedToALeavingReplacedOrAbsentNode() {
     heartbeat("b", 1, true, 0);
     heartbeat("c", 2, false, 0);
     assertThat(

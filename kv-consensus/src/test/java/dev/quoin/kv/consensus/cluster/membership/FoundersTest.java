@@ -28,7 +28,7 @@ class FoundersTest {
   }
 
   @Test
-  void firstFounderCreatesTheClusterOnceAllFoundersAreFresh() {
+  void firstFoundingNodeBootstrapsTheClusterOnceAllFoundersAreEmpty() {
     assertWaitsFor(next(ONE), "the founders [n2, n3]");
     assertWaitsFor(next(ONE, TWO), "the founders [n3]");
     assertWaitsFor(next(TWO, ONE, THREE), "n1 to found the cluster");
@@ -40,7 +40,7 @@ class FoundersTest {
   }
 
   @Test
-  void founderAdoptsTheFoundingRecordOfAnyPeer() {
+  void foundingNodeAdoptsTheBootstrapRecordOfAnyPeer() {
     assertThat(next(TWO, ONE.asFounder(AGREED)).identity()).isEqualTo(TWO.asFounder(AGREED));
     assertThat(next(THREE, TWO.asFounder(AGREED), ONE).identity())
         .isEqualTo(THREE.asFounder(AGREED));
@@ -48,7 +48,7 @@ class FoundersTest {
   }
 
   @Test
-  void nodeOutsideTheFoundingRecordBecomesAJoiner() {
+  void nodeMissingFromTheBootstrapRecordJoinsAsANewMember() {
     NodeIdentity again = NodeIdentity.fresh("n1", 9);
     NodeIdentity joining = next(again, TWO.asFounder(AGREED), THREE).identity();
     assertThat(joining).isEqualTo(again.asJoiner("c"));
@@ -68,12 +68,12 @@ class FoundersTest {
   }
 
   @Test
-  void nonFounderWaitsUntilTheClusterIsFounded() {
+  void joiningNodeWaitsUntilTheClusterIsBootstrapped() {
     assertWaitsFor(next(NodeIdentity.fresh("n4", 4), ONE, TWO, THREE), "n1 to found the cluster");
   }
 
   @Test
-  void soleFounderCreatesTheClusterWithoutPeers() {
+  void singleFoundingNodeBootstrapsTheClusterWithoutPeers() {
     NodeIdentity alone = Founders.next(ONE, Set.of("n1"), Map.of(), () -> 1).identity();
     assertThat(alone).isNotNull();
     assertThat(alone.founding())

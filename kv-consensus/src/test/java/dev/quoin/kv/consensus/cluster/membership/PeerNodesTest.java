@@ -126,7 +126,7 @@ class PeerNodesTest {
   }
 
   @Test
-  void silentPeerIsDisconnectedUnlessStillNeeded() {
+  void unresponsivePeerIsDisconnectedUnlessItIsStillNeeded() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     b.peerNodes.addPeer("a", a.endpoint);

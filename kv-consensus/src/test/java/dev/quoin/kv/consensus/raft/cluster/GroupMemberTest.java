@@ -37,7 +37,7 @@ class GroupMemberTest {
   @Test
   void everyMemberLearnsTheLeaderAndTheCommitIndex() {
     cluster.commit(1, "word");
-    // Time stands still while refresh() keeps the loops busy, and commit notices need some.
+    // Commit updates are sent after a delay, so the virtual clock must advance.
     cluster.run(Duration.ofMillis(10));
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     for (String node : List.of("a", "b", "c")) {

@@ -20,7 +20,7 @@ class NodeIdTest {
   }
 
   @Test
-  void idWithoutAValidJoinSuffixIsAPlainNodeId() {
+  void memberIdWithoutAValidSuffixIsParsedAsAPlainNodeId() {
     for (String text : new String[] {"a", "a/1", "@1", "a@", "a@0", "a@07", "a@x"}) {
       assertThat(new NodeId(text).joined()).as(text).isZero();
       assertThat(new NodeId(text).node().text()).as(text).isEqualTo(text);

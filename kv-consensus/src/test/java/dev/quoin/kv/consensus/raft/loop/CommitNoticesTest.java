@@ -73,7 +73,7 @@ class CommitNoticesTest {
   }
 
   @Test
-  void urgentRequestIsSentAtOnceAndReplacesTheCommitNotice() {
+  void urgentAppendIsSentImmediatelyAndReplacesAPendingCommitUpdate() {
     request(1, 5, 0);
     RaftMessage read = request(1, 5, 7);
     assertThat(sent).containsExactly(read);

@@ -79,7 +79,7 @@ class LogCutTest {
   }
 
   @Test
-  void snapshotIsNotAllowedJustBeforeTheNextScheduledOne() {
+  void manualSnapshotIsSkippedWhenAScheduledOneIsDueSoon() {
     GroupOptions options = GroupOptions.defaults().snapshotEvery(100);
     assertThat(options.canSnapshotAt(450)).isTrue();
     assertThat(options.canSnapshotAt(451)).isFalse();

@@ -87,7 +87,7 @@ class SnapshotOverChangeTest {
   }
 
   @Test
-  void promotionIsRevertedIfTheSnapshotHasAnotherChangeAtItsIndex() {
+  void uncommittedLearnerPromotionIsRevertedByAConflictingSnapshot() {
     IsolatedReplica learner = new IsolatedReplica(new MemoryLog(), D, List.of(A, B, C), 10_000);
     appendChange(learner);
     learner.receive(snapshot(5, 2, 3, List.of(A, B, C, D)));

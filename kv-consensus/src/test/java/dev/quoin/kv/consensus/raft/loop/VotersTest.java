@@ -155,7 +155,7 @@ class VotersTest {
   }
 
   @Test
-  void leaderOfFourDoesNotCountAnAcknowledgementOfAnOlderTerm() {
+  void leaderOfFourVotersIgnoresAnAcknowledgementFromAnOlderTerm() {
     IsolatedReplica node = leaderOfFour();
     var write = node.propose("w");
     node.run();
@@ -167,7 +167,7 @@ class VotersTest {
   }
 
   @Test
-  void leaderOfFourCountsItsOwnEntryOnlyAfterTheSync() {
+  void leaderOfFourVotersCountsItsOwnLogEntryOnlyAfterFsync() {
     IsolatedReplica node = leaderOfFour();
     node.syncsHeld = true;
     var write = node.propose("w");

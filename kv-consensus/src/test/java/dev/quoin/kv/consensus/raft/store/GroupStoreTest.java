@@ -219,7 +219,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void chunksDeletedOrStoredBeforeARestartCompleteNoSnapshot() throws IOException {
+  void partialSnapshotIsDiscardedByChunkDeletionOrARestart() throws IOException {
     begin();
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
     store.deleteSnapshotChunks(20, 2);

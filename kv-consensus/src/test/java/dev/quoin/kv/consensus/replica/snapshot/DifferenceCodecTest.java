@@ -24,7 +24,7 @@ class DifferenceCodecTest {
           utf8("k"), List.of(new Stored(utf8("a"), utf8("bc"))), utf8("1234"), -1, 300);
 
   @Test
-  void differenceMessagesRoundTripAndMatchGoldenBytes() {
+  void incrementalSnapshotMessagesRoundTripAndMatchGoldenBytes() {
     assertThat(DifferenceCodec.difference(DifferenceCodec.encode(DIFFERENCE)))
         .isEqualTo(DIFFERENCE);
     assertThat(DifferenceCodec.location(DifferenceCodec.encode(LOCATION))).isEqualTo(LOCATION);
@@ -51,7 +51,7 @@ class DifferenceCodecTest {
   }
 
   @Test
-  void mutatedDifferenceMessagesDecodeOrAreRejected() {
+  void mutatedIncrementalSnapshotMessagesDecodeOrAreRejected() {
     SplittableRandom random = new SplittableRandom(Seeds.next("fuzzed differences"));
     List<Bytes> valid =
         List.of(DifferenceCodec.encode(DIFFERENCE), DifferenceCodec.encode(LOCATION));

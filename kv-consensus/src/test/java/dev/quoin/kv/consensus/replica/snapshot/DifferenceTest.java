@@ -147,7 +147,7 @@ class DifferenceTest {
   }
 
   @Test
-  void divergedStateFallsBackToAFullCopy() {
+  void divergedReplicaFallsBackToAFullSnapshotCopy() {
     SplittableRandom random = new SplittableRandom(1);
     Bytes key = Bytes.utf8("key");
     Bytes other = Bytes.utf8("other");
@@ -200,7 +200,7 @@ class DifferenceTest {
   }
 
   @Test
-  void sourceLimitsOpenComparisonsByCountAndIdleTime() {
+  void snapshotSourceLimitsIncrementalTransfersByCountAndIdleTime() {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 20);
       List<CompletableFuture<Difference>> held = new ArrayList<>();

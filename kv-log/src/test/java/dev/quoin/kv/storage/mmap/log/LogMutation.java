@@ -33,7 +33,7 @@ enum LogMutation {
   /** Accepts appends after a failed one. */
   CONTINUES_AFTER_A_FAILED_APPEND("Crashes", "afterAFailedAppendNothingIsAppendedOrSynced"),
   /** Serves a call after it was closed. */
-  ANSWERS_AFTER_CLOSE("Records", "everythingIsRefusedAfterClose"),
+  ANSWERS_AFTER_CLOSE("Records", "everyCallOnAClosedLogIsRejected"),
   /** Does not advance the position of the appended buffer. */
   DOES_NOT_CONSUME_THE_BUFFER("Records", "appendConsumesTheRemainingBytesOfTheBuffer");
 

@@ -74,7 +74,7 @@ final class RangeDeletionTest {
   }
 
   @Test
-  void rangeDeletionIsPartialWhenItsSeekFails() {
+  void rangeDeletionReportsPartialSuccessIfFindingTheNextKeyFails() {
     deleteFrom("a", 8);
     assertFails(failure(ErrorCode.OVERLOADED), ErrorCode.OVERLOADED, Outcome.PARTIAL);
   }

@@ -108,7 +108,7 @@ final class UnsignedTest {
   }
 
   @Test
-  void maximumUnsignedHopsAndEpochDoNotDecodeAsNegative() {
+  void largestUnsignedHopCountAndEpochDoNotDecodeAsNegative() {
     RequestContext context =
         Contexts.decode(
             Context.newBuilder().setHops(MAX_UNSIGNED).setMapEpoch(MAX_UNSIGNED).build(), null, 0);

@@ -79,7 +79,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void unreadResponsesExhaustOnlyTheirConnectionsShare() throws Exception {
+  void unreadResponsesExhaustOnlyTheirOwnConnectionsMemoryBudget() throws Exception {
     // A response that fits the flow control window leaves the server even if it is never read.
     try (ForeignClient modest = new ForeignClient(listener.endpoint());
         ForeignClient greedy = ForeignClient.withWindow(listener.endpoint(), VALUE / 2)) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Cases that the API conformance kit does not cover: multi-step calls, malformed responses, and
  * client-only operations.
  */
-class VerbsTest {
+class OperationsTest {
   private final ClientFixture fixture = new ClientFixture();
 
   @Test
