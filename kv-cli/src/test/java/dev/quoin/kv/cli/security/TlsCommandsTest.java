@@ -109,6 +109,37 @@ class TlsCommandsTest {
     }
   }
 
+  /** While a CA is replaced, a CA file holds two certificates with the same subject. */
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void certificatesOfOldAndNewCaAreAcceptedWhileBothCasAreTrusted(
+      String transport, @TempDir Path newCerts) throws IOException {
+    KV.succeed("certs", "create", "--dir", newCerts, "--host", "localhost", "--host", "127.0.0.1");
+    KV.succeed("certs", "client", "alice", "--dir", newCerts);
+    Path both =
+        Files.writeString(
+            newCerts.resolve("both.pem"),
+            Files.readString(certs.resolve("ca.pem"))
+                + Files.readString(newCerts.resolve("ca.pem")));
+    for (Path server : List.of(certs, newCerts)) {
+      try (Node node =
+          node(transport, nodeCertificate(server) + ", client-ca = \"" + both + "\"")) {
+        for (Path client : List.of(certs, newCerts)) {
+          Object[] tls = {
+            "--ca",
+            both,
+            "--cert",
+            client.resolve("alice.pem"),
+            "--key",
+            client.resolve("alice.key")
+          };
+          Object at = node.endpoints().get("main");
+          KV.succeed("put", "a", "1", "--endpoints", at, "--transport", transport, tls);
+        }
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"netty", "grpc"})
   void tlsClientRejectsWrongHostNameAndPlaintextServer(String transport) {
