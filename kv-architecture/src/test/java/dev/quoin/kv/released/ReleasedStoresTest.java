@@ -44,7 +44,7 @@ final class ReleasedStoresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void embeddedStoreOfTheFirstReleaseOpensWithAllData(String engine) throws Exception {
+  void embeddedStoreOfTheOldestReleaseOpensWithAllData(String engine) throws Exception {
     Map<Bytes, Bytes> expected = unpack("embedded-" + engine);
     for (int opened = 0; opened < 2; opened++) {
       try (Kv kv = embedded(engine)) {
@@ -56,7 +56,7 @@ final class ReleasedStoresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void nodeStoreOfTheFirstReleaseOpensWithAllData(String engine) throws Exception {
+  void nodeStoreOfTheOldestReleaseOpensWithAllData(String engine) throws Exception {
     Map<Bytes, Bytes> expected = unpack("node-" + engine);
     String config =
         """
@@ -75,7 +75,7 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void clusterOfTheFirstReleaseStartsWithAllData() throws Exception {
+  void clusterOfTheOldestReleaseStartsWithAllData() throws Exception {
     Map<Bytes, Bytes> expected = unpack("cluster-mmap");
     List<Node> nodes = new ArrayList<>();
     try {

@@ -32,10 +32,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program that runs on the jars of either build, so it may use only the JDK and the API of the
- * first release. It runs either a node or a load generator. The load generator reads lines of the
- * form {@code LOAD NANOS} and replies to each with calls per second. The program exits when its
- * standard input is closed.
+ * The program that runs on the jars of either build, so it may use only the JDK and the API of
+ * preview 1. It runs either a node or a load generator. The load generator reads lines of the form
+ * {@code LOAD NANOS} and replies to each with calls per second. The program exits when its standard
+ * input is closed.
  */
 final class Probe {
   static final String REPLY_PREFIX = "probe: ";

@@ -36,7 +36,7 @@ public enum Feature {
   /** Shards remove the expiry records of deleted and rewritten entries before they are due. */
   STALE_RECORDS(11, 0, "removals of stale expiry records");
 
-  /** The feature level of the first release. */
+  /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;
 
   /** The highest feature level that this release supports. */

@@ -60,7 +60,7 @@ public sealed interface Request {
 
   /**
    * Returns whether the node must support expiry, increment and append. A transport must not send
-   * such a request to a node of the first release, which lacks them.
+   * such a request to a node of preview 1, which lacks them.
    */
   default boolean needsUpdates() {
     return Feature.UPDATES.isNeededBy(this);
