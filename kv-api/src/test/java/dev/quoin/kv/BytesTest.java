@@ -47,7 +47,7 @@ class BytesTest {
   }
 
   @Test
-  void emptyBytesAreAlwaysTheSharedInstance() {
+  void emptyBytesFromAnySourceAreTheSameSingletonInstance() {
     assertThat(Bytes.copyOf(new byte[0])).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.copyOf(new byte[3], 2, 0)).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.copyOf(ByteBuffer.allocate(0))).isSameAs(Bytes.EMPTY);
@@ -59,7 +59,7 @@ class BytesTest {
   }
 
   @Test
-  void sliceSharesTheArrayAndBehavesLikeACopy() {
+  void bytesSliceSharesTheBackingArrayAndExposesOnlyItsOwnRange() {
     Bytes whole = utf8("--hello--");
     Bytes slice = whole.slice(2, 7);
     assertThat(UnsafeBytes.array(slice)).isSameAs(UnsafeBytes.array(whole));
@@ -142,7 +142,7 @@ class BytesTest {
   }
 
   @Test
-  void afterPrefixReturnsTheExclusiveUpperBoundOfAPrefix() {
+  void afterPrefixReturnsTheSmallestKeyAboveAllKeysWithThatPrefix() {
     assertThat(utf8("ab").afterPrefix()).isEqualTo(utf8("ac"));
     assertThat(of(1, 0xFF, 0xFF).afterPrefix()).isEqualTo(of(2));
     assertThat(of(0x7F).afterPrefix()).isEqualTo(of(0x80));
@@ -161,7 +161,7 @@ class BytesTest {
   }
 
   @Test
-  void unsafeBytesCopiesTheArrayOnlyForPartialViews() {
+  void exactArrayCopiesOnlyWhenTheBytesCoverPartOfTheBackingArray() {
     byte[] array = {1, 2, 3};
     Bytes whole = UnsafeBytes.wrap(array);
     Bytes part = UnsafeBytes.wrap(array, 1, 2);

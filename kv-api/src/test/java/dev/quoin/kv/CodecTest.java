@@ -41,7 +41,7 @@ class CodecTest {
   }
 
   @Test
-  void mappedCodecConvertsThroughAnExistingCodec() {
+  void codecDerivedWithMapRoundTripsAUuidThroughTheUtf8Codec() {
     Codec<UUID> codec = Codec.utf8().map(UUID::fromString, UUID::toString);
     UUID id = new UUID(1, 2);
     assertThat(codec.encode(id)).isEqualTo(utf8("00000000-0000-0001-0000-000000000002"));

@@ -46,7 +46,7 @@ class ValuesTest {
   }
 
   @Test
-  void scanHasDefaultsAndValidatesEachOption() {
+  void scanHasDefaultOptionsAndRejectsANegativeLimitOrZeroPageSize() {
     Scan all = Scan.all();
     assertThat(all.range()).isEqualTo(KeyRange.all());
     assertThat(all.isReverse()).isFalse();
@@ -71,7 +71,7 @@ class ValuesTest {
   }
 
   @Test
-  void scanContinuationNarrowsTheRangeAndReducesTheLimit() {
+  void scanForTheNextPageStartsAfterTheLastKeyWithAReducedLimit() {
     Scan scan = Scan.range(KeyRange.of(A, C)).limit(5).pageBytes(7).keysOnly();
     Scan rest = scan.after(A, 2);
     assertThat(rest).isNotNull();
@@ -85,7 +85,7 @@ class ValuesTest {
   }
 
   @Test
-  void pageAndBatchCopyTheirInput() {
+  void scanPageAndWriteBatchAreUnaffectedByLaterChangesToTheirInput() {
     List<Entry> entries = new ArrayList<>(List.of(new Entry(A, B, new Version(1, 2))));
     Page page = new Page(entries, null);
     entries.clear();
@@ -104,7 +104,7 @@ class ValuesTest {
   }
 
   @Test
-  void versionsAreComparedUnsigned() {
+  void entryVersionsAreOrderedAsUnsignedNumbers() {
     Version one = new Version(1, 0);
     assertThat(one).isLessThan(new Version(1, 1)).isLessThan(new Version(2, 0));
     assertThat(one).isLessThan(new Version(-1, 0)).isEqualByComparingTo(new Version(1, 0));
@@ -113,7 +113,7 @@ class ValuesTest {
   }
 
   @Test
-  void putDeleteAndReadOptionsHaveValueSemanticsAndRejectNull() {
+  void requestOptionsAreComparedByValueAndRejectNullArguments() {
     Version version = new Version(1, 2);
     assertThat(PutOptions.ALWAYS.expectedVersion()).isNull();
     assertThat(PutOptions.ALWAYS.mustBeAbsent()).isFalse();

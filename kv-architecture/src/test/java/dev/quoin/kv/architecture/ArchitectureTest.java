@@ -24,7 +24,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void everyClassBelongsToAModule() {
+  void everyProductionClassIsInAPackageThatAModuleDeclares() {
     List<String> packages = Modules.all().stream().flatMap(m -> m.packages().stream()).toList();
     assertThat(classes).isNotEmpty();
     assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
@@ -54,7 +54,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void micrometerIsUsedOnlyByBindersAndTheServer() {
+  void onlyMetricsAdaptersAndTheServerDependOnMicrometer() {
     Rules.micrometerIsUsedOnlyByBindersAndTheServer().check(classes);
   }
 
@@ -64,7 +64,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void httpDoesNotUseTheNativeTransport() {
+  void httpPackageDoesNotDependOnTheNativeProtocolTransport() {
     Rules.httpDoesNotUseTheNativeTransport().check(classes);
   }
 
@@ -74,12 +74,12 @@ final class ArchitectureTest {
   }
 
   @Test
-  void timeThreadsAndRandomnessComeFromThePlatform() {
+  void productionCodeUsesOnlyInjectableClocksThreadsAndRandomness() {
     Rules.timeThreadsAndRandomnessComeFromThePlatform().check(classes);
   }
 
   @Test
-  void fileAccessGoesThroughThePlatform() {
+  void productionCodeAccessesFilesOnlyThroughTheFileSystemAbstraction() {
     Rules.fileAccessGoesThroughThePlatform().check(classes);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that each rule fails on a fixture that breaks it. */
 final class RulesTest {
   @Test
-  void ruleFailsWhenOneEngineDependsOnAnother() {
+  void architectureRuleFailsWhenOneStorageEngineDependsOnAnother() {
     assertCaught(
         Rules.allowedDependenciesOf(Modules.named("kv-storage-rocks")),
         EngineWithForbiddenDependencies.class,
@@ -24,7 +24,7 @@ final class RulesTest {
   }
 
   @Test
-  void ruleFailsWhenTheSpiDependsOnAnEngine() {
+  void architectureRuleFailsWhenTheSpiModuleDependsOnAStorageEngine() {
     assertCaught(
         Rules.allowedDependenciesOf(Modules.named("kv-spi")),
         LeakyContract.class,
@@ -32,31 +32,31 @@ final class RulesTest {
   }
 
   @Test
-  void ruleFailsWhenTheSpiExposesAThirdPartyType() {
+  void architectureRuleFailsWhenTheSpiExposesAThirdPartyType() {
     assertCaught(Rules.apiAndSpiDependOnlyOnTheJdk(), LeakyContract.class);
   }
 
   @Test
-  void ruleFailsWhenALibraryIsUsedOutsideItsOwningModule() {
+  void architectureRuleFailsWhenALibraryIsUsedOutsideItsOwningModule() {
     assertCaught(
         Rules.libraryUsedOnlyBy("org.lmdbjava..", Modules.named("kv-storage-lmdb")),
         EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void ruleFailsWhenGuiceIsUsedOutsideAGuiceModule() {
+  void architectureRuleFailsWhenGuiceIsUsedOutsideAGuiceModule() {
     assertCaught(
         Rules.guiceIsUsedOnlyByGuiceModulesAndTheServer(), EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void ruleFailsWhenMicrometerIsUsedOutsideABinder() {
+  void architectureRuleFailsWhenAStorageEngineUsesMicrometerDirectly() {
     assertCaught(
         Rules.micrometerIsUsedOnlyByBindersAndTheServer(), EngineWithForbiddenDependencies.class);
   }
 
   @Test
-  void ruleFailsWhenTheLogDependsOnTheMmapEngine() {
+  void architectureRuleFailsWhenTheLogModuleDependsOnTheMmapEngine() {
     assertCaught(
         Rules.allowedDependenciesOf(Modules.named("kv-log")),
         EngineDependentLog.class,
@@ -69,7 +69,7 @@ final class RulesTest {
   }
 
   @Test
-  void ruleReportsEachDirectUseOfClocksThreadsAndRandomness() {
+  void architectureRuleReportsEachDirectUseOfJdkClocksThreadsAndRandomness() {
     assertThatThrownBy(
             () ->
                 check(
@@ -84,7 +84,7 @@ final class RulesTest {
   }
 
   @Test
-  void randomnessRuleAllowsASeededRandom() {
+  void architectureRuleAllowsARandomConstructedWithASeed() {
     assertThat(
             messageOf(
                 Rules.timeThreadsAndRandomnessComeFromThePlatform(), SystemAccessHelper.class))
@@ -92,7 +92,7 @@ final class RulesTest {
   }
 
   @Test
-  void ruleReportsEachDirectFileAccess() {
+  void architectureRuleReportsEachDirectUseOfJdkFileApis() {
     assertThat(messageOf(Rules.fileAccessGoesThroughThePlatform(), SystemAccessHelper.class))
         .contains("Files.exists")
         .contains("FileChannel.open")

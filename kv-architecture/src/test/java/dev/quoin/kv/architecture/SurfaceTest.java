@@ -19,7 +19,7 @@ final class SurfaceTest {
   private static final Path LISTING = Path.of("surface.txt");
 
   @Test
-  void publicApiCommandsAndSettingsMatchTheCommittedListing() throws Exception {
+  void publicApiAndCliMatchTheCheckedInCompatibilityBaseline() throws Exception {
     List<Class<?>> types = TypeSurface.types(MainClasses.ALL);
     SortedSet<String> actual = TypeSurface.lines(types);
     actual.addAll(CommandSurface.lines());

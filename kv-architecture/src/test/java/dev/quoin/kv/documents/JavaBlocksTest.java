@@ -191,7 +191,7 @@ final class JavaBlocksTest {
   }
 
   @Test
-  void manualContainsJavaExamples() {
+  void moreThanFiveJavaExamplesAreExtractedFromTheManual() {
     assertThat(blocks()).hasSizeGreaterThan(5);
   }
 

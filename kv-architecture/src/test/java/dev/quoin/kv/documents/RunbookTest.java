@@ -162,7 +162,7 @@ final class RunbookTest {
   }
 
   @Test
-  void documentedProcedureForSlowCallsShowsRoutingAndRequestRates() throws Exception {
+  void runbookCommandsForSlowCallsPrintKeyspaceRoutingAndRequestRates() throws Exception {
     open(8, "");
     succeed("keyspace create hot --route single");
     assertThat(next()).containsPattern("hot.*single");

@@ -108,7 +108,7 @@ final class ShellLinesTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void commandLineInTheManualParses(Call call) {
+  void everyCliExampleInTheManualParsesWithoutError(Call call) {
     assertThatCode(() -> ALL.parseArgs(words(call.words()))).doesNotThrowAnyException();
   }
 

@@ -55,7 +55,7 @@ final class OldNodeTest {
   }
 
   @Test
-  void oldNodeRejectsExpiryAndIncrementsAsUnsupported() {
+  void nodeOfAnEarlierReleaseRejectsExpiryAndIncrementsAsUnsupported() {
     try (Kv kv =
         KvClient.builder()
             .transport(NettyTransport.client())

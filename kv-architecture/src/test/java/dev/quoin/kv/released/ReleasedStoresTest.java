@@ -100,7 +100,7 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void clusterAndBackupOfTheLatestReleaseKeepDataAndExpiry() throws Exception {
+  void clusterAndBackupWrittenByTheLatestReleaseLoadWithDataAndExpiryIntact() throws Exception {
     clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(LATEST);
   }
 

@@ -42,7 +42,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void everyPointInTimeIsRestorableWithTwoOverlappingArchivers() {
+  void everyPointInTimeIsRestorableWhenTwoArchiversRecordTheSameChanges() {
     List<Archiver> archivers = List.of(archiver(), archiver());
     archivers.forEach(each -> each.step(false));
     backUp();
@@ -131,7 +131,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void scheduledBackupsSurviveAnOutageAndArchiveTheLastChangesOnClose() throws Exception {
+  void changeArchivingResumesAfterAFullDiskAndSavesTheLastChangesOnClose() throws Exception {
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
       // An archive without a segment cannot be resumed, and begins again after a gap.
@@ -152,7 +152,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void changeHistoryOverflowLeavesAnArchiveGapAndTriggersABackup() throws Exception {
+  void losingUnarchivedChangesLeavesAnUnrestorablePeriodAndTriggersABackup() throws Exception {
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
       CompletableFuture<Boolean> blocked = new CompletableFuture<>();
@@ -174,7 +174,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void failedTrialRestoreIsReportedAndTriggersAFullBackup() throws Exception {
+  void failedAutomaticTestRestoreIsReportedAndTriggersAFullBackup() throws Exception {
     fill(users, 10);
     ScheduledBackups.Trial hourly =
         new ScheduledBackups.Trial(last -> last.plus(Duration.ofHours(1)), this::content);
@@ -207,7 +207,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void changesBeforeAHistoryOverflowStayRestorable() {
+  void archivedChangesStayRestorableWhenLaterChangesAreLostBeforeArchiving() {
     Archiver archiver =
         new Archiver(StoreExport.live(kv), backups.repository(), Duration.ofMinutes(10));
     archiver.step(false);
@@ -261,7 +261,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void temporarilyUnmountedBackupVolumeLeavesNoArchiveGap() throws IOException {
+  void changesMadeWhileTheBackupVolumeIsUnmountedAreArchivedAfterRemounting() throws IOException {
     Archiver archiver = archiver();
     archiver.step(false);
     backUp();

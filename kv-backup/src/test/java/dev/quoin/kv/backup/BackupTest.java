@@ -56,7 +56,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void backupOfOnePercentChangedKeysTransfersUnderThreePercent() {
+  void incrementalBackupTransfersUnder3PercentOfTheDataWhen1PercentOfKeysChange() {
     fill(users, 40_000);
     BackupInfo first = backUp();
     new Random(2).ints(400, 0, 40_000).forEach(i -> users.put(key(i), Bytes.copyOf(new byte[256])));
@@ -70,7 +70,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void backupOfAStoreRestoredToAnEarlierStateMatchesThatStore() {
+  void newBackupOfARolledBackStoreContainsExactlyItsCurrentData() {
     fill(users, 100);
     Instant early = backUp().moment();
     users.delete(key(3));
@@ -85,7 +85,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void remoteBackupDuringWritesIsAConsistentSnapshot() {
+  void backupOfARemoteStoreIncludesWritesMadeWhileItRuns() {
     fill(users, 10_000);
     fill(kv.keyspace("zebras"), 3);
     beforeWrite =
@@ -126,7 +126,7 @@ final class BackupTest extends BackupFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"NO_SPACE", "IO_ERROR", "UNAVAILABLE", "DEADLINE_EXCEEDED"})
-  void failedTargetWritesAreRetriedAndLeaveNoPartialBackup(ErrorCode code) {
+  void backupRetriesFailedFileWritesAndLeavesNoFilesIfItGivesUp(ErrorCode code) {
     fill(users, 10_000);
     AtomicInteger writes = new AtomicInteger();
     beforeWrite =
@@ -153,7 +153,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void verifyNamesADamagedBackupFileAndTheRestStaysRestorable() throws IOException {
+  void backupVerificationNamesADamagedFileAndIntactDataStaysRestorable() throws IOException {
     fill(users, 10);
     fill(kv.keyspace("orders"), 10);
     backUp();
@@ -209,7 +209,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void pruneKeepsSharedUnrelatedAndInFlightFiles() throws IOException {
+  void backupPruningDeletesAbandonedFilesButKeepsRecentAndUnrelatedOnes() throws IOException {
     fill(users, 10);
     backUp();
     users.delete(key(1));
@@ -233,7 +233,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
-  void retentionKeepsTheNewestBackupOfEachPeriod() {
+  void backupRetentionKeepsTheNewestBackupOfEachDayWeekAndMonth() {
     long last = Instant.parse("2027-01-06T18:00:00Z").toEpochMilli();
     List<ManifestName> twiceADay =
         LongStream.range(0, 200)
@@ -324,7 +324,7 @@ final class BackupTest extends BackupFixture {
 
   /** The resource holds a full backup, an incremental one, and later archived changes. */
   @Test
-  void formatOneBackupsCanBeRestoredAndExtendedIncrementally() throws IOException {
+  void backupsInFormatVersion1CanBeRestoredAndExtendedIncrementally() throws IOException {
     Path released = Path.of("src/test/resources/format-1");
     try (Stream<Path> all = Files.walk(released)) {
       for (Path file : all.toList()) {

@@ -63,7 +63,7 @@ class EnginesCommandTest {
   }
 
   @Test
-  void settingsOptionListsTheConfigurationOfPeerEngines() {
+  void benchmarkSettingsOptionListsTheConfigurationOfThirdPartyEngines() {
     assertThat(bench.execute("--settings")).isZero();
     assertThat(bench.out()).contains("mvstore", "xodus", "mapdb", "chronicle", "SYNC      —");
   }

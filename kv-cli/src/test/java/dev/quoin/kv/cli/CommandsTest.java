@@ -24,7 +24,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void putGetScanAndDeleteWorkOnEveryEngine(String engine) {
+  void cliStoresReadsAndDeletesEntriesOnEveryStorageEngine(String engine) {
     Path data = directory.resolve("store");
     assertThat(run(data, engine, "put", "user:1", "Alice").out()).isEqualTo("OK\n");
     assertThat(run(data, engine, "put", "user:2", "Bob").code()).isZero();
@@ -107,7 +107,7 @@ class CommandsTest {
   }
 
   @Test
-  void loadStopsAtAMalformedLineAndReportsTheAcknowledgedCount() throws IOException {
+  void loadCommandStopsAtAMalformedLineAndReportsHowManyRecordsWereStored() throws IOException {
     Path file = Files.writeString(directory.resolve("bad.tsv"), "a\t1\nbroken\n");
     Answer load = run(directory.resolve("store"), "mmap", "load", file);
     assertThat(load.code()).isEqualTo(2);
@@ -181,7 +181,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
-  void danglingSymlinkIsReportedWithItsTarget(String engine) throws IOException {
+  void cliErrorForADanglingSymlinkNamesTheLinkTarget(String engine) throws IOException {
     Path link = directory.resolve("link");
     Files.createSymbolicLink(link, directory.resolve("not-mounted"));
     for (Path data : List.of(link, link.resolve("store"))) {

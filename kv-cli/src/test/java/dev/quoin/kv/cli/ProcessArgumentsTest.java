@@ -26,7 +26,7 @@ class ProcessArgumentsTest {
   @TempDir Path directory;
 
   @Test
-  void arbitraryBytesRoundTripThroughLosslessText() {
+  void arbitraryBytesRoundTripThroughTheStringEncodingOfCliArguments() {
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 2000; i++) {
       byte[] bytes = new byte[random.nextInt(12)];
@@ -39,7 +39,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void undecodableArgumentsAreRestoredFromTheRawCommandLine() {
+  void cliRecoversArgumentsThatTheLocaleCannotDecodeFromTheRawCommandLine() {
     byte[] commandLine = commandLine("java", "put", "ü", "v");
     assertThat(restored(US_ASCII, commandLine, "put", "ü", "v")).containsExactly("put", "ü", "v");
     byte[] malformed = {'a', 0, (byte) 0xFF, 0, (byte) 0xEF, (byte) 0xBF, (byte) 0xBD, 0};
@@ -49,7 +49,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void undecodableArgumentIsRejectedWithoutTheRawCommandLine() {
+  void cliRejectsAnUndecodableArgumentWhenItsRawBytesAreUnavailable() {
     for (byte[] other : List.of(new byte[0], commandLine("java", "another", "program"))) {
       assertThatThrownBy(() -> restored(US_ASCII, other, "put", "ü"))
           .isInstanceOf(UsageException.class)
@@ -60,7 +60,7 @@ class ProcessArgumentsTest {
   }
 
   @Test
-  void textOptionsRejectInvalidUtf8() {
+  void cliOptionsThatTakeTextRejectInvalidUtf8() {
     String word = LosslessText.of(new byte[] {'a', (byte) 0xFF});
     CommandLineFixture kv = new CommandLineFixture();
     for (String option : List.of("--data", "--keyspace", "--endpoints", "--engine")) {

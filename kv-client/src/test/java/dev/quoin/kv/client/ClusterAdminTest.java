@@ -87,7 +87,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void adminQueriesEveryNodeInTheShardMap() {
+  void adminClientListsReplicasPerNodeWithAnEmptyResultForUnreachableNodes() {
     listeners.get("n2").close();
     assertThat(client.admin().map()).isEqualTo(map);
     assertThat(client.admin().replicas())
@@ -101,7 +101,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void describeFailsForAnUnknownNodeOrOneWithoutTheClientsTransport() {
+  void describingANodeFailsIfItIsUnknownOrDoesNotSupportTheClientTransport() {
     assertThatThrownBy(() -> client.admin().describe("n4"))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))
@@ -112,7 +112,7 @@ class ClusterAdminTest {
   }
 
   @Test
-  void adminChangesAreSentUnchangedAndWithoutASession() {
+  void adminClientSendsKeyspaceAndNodeRequestsWithoutOpeningASession() {
     client.admin().createKeyspace("users", "", RouteRule.tag());
     client.admin().dropKeyspace("users");
     client.admin().changeNode("n2", Request.NodeChange.DRAIN, true);

@@ -235,7 +235,7 @@ class ClusterChaosTest {
 
   /** Regression: writes of two sessions that followed a read were batched as one session. */
   @Test
-  void batchingKeepsWritesOfDifferentSessionsApart() {
+  void clientNeverCombinesWritesFromDifferentSessionsInOneBatch() {
     round(-7306405726471634529L, true);
     round(3421008014222220891L, true);
     round(7848872660330290082L, true);

@@ -194,7 +194,8 @@ class EveryCallEndsTest {
 
   @ParameterizedTest
   @MethodSource("callers")
-  void repeatedInterruptsCancelBlockedCalls(Callers callers) throws Exception {
+  void blockedClientCallsFailAsCancelledWhenTheirThreadsAreRepeatedlyInterrupted(Callers callers)
+      throws Exception {
     CountDownLatch arrived = new CountDownLatch(CALLERS);
     Keyspace keyspace =
         open(
@@ -227,7 +228,7 @@ class EveryCallEndsTest {
 
   @ParameterizedTest
   @MethodSource("callers")
-  void blockingContinuationsDoNotStallOtherCalls(Callers callers) throws Exception {
+  void blockingInAFutureCallbackDoesNotStallOtherClientCalls(Callers callers) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     keyspace.put(utf8("a"), utf8("b"));
     keyspace.put(utf8("b"), utf8("c"));
@@ -299,7 +300,7 @@ class EveryCallEndsTest {
   }
 
   @Test
-  void callsCompleteWhileTheListenerIsBlocked() throws Exception {
+  void clientCallsCompleteWhileAClientEventListenerIsBlocked() throws Exception {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     AtomicInteger events = new AtomicInteger();
     Keyspace keyspace =
@@ -335,7 +336,7 @@ class EveryCallEndsTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void callsEndOnTimeWhileTheTransportThreadIsBlocked(boolean async) throws Exception {
+  void clientCallsTimeOutAtTheirDeadlineWhileTheIoThreadIsBlocked(boolean async) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     keyspace.put(KEY, VALUE);
     loop.execute(this::blockUntilTestEnds);
@@ -358,7 +359,7 @@ class EveryCallEndsTest {
   }
 
   @Test
-  void blockedTransportThreadFailsWritesInDoubtAndReadsAtTheDeadline() throws Exception {
+  void blockedIoThreadMakesReadsFailAndWritesTimeOutWithAnUnknownOutcome() throws Exception {
     Keyspace keyspace = open(node, onEveryEvent(() -> {}));
     keyspace.put(KEY, VALUE);
     loop.execute(this::blockUntilTestEnds);

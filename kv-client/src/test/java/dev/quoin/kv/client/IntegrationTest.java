@@ -38,7 +38,7 @@ class IntegrationTest {
   }
 
   @Test
-  void metersTrackCallsRetriesHedgesAndConnections() {
+  void clientMetricsCountCallsRetriesHedgedReadsAndConnections() {
     fixture
         .builder
         .listener(KvClientMetrics.in(registry))
@@ -99,7 +99,7 @@ class IntegrationTest {
   }
 
   @Test
-  void closingAnOldClientKeepsTheGaugesOfANewerOne() {
+  void closingAClientKeepsTheGaugesOfANewerClientInTheSameMeterRegistry() {
     ClientFixture first = connected(KvClientMetrics.in(registry));
     ClientFixture second = connected(KvClientMetrics.in(registry));
     first.client().close();
@@ -109,7 +109,7 @@ class IntegrationTest {
   }
 
   @Test
-  void expiredSessionsAndFailuresAreCounted() {
+  void clientMetricsCountExpiredSessionsAndTheResultingFailedCall() {
     fixture.builder.listener(KvClientMetrics.in(registry));
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
     fixture.advanceMillis(10);
@@ -129,7 +129,7 @@ class IntegrationTest {
   }
 
   @Test
-  void eachRequestTypeMapsToTheOperationNameThatListenersSee() {
+  void eachRequestTypeMapsToTheOperationNameReportedToClientListeners() {
     assertThat(Verbs.of(new Request.Ping())).isEqualTo(Verb.PING);
     assertThat(Verbs.of(new Request.OpenSession(1))).isEqualTo(Verb.OPEN_SESSION);
     assertThat(Verbs.of(new Request.Many(List.of()))).isEqualTo(Verb.MANY);

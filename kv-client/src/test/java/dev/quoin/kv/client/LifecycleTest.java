@@ -30,7 +30,7 @@ class LifecycleTest {
   }
 
   @Test
-  void buildFailsWithoutATransportOrEndpoints() {
+  void clientBuilderFailsWithoutATransportOrEndpoints() {
     assertThat(rejection(() -> KvClient.builder().endpoints("a:1").build()))
         .hasMessageStartingWith("no transport is set; ");
     assertThat(rejection(() -> KvClient.builder().transport(fixture.transport).build()))
@@ -39,7 +39,7 @@ class LifecycleTest {
   }
 
   @Test
-  void invalidOptionsAreRejectedWithTheExpectedValue() {
+  void clientRejectsInvalidOptionsWithAMessageStatingWhatIsAllowed() {
     assertThat(rejection(() -> KvClient.builder().endpoints("localhost")))
         .hasMessage("endpoint: localhost (expected: host:port, such as localhost:7400)");
     assertThat(rejection(() -> KvClient.builder().endpoints("localhost:0")))
@@ -73,7 +73,7 @@ class LifecycleTest {
   }
 
   @Test
-  void callsOnAClosedClientFailWithClosed() {
+  void callsOnAClosedClientFailWithAClientClosedError() {
     AsyncKeyspace keyspace = fixture.keyspace();
     fixture.client().close();
     fixture.client().close();
@@ -112,7 +112,7 @@ class LifecycleTest {
   }
 
   @Test
-  void inFlightCallsFailWithClosedAfterTheCloseTimeout() throws Exception {
+  void closingTheClientFailsCallsStillInFlightAfterTheGracePeriod() throws Exception {
     fixture.builder.closePatience(Duration.ofSeconds(3));
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);

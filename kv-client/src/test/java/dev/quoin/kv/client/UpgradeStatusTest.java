@@ -17,7 +17,7 @@ class UpgradeStatusTest {
   private static final ReplicaStatus FOLLOWING = replica(Role.FOLLOWER, "a", 4_990, false);
 
   @Test
-  void healthyClusterCanStopANodeOrFinishTheUpgrade() {
+  void upgradeStatusOfAHealthyClusterAllowsStoppingANodeAndFinishingTheUpgrade() {
     UpgradeStatus status = status(FOLLOWING, facts(ALL_NEW), ALL_NEW);
     assertThat(status.canStop()).isTrue();
     assertThat(status.canFinish()).isTrue();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedMetadataTest {
   /** An engine without checksums returns such a key as if it were intact. */
   @Test
-  void openFailsAndKeepsTheTableIfTheKeyOfAKeyspaceRecordIsDamaged(@TempDir Path home) {
+  void openingAStoreWithCorruptKeyspaceMetadataFailsWithoutDeletingItsTable(@TempDir Path home) {
     Bytes key = Bytes.utf8("keyspace/orders");
     try (Kv kv = EmbeddedKv.open(Stores.engine(home))) {
       kv.keyspace("orders").put(key, key);

@@ -47,7 +47,7 @@ class EmbeddedAsyncTest {
   }
 
   @Test
-  void queuedAsyncCallsCanTimeOutBeCancelledOrOverflowTheQueue() {
+  void asyncCallQueueSkipsTimedOutOrCancelledCallsAndRejectsCallsWhenFull() {
     FakeClock clock = new FakeClock();
     VirtualTime scheduler = new VirtualTime(1);
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
@@ -152,7 +152,7 @@ class EmbeddedAsyncTest {
   }
 
   @Test
-  void anUndeclaredCheckedExceptionFailsItsCallOrWatch() {
+  void checkedExceptionFromASubscriberOrCodecFailsTheWatchOrAsyncCall() {
     IOException thrown = new IOException("malformed");
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace keyspace = kv.keyspace("k");

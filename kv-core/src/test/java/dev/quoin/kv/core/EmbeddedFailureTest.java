@@ -59,7 +59,7 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void failedDataWriteIsInDoubtButFailedMetadataWriteIsNotApplied() {
+  void putIsInDoubtIfItsDataWriteFailsButNotAppliedIfItsMetadataWriteFails() {
     FailingEngine engine = new FailingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
@@ -105,7 +105,7 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void deleteRangeReportsPartialWhenALaterStepFails() {
+  void rangeDeletionThatFailsHalfwayReportsThatItWasPartlyApplied() {
     FailingEngine engine = new FailingEngine(Stores.engine(directory.resolve("e")));
     try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
       Keyspace keyspace = kv.keyspace("k");
@@ -185,7 +185,7 @@ class EmbeddedFailureTest {
   }
 
   @Test
-  void revisionsAreReservedInTheEngineBeforeTheyAreIssued() {
+  void revisionNumbersNeverExceedThePersistedHighWaterMark() {
     StorageEngine engine = Stores.engine(directory.resolve("e"));
     try (engine) {
       FakeClock clock = new FakeClock();

@@ -89,7 +89,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void oversizedKeysAndValuesAreRejectedBeforeTheKeyspaceExists() {
+  void oversizedKeysAndValuesAreRejectedEvenIfTheKeyspaceDoesNotExistYet() {
     Bytes longKey = Bytes.copyOf(new byte[481]);
     Bytes longValue = Bytes.copyOf(new byte[(1 << 20) + 1]);
     Bytes a = utf8("a");
@@ -116,7 +116,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void keyspaceKeepsTheValueLimitFromItsCreation() {
+  void keyspaceKeepsItsMaxValueSizeAfterReopeningWithOtherOptions() {
     users.put(utf8("a"), utf8("1"));
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
@@ -137,7 +137,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void closeAlsoClosesTheEngineAndRejectsVerify() {
+  void closingAnEmbeddedStoreClosesItsEngineAndFailsLaterIntegrityChecks() {
     kv.close();
     List<ThrowingCallable> calls =
         List.of(
@@ -151,7 +151,7 @@ class EmbeddedKvTest {
   }
 
   @Test
-  void closeLeavesTheEngineOpenWithKeepEngineOpen() {
+  void closingAnEmbeddedStoreLeavesItsEngineOpenIfConfiguredToDoSo() {
     kv.close();
     StorageEngine again = Stores.engine(directory.resolve("e"));
     EmbeddedKv kept = EmbeddedKv.open(again, EmbeddedOptions.defaults().keepEngineOpen());

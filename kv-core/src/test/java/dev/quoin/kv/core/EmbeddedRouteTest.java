@@ -45,7 +45,7 @@ class EmbeddedRouteTest {
   }
 
   @Test
-  void keyspaceKeepsTheRouteRuleFromItsCreation() {
+  void keyspaceKeepsItsKeyRoutingRuleAfterReopeningWithOtherOptions() {
     try (EmbeddedKv kv = open(EmbeddedOptions.defaults())) {
       kv.keyspace("users").batch(batch(A1, B1));
     }

@@ -330,7 +330,7 @@ class EmbeddedTransactionsTest {
   }
 
   @Test
-  void readAfterAnInvalidIncrementFailsTheTransaction() {
+  void transactionFailsWhenItReadsAKeyWhoseIncrementOverflowsOrIsNonNumeric() {
     kv.keyspace("a").put(utf8("word"), utf8("no number"));
     kv.keyspace("a").put(utf8("max"), utf8(Long.toString(Long.MAX_VALUE)));
     Map<String, ErrorCode> codes =

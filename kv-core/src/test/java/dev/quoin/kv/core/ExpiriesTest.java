@@ -94,7 +94,7 @@ class ExpiriesTest {
   }
 
   @Test
-  void repeatedlyExtendedExpiryLeavesFewIndexRecords() {
+  void repeatedlyExtendingTheTtlOfAKeyKeepsTheExpiryIndexSmall() {
     Keyspace sessions = kv.keyspace("sessions");
     for (int i = 0; i < 10_000; i++) {
       sessions.put(utf8("s"), utf8("x"), PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(30)));
@@ -176,7 +176,7 @@ class ExpiriesTest {
   }
 
   @Test
-  void reopenedStoreRemovesStaleExpiryRecordsBehindLiveOnes() {
+  void reopenedStoreRemovesExpiryIndexRecordsOfDeletedKeysAndKeepsLiveOnes() {
     Keyspace users = kv.keyspace("users");
     for (int i = 0; i < 10_000; i++) {
       users.put(utf8("live" + i), VALUE, HOUR);
@@ -192,7 +192,7 @@ class ExpiriesTest {
 
   /** Earlier releases would return expired entries; the new format makes them reject the store. */
   @Test
-  void firstExpiringEntryRaisesTheLayoutFormatVersion() {
+  void writingTheFirstEntryWithATtlRaisesTheOnDiskFormatVersion() {
     assertThat(formatOfLayout()).isEqualTo(1);
     kv.keyspace("users").put(utf8("stays"), utf8("x"));
     assertThat(formatOfLayout()).isEqualTo(1);

@@ -148,7 +148,7 @@ class FullDiskTest {
   }
 
   @Test
-  void leaseRenewalLockReleaseAndExpiryWorkOnAFullDisk() {
+  void fullDiskDoesNotPreventRenewingLeasesReleasingLocksOrExpiringEntries() {
     VirtualTime time = new VirtualTime(1);
     FullDiskEngine engine = engine();
     try (EmbeddedKv kv =
@@ -173,7 +173,7 @@ class FullDiskTest {
   }
 
   @Test
-  void sessionDeletesSucceedAndAreDeduplicatedOnAFullDisk() {
+  void deletesInAClientSessionSucceedAndAreDeduplicatedOnAFullDisk() {
     FullDiskEngine engine = engine();
     try (ServedStore store = new ServedStore(engine)) {
       for (String key : new String[] {"a", "b", "c", "d", "e"}) {

@@ -216,7 +216,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void anAsynchronousCallCompletesWithoutACallbackThread() {
+  void asyncPutCompletesEvenIfTheSchedulerFailsToRunItsCallback() {
     CompletableFuture<?> put = keyspace.async().put(KEY, utf8("1"));
     failingSubmissions.set(10);
     time.advance(Duration.ofSeconds(1));
@@ -224,7 +224,7 @@ class HostErrorsTest {
   }
 
   @Test
-  void sessionStillExpiresAfterEarlierAttemptsThrewErrors() {
+  void idleSessionExpiresEvenAfterOutOfMemoryErrorsInAWriteAndInCleanup() {
     SessionOptions options = SessionOptions.defaults();
     try (StoreService service = StoreService.open(kv, options, SessionListener.NONE)) {
       RequestContext context =

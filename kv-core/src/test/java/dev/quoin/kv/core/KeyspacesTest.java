@@ -82,7 +82,7 @@ class KeyspacesTest {
   }
 
   @Test
-  void explicitlyCreatedKeyspaceKeepsItsRouteRule() {
+  void explicitlyCreatedKeyspaceStillEnforcesItsKeyRoutingRuleAfterReopening() {
     Request batch =
         new Request.Batch(
             "k", Batch.builder().put(utf8("a"), utf8("1")).put(utf8("b"), utf8("1")).build());

@@ -75,7 +75,7 @@ class SessionConcurrencyTest {
   }
 
   @Test
-  void retriesWaitForTheResultOfTheAttemptInFlight() throws Exception {
+  void retriesOfAWriteStillInFlightWaitForItAndReturnItsResult() throws Exception {
     BlockingEngine engine = engine();
     try (ServedStore store = new ServedStore(engine)) {
       store.openSession();
@@ -107,7 +107,7 @@ class SessionConcurrencyTest {
   }
 
   @Test
-  void abandonedWriteKeepsItsSessionWindowSlotWhileInFlight() throws Exception {
+  void writeAbandonedByItsClientCountsTowardTheSessionLimitUntilItFinishes() throws Exception {
     BlockingEngine engine = engine();
     Response later;
     try (ServedStore store = new ServedStore(engine)) {

@@ -64,7 +64,7 @@ class SessionModelTest {
   private StoreService service;
 
   @Test
-  void randomRetriesAcrossRestartsReturnTheOriginalResponse() {
+  void writesRetriedAtRandomAcrossStoreRestartsReturnTheirOriginalResponses() {
     for (int round = 0; round < 4; round++) {
       long seed = Seeds.next("sessions");
       try {

@@ -82,7 +82,7 @@ class SessionTest {
   }
 
   @Test
-  void retryOfAnAcknowledgedWriteFailsInDoubtAndIsNotExecuted() {
+  void retryOfAWriteWhoseResponseTheClientAcknowledgedFailsWithoutExecuting() {
     try (ServedStore store = new ServedStore(engine())) {
       store.openSession();
       store.executeInSession(1, 0, put("a", "1"));
@@ -105,7 +105,7 @@ class SessionTest {
   }
 
   @Test
-  void writeInAnUnknownSessionFailsInDoubtAndIsNotExecuted() {
+  void writeInAnUnknownSessionIsNotExecutedAndFailsWithAnInDoubtOutcome() {
     try (ServedStore store = new ServedStore(engine())) {
       assertInDoubt(store, 1, ErrorCode.SESSION_EXPIRED);
       assertThat(store.value("a")).isEqualTo("-");
@@ -128,7 +128,7 @@ class SessionTest {
   }
 
   @Test
-  void fullSessionWindowRejectsWritesUntilOneIsAcknowledged() {
+  void sessionWithTooManyUnacknowledgedResponsesRejectsWritesUntilOneIsAcknowledged() {
     try (ServedStore store = new ServedStore(engine())) {
       store.openSession();
       for (long sequence = 1; sequence <= WINDOW; sequence++) {
@@ -151,7 +151,7 @@ class SessionTest {
   }
 
   @Test
-  void sessionRecordsAreBoundedByTheWindowSize() {
+  void storedDeduplicationRecordsOfASessionStayBoundedOverManyWrites() {
     StorageEngine engine = engine();
     try (ServedStore store = new ServedStore(engine)) {
       store.openSession();
@@ -267,7 +267,7 @@ class SessionTest {
   }
 
   @Test
-  void sessionDoesNotExistAfterItsRegistrationFails() {
+  void sessionWhoseRegistrationFailedRejectsWritesUntilItIsRegisteredAgain() {
     FailingEngine engine = new FailingEngine(engine());
     try (ServedStore store = new ServedStore(engine)) {
       engine.nextFailure = KvException.notApplied(ErrorCode.IO_ERROR, "a bad sector");

@@ -79,7 +79,7 @@ class SharedSyncTest {
   }
 
   @Test
-  void bufferedDurabilityDoesNotSyncAMultiWriteRequest() {
+  void multiWriteRequestCausesNoFsyncWhenDurabilityIsSetToBuffered() {
     try (ServedStore store = open(engine(), Durability.BUFFERED)) {
       assertThat(syncs(() -> store.execute(puts(20)))).isZero();
     }
@@ -99,7 +99,7 @@ class SharedSyncTest {
   }
 
   @Test
-  void failedSharedSyncLeavesOnlyTheExecutedWritesInDoubt() {
+  void failedFsyncOfAMultiWriteRequestReportsOnlyExecutedWritesAsInDoubt() {
     Request many =
         new Request.Many(
             List.of(

@@ -97,7 +97,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void failedConditionIsAResponseWithTheCurrentVersion() {
+  void failedConditionalWriteReturnsTheCurrentVersionInsteadOfThrowing() {
     Version first = put("a", "1");
     assertThat(store.execute(putIfAbsent("a", "2"))).isEqualTo(new Response.ConditionFailed(first));
     Version other = new Version(first.index() + 1000, 0);
@@ -114,7 +114,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void batchIsVisibleToCountGetAllAndDescribeRequests() {
+  void batchWritesAreVisibleToLaterReadRequests() {
     Batch batch =
         Batch.builder()
             .put(utf8("a"), utf8("1"))
@@ -164,7 +164,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void deleteRangeRunsInStepsAndReportsWhetherMoreRemains() {
+  void rangeDeletionRequestRemovesALimitedNumberOfKeysAndReportsIfMoreRemain() {
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < 2 * KeyspaceWrites.REMOVED_PER_STEP; i++) {
       batch.put(utf8("k%06d".formatted(i)), Bytes.EMPTY);
@@ -212,7 +212,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void partsOfAMultiRequestFailAndAreDeduplicatedIndependently() {
+  void operationsInOneRequestFailIndependentlyAndAreDeduplicatedOnRetry() {
     store.openSession();
     List<Request> parts =
         List.of(
@@ -237,7 +237,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void countAndMultiRequestsFailAfterTheirDeadline() {
+  void countAndMultiOperationRequestsFailOnceTheirDeadlineHasPassed() {
     for (int i = 0; i < 300; i++) {
       put("k" + i, "1");
     }
@@ -255,7 +255,7 @@ class StoreServiceTest {
   }
 
   @Test
-  void requestToAClosedStoreFailsWithClosed() {
+  void requestToAClosedStoreFailsWithAClosedError() {
     store.close();
     KvException failed = failureOf(() -> get("a"));
     assertThat(failed.code()).isEqualTo(ErrorCode.CLOSED);

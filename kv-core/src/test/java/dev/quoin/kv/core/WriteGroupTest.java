@@ -89,7 +89,7 @@ class WriteGroupTest {
   }
 
   @Test
-  void pipelinedWritesShareOneEngineWriteAndSyncAndAreDeduplicated() {
+  void pipelinedWritesShareOneFsyncAndTheirRetriesAreDeduplicated() {
     try (ServedStore store = open("e", Durability.SYNC)) {
       Request expiring =
           new Request.Put(
@@ -113,7 +113,7 @@ class WriteGroupTest {
   }
 
   @Test
-  void randomPipelinesMatchSequentialExecution() {
+  void randomWritesGiveTheSameResultsPipelinedAsExecutedOneByOne() {
     Random random = new Random(1);
     try (ServedStore grouped = open("grouped", Durability.BUFFERED);
         ServedStore single = open("single", Durability.BUFFERED)) {
@@ -191,7 +191,7 @@ class WriteGroupTest {
   }
 
   @Test
-  void exceptionWhileGroupingWritesFailsThoseAlreadyGrouped() {
+  void exceptionWhileBatchingPipelinedWritesLeavesThoseAlreadyBatchedInDoubt() {
     try (ServedStore store = open("e", Durability.BUFFERED)) {
       RequestContext first = store.context().withSession(ServedStore.SESSION, 1, 0);
       List<Request> writes = List.of(put("a", "1"), put("b", "2"));

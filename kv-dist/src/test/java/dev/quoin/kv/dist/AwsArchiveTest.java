@@ -66,7 +66,7 @@ class AwsArchiveTest {
   }
 
   @Test
-  void awsWebIdentityAndPodIdentityWorkOnceTheSdkIsInstalled() throws Exception {
+  void s3BackupUsesWebOrPodIdentityCredentialsOnceTheAwsSdkIsInstalled() throws Exception {
     Distribution kv = Distribution.unpack(directory);
     try (ZipFile jar = new ZipFile(kv.home().resolve("lib/quoin.jar").toFile())) {
       assertThat(jar.stream()).noneMatch(entry -> entry.getName().startsWith("software/"));

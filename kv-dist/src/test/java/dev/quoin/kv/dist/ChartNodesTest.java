@@ -151,7 +151,7 @@ class ChartNodesTest {
   }
 
   @Test
-  void podBecomesReadyWithHelmBackupValues() throws Exception {
+  void podBecomesReadyWhenBackupsAreConfiguredInTheHelmChart() throws Exception {
     secrets.put("keys", Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"));
     Manifests chart =
         Manifests.render(

@@ -154,7 +154,8 @@ class ChartTest {
   }
 
   @Test
-  void theServiceAccountAndLabelsApplyToAllPodsButNotToSelectors() throws IOException {
+  void helmChartSetsTheServiceAccountAndLabelsOnAllPodsButLeavesSelectorsUnchanged()
+      throws IOException {
     Manifests chart = render(EVERYTHING + "podLabels: {team: shop, tier: 1, mesh: true}");
     var nodes = chart.nodes().getSpec();
     for (var pod :
@@ -176,7 +177,7 @@ class ChartTest {
 
   /** This is what {@code helm upgrade --reuse-values} does to values that a release lacks. */
   @Test
-  void helmChartRendersDefaultsWhenNewerValuesAreMissing() throws IOException {
+  void helmChartUsesDefaultsForValuesMissingFromAnOlderValuesFile() throws IOException {
     Manifests chart =
         render(
             """
@@ -241,7 +242,7 @@ class ChartTest {
   }
 
   @Test
-  void perPodZoneListCanGrowWithoutRestartingPods() throws IOException {
+  void addingAPodToTheHelmZoneListDoesNotRestartExistingPods() throws IOException {
     Manifests chart = render("zones: {enabled: true, byPod: [eu-1a, eu-1b, \"3\"]}");
     assertThat(chart.config()).doesNotContain("zone");
     assertThat(chart.get(ConfigMap.class, "db").getData())

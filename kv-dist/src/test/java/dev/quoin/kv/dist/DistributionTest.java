@@ -37,7 +37,7 @@ class DistributionTest {
   }
 
   @Test
-  void launcherWritesAndReadsEntriesAlsoThroughASymlink() throws Exception {
+  void cliLauncherStoresAnEntryAndReadsItBackWhenInvokedThroughASymlink() throws Exception {
     Path data = directory.resolve("store");
     assertThat(kv.run("put", "k", "a value", "--data", data)).isEqualTo(new Answer(0, "OK\n", ""));
     Path link = Files.createSymbolicLink(directory.resolve("kv"), kv.home().resolve("bin/kv"));
@@ -103,7 +103,7 @@ class DistributionTest {
   }
 
   @Test
-  void rocksDbEngineWorksOnlyAfterItsAddOnArchiveIsUnpacked() throws Exception {
+  void rocksDbEngineIsAvailableOnlyAfterItsAddOnArchiveIsUnpacked() throws Exception {
     Distribution other = Distribution.unpack(Files.createDirectory(directory.resolve("rocks")));
     Path data = directory.resolve("rocks-store");
     Answer without = other.run("put", "k", "v", "--data", data, "--engine", "rocks");

@@ -69,7 +69,7 @@ class KeptClassesTest {
   }
 
   @Test
-  void launcherQueriesTheJavaVersionEachTimeWithoutAReleaseFile() throws Exception {
+  void launcherQueriesTheJavaVersionOnEveryStartIfTheJdkHasNoReleaseFile() throws Exception {
     assertThat(kv()).doesNotContain(JAVA_24_FLAG);
     awaitArchive();
     setJavaVersion("25");

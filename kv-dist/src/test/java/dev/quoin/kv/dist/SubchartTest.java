@@ -98,7 +98,7 @@ class SubchartTest {
   }
 
   @Test
-  void subchartRequiresANameOverrideToKeepExistingNodes() throws IOException {
+  void helmSubchartRefusesToRenameExistingNodesAndAsksForANameOverride() throws IOException {
     Path parent = parent("");
     Manifests.copyChart(
         parent.resolve("charts/quoin"), "metadata: {labels: {app.kubernetes.io/name: quoin}}");

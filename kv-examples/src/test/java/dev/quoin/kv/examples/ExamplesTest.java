@@ -68,7 +68,7 @@ class ExamplesTest {
   }
 
   @Test
-  void loginsExampleSetsAnExpiryEmbeddedAndOnANode() {
+  void loginExampleSetsAnExpiryOnBothAnEmbeddedAndARemoteStore() {
     try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("logins"))))) {
       logIn(new LoginsExample(kv));
     }

@@ -44,7 +44,7 @@ class TicketOfficeTest {
 
   /** Most seeds miss the race, but a seed that hits it does so every time. */
   @Test
-  void simulationFindsTheOversellingRaceAndItsSeedReproducesIt() {
+  void simulationOfTheTicketExampleFindsAnOversellingRaceThatItsSeedReproduces() {
     long seed =
         LongStream.rangeClosed(1, 200)
             .filter(each -> soldWithRace(each) > TICKETS)

@@ -75,7 +75,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void expectContinueGets100OrAnEarly413() throws Exception {
+  void httpExpectContinueGets100ForASmallBodyAnd413ForAnOversizedOne() throws Exception {
     try (Socket socket = node.connect()) {
       OutputStream out = socket.getOutputStream();
       String head = "PUT " + TARGET_AND_HOST + "Expect: 100-continue\r\nContent-Length: ";

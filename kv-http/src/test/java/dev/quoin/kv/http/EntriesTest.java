@@ -41,7 +41,7 @@ final class EntriesTest {
   }
 
   @Test
-  void putGetHeadAndDeleteWorkOnABinaryValue() throws Exception {
+  void httpPutStoresABinaryValueThatGetReturnsAndDeleteRemoves() throws Exception {
     String alice = ENTRIES + "/alice";
     byte[] value = {0, 1, (byte) 0xFF, '\r', '\n'};
     HttpResponse<byte[]> put = node.send("PUT", alice, value);
@@ -115,8 +115,8 @@ final class EntriesTest {
         "Content-Encoding|gzip|415",
         "Content-Range|bytes 0-1/2|400"
       })
-  void putWithAnUnsupportedOrUnmetHeaderWritesNothing(String header, String value, int status)
-      throws Exception {
+  void httpPutWithAnUnsupportedHeaderOrFailedPreconditionWritesNothing(
+      String header, String value, int status) throws Exception {
     HttpResponse<byte[]> refused = node.send("PUT", ENTRIES + "/never", "x", header, value);
     assertThat(refused.statusCode()).isEqualTo(status);
     assertThat(refused.headers().firstValue("Content-Type")).contains("application/problem+json");
@@ -124,7 +124,7 @@ final class EntriesTest {
   }
 
   @Test
-  void ttlParameterSetsKeepsAndClearsTheExpiry() throws Exception {
+  void httpPutSetsKeepsOrClearsTheExpiryAccordingToItsTtlParameter() throws Exception {
     Instant before = Instant.now();
     node.send("PUT", ENTRIES + "/session?ttl=1h", "x");
     String expires =
@@ -243,7 +243,7 @@ final class EntriesTest {
   }
 
   @Test
-  void putCreatesAndDeleteDropsAKeyspace() throws Exception {
+  void httpPutCreatesAKeyspaceAndHttpDeleteDropsIt() throws Exception {
     String shop = "/v1/keyspaces/shop";
     assertThat(node.send("PUT", shop + "?route=single", "").statusCode()).isEqualTo(201);
     assertThat(node.send("PUT", shop, "").statusCode()).isEqualTo(409);

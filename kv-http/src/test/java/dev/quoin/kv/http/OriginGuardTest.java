@@ -61,7 +61,8 @@ final class OriginGuardTest {
 
   @ParameterizedTest
   @CsvSource({"cross-site, 403", "same-site, 403", "same-origin, 204", "none, 204"})
-  void writeWithoutAnOriginHeaderIsCheckedBySecFetchSite(String site, int status) throws Exception {
+  void httpWriteWithoutAnOriginHeaderIsAllowedOrRefusedByItsSecFetchSiteHeader(
+      String site, int status) throws Exception {
     assertThat(
             node.send("PUT", "/v1/keyspaces/default/entries/a", "x", "Sec-Fetch-Site", site)
                 .statusCode())
@@ -69,7 +70,7 @@ final class OriginGuardTest {
   }
 
   @Test
-  void publicListenerAcceptsAnUnknownHostOnlyFromNonBrowsers() {
+  void publicHttpListenerAcceptsAnUnknownHostHeaderOnlyFromNonBrowserClients() {
     OriginGuard remote = new OriginGuard(false, "0.0.0.0", Set.of());
     HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
     request.headers().set("Host", "db.example").set("Accept-Language", "*");

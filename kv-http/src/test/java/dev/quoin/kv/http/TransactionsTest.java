@@ -77,7 +77,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void jsonTransactionMapsEveryConditionOperationAndResult() throws Exception {
+  void httpTransactionEndpointConvertsJsonToAStoreRequestAndItsResultsToJson() throws Exception {
     Entry sum = new Entry(utf8("n"), utf8("-5"), VERSION);
     next =
         transacted(
@@ -127,7 +127,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void failedConditionGets200WithTheResultsOfTheElseBranch() throws Exception {
+  void httpTransactionWithAFailedConditionReturns200AndTheElseBranchResults() throws Exception {
     next = transacted(0, Response.Found.NOTHING);
     HttpResponse<String> answer =
         post("{\"if\":[{\"key\":\"a\",\"absent\":true}],\"else\":[{\"get\":{\"key\":\"a\"}}]}");

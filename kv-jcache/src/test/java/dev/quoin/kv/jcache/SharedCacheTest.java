@@ -217,7 +217,7 @@ final class SharedCacheTest {
   }
 
   @Test
-  void listenersInEveryProcessSeeChangesButNotReadsOrClear(
+  void cacheListenersOfEveryManagerAreNotifiedOfChangesButNotOfGetOrClear(
       @TestKv Kv embedded, @TestKv(cluster = true) Kv cluster) throws Exception {
     for (Kv kv : List.of(embedded, cluster)) {
       Cache<String, Long> here =
@@ -400,7 +400,7 @@ final class SharedCacheTest {
   }
 
   @Test
-  void aCacheWithoutAPolicyGetsTheDefaultTimeToLive(@TestKv Kv kv) {
+  void cacheWithoutAnExpiryPolicyUsesTheConfiguredDefaultTtl(@TestKv Kv kv) {
     newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.default-ttl-seconds", "3600"))
         .createCache("c", counters())
         .put("a", 1L);

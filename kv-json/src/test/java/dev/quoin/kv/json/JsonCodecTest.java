@@ -53,7 +53,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void decodingToleratesUnknownAndMissingProperties() {
+  void jsonDecodingToleratesUnknownAndMissingProperties() {
     assertThat(JsonCodec.of(Cart.class).decode(utf8("{\"firstName\":\"Ann\",\"was\":[1]}")))
         .isEqualTo(new Cart("Ann", 0));
     assertThat(JsonCodec.of(Bean.class).decode(utf8("{\"name\":\"Ann\",\"was\":1}")).name)
@@ -72,7 +72,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void customMapperControlsNamingAndUnknownProperties() {
+  void jsonCodecUsesTheNamingAndUnknownPropertySettingsOfACustomMapper() {
     JsonMapper mapper =
         JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)

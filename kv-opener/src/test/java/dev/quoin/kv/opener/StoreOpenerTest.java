@@ -26,7 +26,8 @@ class StoreOpenerTest {
   }
 
   @Test
-  void tokenFileIsRereadAndTheLastTokenIsKeptIfItIsBlankOrMissing() throws IOException {
+  void credentialsRereadTheTokenFileAndKeepTheLastTokenIfTheFileIsBlankOrMissing()
+      throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "\uFEFFone \r\nignored");
     var credentials = of(Map.of("token-file", file.toString())).credentials();
     assertThat(credentials.get()).isEqualTo(Credentials.ofToken("one"));
@@ -53,7 +54,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void passwordFileKeepsSpacesAndEachDisappearanceIsLoggedOnce() throws IOException {
+  void passwordFileReaderPreservesSpacesAndWarnsOnceEachTimeTheFileIsDeleted() throws IOException {
     Path file = Files.writeString(directory.resolve("password"), "first");
     var credentials = new CredentialsFile("ann", file);
     Runnable read = () -> assertThat(credentials.get().password()).isEqualTo(" secret ");
@@ -78,7 +79,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void settingsHaveDefaultsAndUnits() {
+  void storeSettingsFallBackToDefaultsAndParseTimeoutsWithOrWithoutAUnit() {
     StoreOpener none = of(Map.of());
     assertThat(none.credentials().get()).isEqualTo(Credentials.NONE);
     assertThat(none.tls()).isNull();
@@ -106,7 +107,7 @@ class StoreOpenerTest {
   }
 
   @Test
-  void aBadSettingOpensNeitherAnEngineNorATransport() {
+  void invalidStoreSettingFailsBeforeAnEngineOrTransportIsCreated() {
     StoreOpener opener = of(Map.of("timeout", "soon"));
     assertThatThrownBy(() -> opener.embed(directory, Map.of(), null)).hasMessageContaining("soon");
     assertThat(directory).isEmptyDirectory();

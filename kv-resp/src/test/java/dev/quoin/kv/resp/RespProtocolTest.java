@@ -67,7 +67,7 @@ final class RespProtocolTest {
   }
 
   @Test
-  void everyCommandIsDocumented() throws IOException {
+  void everySupportedRedisCommandIsListedInTheReferenceDocumentation() throws IOException {
     String page = Files.readString(Path.of("..", "docs", "reference", "resp.md"));
     for (String name : RespCommands.names()) {
       assertThat(page)

@@ -32,7 +32,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void repliesToCommandsOfOneReadAreWrittenAsOneBuffer() {
+  void repliesToRedisCommandsFromOneSocketReadAreWrittenAsOneBuffer() {
     try (EmbeddedClient client = resp(new StoreHandler())) {
       client.send("SET a 1\r\nGET a\r\nPING\r\n");
       assertThat(client.channel().outboundMessages()).hasSize(1);
@@ -41,7 +41,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void nextCommandIsNotDispatchedWhileAResponseIsPending() {
+  void pipelinedRedisCommandIsNotDispatchedWhileAnEarlierResponseIsPending() {
     try (EmbeddedClient client = resp(node)) {
       client.send("SET a 1\r\nGET a\r\nPING\r\n");
       assertThat(executor.queued()).isEqualTo(1);
@@ -54,7 +54,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void commandsOnDistinctKeysAreBatchedOnceTheHandlerRespondsAsynchronously() {
+  void pipelinedRedisCommandsOnDistinctKeysAreBatchedAfterAnAsyncResponse() {
     try (EmbeddedClient client = resp(node)) {
       client.send("GET a\r\nSET b 2\r\nGET c\r\nGET a\r\nDEL b\r\nPING\r\n");
       finish(client);
@@ -149,7 +149,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void halfCloseSendsPendingRepliesAndThenCloses() {
+  void halfClosedRedisConnectionGetsItsPendingRepliesBeforeTheServerClosesIt() {
     try (EmbeddedClient client = resp(node)) {
       client.send("GET a\r\nGET b\r\nGET c").halfClose();
       assertThat(client.isOpen()).isTrue();
@@ -181,7 +181,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void bufferedCommandsAreAllAnsweredWithOneRequestInFlight() {
+  void redisConnectionAnswersAllPipelinedCommandsWithOnlyOneInFlightAtATime() {
     try (EmbeddedClient client = resp(node)) {
       for (int i = 0; i < 100; i++) {
         client.send("SET a 1\r\nGET a\r\nGET b\r\n");

@@ -15,7 +15,7 @@ class FileDescriptorBudgetTest {
   }
 
   @Test
-  void connectionLimitLeavesHalfOfTheFileDescriptorsToTheStore() {
+  void connectionLimitIsCappedAtHalfOfTheAvailableFileDescriptors() {
     FileDescriptorBudget few = new FileDescriptorBudget(200, 2);
     assertThat(few.options(listener(16_384)).maxConnections()).isEqualTo(50);
     assertThat(few.options(listener(10)).maxConnections()).isEqualTo(10);
@@ -26,7 +26,7 @@ class FileDescriptorBudgetTest {
   }
 
   @Test
-  void fileDescriptorBudgetOfThisProcessAllowsOneConnection() {
+  void connectionLimitOfOneIsNotLoweredByTheRealFileDescriptorLimit() {
     assertThat(FileDescriptorBudget.now(1).options(listener(1)).maxConnections()).isEqualTo(1);
   }
 }

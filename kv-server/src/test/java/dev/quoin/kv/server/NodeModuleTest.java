@@ -86,7 +86,7 @@ class NodeModuleTest {
   }
 
   @Test
-  void nodeModuleAllowsJustInTimeBindingsAndAddsNoListeners() {
+  void nodeGuiceModuleAllowsJustInTimeBindingsAndBindsNoRequestListeners() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new NodeModule());
     assertThat(injector.getInstance(Unbound.class)).isNotNull();
     assertThat(injector.getInstance(NodeParts.class).dispatchListeners()).isEmpty();

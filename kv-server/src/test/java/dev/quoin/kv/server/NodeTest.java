@@ -79,7 +79,7 @@ class NodeTest {
   }
 
   @Test
-  void nodeAndEmbeddedStoreCanOpenEachOthersDirectory() throws Exception {
+  void serverAndEmbeddedStoreReadDataThatTheOtherWroteToTheSameDirectory() throws Exception {
     try (EmbeddedKv kv = embedded()) {
       kv.keyspace("default").put(utf8("a"), utf8("embedded"));
     }
@@ -121,7 +121,7 @@ class NodeTest {
   }
 
   @Test
-  void describeReportsTheNodesIdentitySettingsAndLoad() throws Exception {
+  void describeRequestReturnsTheIdentityConfigurationAndLoadOfTheNode() throws Exception {
     try (Node node =
             Node.start(Nodes.config(directory, "quoin.node.cluster-id = c1"), nodes.parts());
         ClientTransport client = nodes.network.client();
@@ -269,7 +269,7 @@ class NodeTest {
   }
 
   @Test
-  void overloadRejectionsAreRetryableAndNotApplied() throws Exception {
+  void writesRejectedByAnOverloadedNodeAreRetryableAndStoreNothing() throws Exception {
     NodeConfig config =
         Nodes.config(
             directory, "quoin.limits.requests = 8, quoin.dispatch { threads = 1, queue = 2 }");

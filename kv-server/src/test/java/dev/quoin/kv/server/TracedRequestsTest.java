@@ -32,13 +32,13 @@ final class TracedRequestsTest {
       };
 
   @Test
-  void handlerIsNotWrappedWithoutATracer() {
+  void tracingReturnsTheRequestHandlerUnwrappedIfNoTracerIsConfigured() {
     RequestHandler node = (context, request, responder) -> {};
     assertThat(TracedRequests.before(node, Tracer.NONE)).isSameAs(node);
   }
 
   @Test
-  void onlyTracedRequestsOfABatchStartASpan() {
+  void tracingStartsSpansOnlyForBatchedRequestsThatCarryATraceContext() {
     RequestHandler traced =
         TracedRequests.before((context, request, to) -> handled.add(context), unsampled);
     Responder responder = new FakeResponder();
@@ -52,7 +52,7 @@ final class TracedRequestsTest {
   }
 
   @Test
-  void untracedRequestAllocatesNothing() {
+  void tracingAllocatesNoMemoryForAnUntracedRequest() {
     RequestHandler traced = TracedRequests.before((context, request, to) -> {}, unsampled);
     Responder responder = new FakeResponder();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -83,7 +83,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void dataPropertyConfiguresAStoreWithCachesSessionsLocksAndMetrics() {
+  void settingTheDataDirectoryAutoConfiguresAnEmbeddedStoreAndItsSpringIntegrations() {
     embedded()
         .withUserConfiguration(Library.class)
         .withPropertyValues(
@@ -136,7 +136,7 @@ final class AutoConfigurationTest {
   static class App {}
 
   @Test
-  void extendedDurationSyntaxAppliesOnlyToQuoinProperties() {
+  void durationsWithFractionsOrUnitWordsAreAcceptedOnlyInQuoinSpringProperties() {
     embedded()
         .withPropertyValues(
             "quoin.timeout=${unset:1.5s }",
@@ -164,7 +164,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void autoConfigurationBacksOffWithoutItsLibraryOrWhenDisabled() {
+  void springIntegrationBeansAreOmittedWhenDisabledOrTheirLibraryIsMissing() {
     embedded()
         .withClassLoader(
             new FilteredClassLoader(
@@ -244,7 +244,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void misconfigurationFailsStartupWithAFailureAnalysis() {
+  void invalidSpringPropertiesFailStartupWithAMessageThatNamesTheProblem() {
     String data = "quoin.data=" + directory;
     String endpoints = "quoin.endpoints=127.0.0.1:" + FreePorts.next(1);
     assertExplained("Neither");
@@ -279,7 +279,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void connectionDetailsBeanOverridesTheDataProperty() {
+  void springConnectsToAServerInsteadOfEmbeddingAStoreIfGivenAConnectionDetailsBean() {
     String settings =
         "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }"
             .formatted(directory);
@@ -301,7 +301,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void configurationMetadataDescribesTheProperties() throws IOException {
+  void springConfigurationMetadataListsQuoinPropertiesWithDescriptions() throws IOException {
     assertThat(
             Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
         .contains("quoin.endpoints", "quoin.cache.ttls", "Name of the SSL bundle");

@@ -63,7 +63,7 @@ public abstract class AgingTck {
   }
 
   @Test
-  void resourceUsageLevelsOffUnderALongWorkload(
+  void resourceUsageOfAStoreStaysBoundedUnderALongWorkload(
       @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
     Footprint tolerance = new Footprint(diskToleranceBytes(), 256 << 10, 256 << 10, 16, 4, 16);
     AgingRun run =
@@ -76,13 +76,13 @@ public abstract class AgingTck {
   }
 
   @Test
-  void storeSurvivesAnErrorThrownAtEveryPlatformCall(
+  void storeStaysConsistentWhenAJvmErrorIsInjectedIntoAnyCallToThePlatformLayer(
       @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
     new ErrorTrials(this, Seeds.next("injected errors")).run(directory);
   }
 
   @Test
-  void storeSurvivesBriefHeapExhaustion(
+  void storeKeepsAcknowledgedBatchesAfterTheHeapIsBrieflyExhausted(
       @TempDir(factory = MemoryDirectories.class) Path directory) {
     Path store = directory.resolve("store");
     int rounds = Seeds.rounds("quoin.heap.rounds", 2);

@@ -126,7 +126,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchCanBeWrittenAgain() {
+  void writingTheSameBatchTwiceAppliesItsOperationsAgain() {
     batch.put(table, key(1), value(1));
     batch.delete(table, key(2));
     write();
@@ -139,7 +139,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchCanBeWrittenGrownAndWrittenAgain() {
+  void batchAcceptsMoreOperationsAfterBeingWrittenAndCanBeWrittenAgain() {
     batch.put(table, key(1), value(1));
     write();
     batch.put(table, key(2), value(2));
@@ -187,7 +187,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchStoresTwoPartValuesAndArraySlicesCorrectly() {
+  void batchStoresTheExactBytesOfValuesPassedInTwoPartsOrAsArraySlices() {
     batch.put(table, view(key(1)), view(noise(1, 30)), view(noise(2, 40)));
     batch.put(table, view(key(2)), Bytes.EMPTY, view(noise(2, 40)));
     batch.put(table, view(key(3)), view(noise(1, 30)), Bytes.EMPTY);
@@ -228,7 +228,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void openBatchesAreIndependent() {
+  void writingOneBatchDoesNotApplyTheOperationsOfAnotherOpenBatch() {
     try (WriteBatch second = engine.newBatch()) {
       batch.put(table, key(1), value(1));
       second.put(table, key(2), value(2));
@@ -272,7 +272,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aBatchKeepsItsCountButCannotBeWrittenAfterEngineClose() {
+  void batchKeepsItsOperationCountButCannotBeWrittenAfterTheEngineCloses() {
     batch.put(table, key(1), value(1));
     engine.close();
     assertThat(batch.count()).isEqualTo(1);

@@ -111,7 +111,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointCanBeCheckpointed() {
+  void checkpointOfAnEngineOpenedFromACheckpointContainsAllEntries() {
     putAll(0, 100);
     engine.checkpoint(target());
     StorageEngine copy = open(target());
@@ -123,7 +123,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void eachCheckpointKeepsItsOwnState() {
+  void successiveCheckpointsEachHoldTheDataFromWhenTheyWereTaken() {
     for (int i = 0; i < 4; i++) {
       put(key(i), value(i));
       put(key(100), value(i));
@@ -137,7 +137,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointWorksWhileASnapshotIsOpen() {
+  void checkpointIncludesWritesThatAreNewerThanAnOpenSnapshot() {
     putAll(0, 50);
     try (Snapshot snapshot = engine.snapshot()) {
       putAll(50, 100);
@@ -218,7 +218,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aLinkedCheckpointHardLinksMostOfItsData() throws IOException {
+  void checkpointHardLinksMostOfItsDataIfTheEngineSupportsHardLinks() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.LINKED_CHECKPOINT),
         "the engine does not declare LINKED_CHECKPOINT");

@@ -176,7 +176,7 @@ abstract class ConcurrencyTck extends StorageSuite {
 
   /** Several threads write the same keys. Each key must end with some thread's last write. */
   @Test
-  void concurrentWritersLeaveAKeyWithOneWritersFinalValue() {
+  void keyWrittenConcurrentlyEndsWithTheLastValueOfOneOfTheWriters() {
     int writes = writes() / 4;
     Workers workers = new Workers();
     for (int w = 0; w < 4; w++) {

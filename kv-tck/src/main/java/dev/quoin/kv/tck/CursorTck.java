@@ -138,7 +138,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void scanBoundsMayBeLongerThanAnyKey() {
+  void scanAcceptsRangeBoundsLongerThanTheMaximumKeyLength() {
     Bytes longest = noise(1, engine.limits().keyBytes() > 4096 ? 480 : engine.limits().keyBytes());
     put(longest, value(1));
     put(key(1), value(2));
@@ -155,7 +155,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void scanBoundsMayBeArraySlices() {
+  void scanHonorsRangeBoundsPassedAsSlicesOfALargerArray() {
     putAll(0, 10);
     assertThat(Samples.keys(engine, table, KeyRange.of(view(key(3)), view(key(5)))))
         .containsExactly(key(3), key(4));
@@ -241,7 +241,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void aClosedCursorIsRefused() {
+  void advancingAClosedTableCursorFailsWithAClosedError() {
     putAll(0, 3);
     Cursor cursor = engine.scan(table, ScanRange.all());
     assertThat(cursor.next()).isTrue();

@@ -52,7 +52,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void batchesWithDurabilityNoneStayAtomicAcrossAClose() {
+  void batchesWrittenWithoutDurabilityAreAllOrNothingAfterAReopen() {
     Table other = engine.table("other");
     for (int i = 0; i < 50; i++) {
       try (WriteBatch batch = engine.newBatch()) {
@@ -72,7 +72,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void syncPersistsWritesWithDurabilityNone() {
+  void syncPersistsEarlierWritesThatRequestedNoDurability() {
     for (int i = 0; i < 100; i++) {
       engine.put(table, key(i), value(i), Durability.NONE);
     }
@@ -112,7 +112,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void reopeningPreservesTheContents() {
+  void engineHoldsTheSameEntriesAfterEveryReopen() {
     for (int round = 0; round < 6; round++) {
       for (int i = 0; i < 100; i++) {
         put(key(i * 7 % 100 + round * 10), noise(round, 200));
@@ -165,7 +165,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void concurrentSyncedWritesAreGroupCommitted() {
+  void engineNeedsFewerDiskSyncsThanWritesWhenSyncedWritesAreConcurrent() {
     put(1);
     long before = events.syncs();
     engine.sync();

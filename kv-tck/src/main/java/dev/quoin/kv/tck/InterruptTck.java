@@ -72,7 +72,7 @@ abstract class InterruptTck extends StorageSuite {
   }
 
   @Test
-  void anInterruptedThreadRunsMaintenanceOperations() {
+  void engineMaintenanceOperationsSucceedOnAnInterruptedThread() {
     putAll(0, 100);
     runInterrupted("table", () -> engine.put(engine.table("u"), key(1), value(1), Durability.SYNC));
     runInterrupted("compact", engine::compact);
@@ -91,7 +91,7 @@ abstract class InterruptTck extends StorageSuite {
   }
 
   @Test
-  void anInterruptDoesNotAffectOtherThreads() {
+  void engineStaysUsableByOtherThreadsAfterCallsFromAnInterruptedThread() {
     runInterrupted("put", () -> put(1));
     runInterrupted("scan", () -> Samples.pairs(engine, table));
     Workers workers = new Workers();

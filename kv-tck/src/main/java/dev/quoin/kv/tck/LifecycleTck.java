@@ -60,7 +60,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void nameLimitsAndCapabilitiesAreUnchangedOrRefusedAfterClose() {
+  void metadataGettersOfAClosedEngineReturnTheSameValuesOrFailAsClosed() {
     var limits = engine.limits();
     var capabilities = engine.capabilities();
     engine.close();
@@ -81,7 +81,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void closingAnOldInstanceAgainDoesNotAffectTheReopenedEngine() {
+  void closingAnAlreadyClosedEngineDoesNotAffectANewEngineOnTheSameDirectory() {
     put(1);
     StorageEngine old = engine;
     reopen();
@@ -115,7 +115,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void aCursorsCurrentEntryIsUnchangedOrRefusedAfterClose() {
+  void cursorReturnsItsCurrentEntryIntactOrThrowsAfterTheEngineCloses() {
     putAll(0, 3);
     Cursor cursor = engine.scan(table, ScanRange.all());
     assertThat(cursor.next()).isTrue();

@@ -77,7 +77,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void aKeyAndValueOfTheGuaranteedSizesSurviveAReopen() {
+  void largestKeyAndValueThatEveryEngineMustAcceptSurviveAReopen() {
     Bytes key = noise(1, EngineLimits.GUARANTEED_KEY_BYTES);
     Bytes value = noise(2, EngineLimits.GUARANTEED_VALUE_BYTES);
     put(key, value);
@@ -114,7 +114,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void aBatchOfTheGuaranteedSizeSurvivesAReopen() {
+  void largestBatchThatEveryEngineMustAcceptSurvivesAReopen() {
     writeBatchOf(EngineLimits.GUARANTEED_BATCH_BYTES, 64 << 10);
     reopen();
     assertThat(Samples.keys(engine, table, ScanRange.all().withoutValues())).hasSize(511);

@@ -162,8 +162,8 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void powerLossLeavesAPrefixWithAllSyncedRecords() {
-    long seed = Seeds.next("powerLossLeavesAPrefixWithAllSyncedRecords");
+  void logRecoversRecordsWithoutGapsAtLeastUpToTheLastSyncAfterAPowerLoss() {
+    long seed = Seeds.next("logRecoversRecordsWithoutGapsAtLeastUpToTheLastSyncAfterAPowerLoss");
     CrashableFiles disk = new CrashableFiles();
     PhysicalLog current = openOn(disk);
     for (int i = 0; i < 90; i++) {
@@ -199,7 +199,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void aDamagedTailIsReportedAfterACleanClose() throws Exception {
+  void corruptLastRecordOfACleanlyClosedLogIsReportedAsDamage() throws Exception {
     List<StoredRecord> records = appendAll(0, 10);
     log.close();
     assertDamageIsReported(records.get(9).record());
@@ -216,7 +216,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void readsReportDamageWhileTheLogIsOpen() throws Exception {
+  void readingALogRecordCorruptedWhileTheLogIsOpenFailsAsDamaged() throws Exception {
     List<StoredRecord> records = appendAll(0, 60);
     StoredRecord damaged = records.get(20);
     damage(damaged.record());
@@ -245,7 +245,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void afterAFailedSyncNothingIsAppendedOrSynced() {
+  void logRejectsAppendsAndSyncsAfterAFailedSyncUntilReopened() {
     List<StoredRecord> records = appendAll(0, 30);
     log.sync();
     long synced = log.syncedPosition();
@@ -268,7 +268,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void afterAFailedAppendNothingIsAppendedOrSynced() {
+  void logRejectsAppendsAndSyncsAfterAFailedAppendUntilReopened() {
     List<StoredRecord> records = appendAll(0, 30);
     files.fail(FileOperation.WRITE);
     KvException failure = (KvException) catchThrowable(() -> append(log, record(30)));

@@ -30,7 +30,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void positionsIncreaseAcrossReopens() {
+  void logRecordPositionsKeepIncreasingAcrossReopens() {
     long last = 0;
     for (int i = 0; i < 20; i++) {
       for (StoredRecord stored : appendAll(i * 100, i * 100 + 60)) {
@@ -44,7 +44,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void aLogThatIsOftenReopenedDoesNotGrow() {
+  void reopeningALogManyTimesKeepsItsDiskUsageBounded() {
     append(log, record(1));
     reopen();
     long bytes = log.diskBytes();
@@ -57,7 +57,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void dropBeforeKeepsRecordsAtOrAfterThePosition() {
+  void truncatingTheLogBeforeAPositionKeepsTheRecordsFromThatPositionOn() {
     List<StoredRecord> records = appendAll(0, 400);
     for (int i = 0; i < records.size(); i += 13) {
       log.dropBefore(records.get(i).position());
@@ -88,7 +88,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void droppedSpaceIsReused() {
+  void logDiskUsageStaysBoundedWhenOldRecordsAreRegularlyDropped() {
     for (int i = 0; i < 100; i++) {
       appendAll(i * 50, i * 50 + 50);
       log.dropBefore(log.endPosition());
@@ -97,7 +97,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void aRecycledFileExposesNoOldRecords() {
+  void reusedLogFileDoesNotExposeTheRecordsThatItHeldBefore() {
     List<StoredRecord> former = appendAll(0, 400);
     log.dropBefore(log.endPosition());
     List<StoredRecord> later = appendAll(1000, 1150);
@@ -112,7 +112,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void dropBeforeAtOrBelowTheFirstPositionKeepsAllRecords() {
+  void truncatingTheLogBeforeItsFirstRecordRemovesNothing() {
     log.dropBefore(log.endPosition());
     List<StoredRecord> records = appendAll(0, 50);
     log.dropBefore(0);
@@ -122,7 +122,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void aCursorOnDroppedRecordsFailsWithNotFound() {
+  void logCursorFailsWithNotFoundWhenItsNextRecordHasBeenTruncatedAway() {
     appendAll(0, 400);
     try (LogCursor cursor = log.cursor(0);
         LogCursor ahead = log.cursor(log.endPosition())) {
@@ -138,8 +138,8 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void randomOperationsMatchAListModel() {
-    long seed = Seeds.next("randomOperationsMatchAListModel");
+  void logBehavesLikeAnInMemoryListUnderRandomOperations() {
+    long seed = Seeds.next("logBehavesLikeAnInMemoryListUnderRandomOperations");
     Random random = new Random(seed);
     List<StoredRecord> model = new ArrayList<>();
     long dropped = 0;

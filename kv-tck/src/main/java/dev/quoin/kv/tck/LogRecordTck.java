@@ -58,7 +58,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aRecordIsCopiedBeforeAppendReturns() {
+  void modifyingTheBufferAfterAnAppendDoesNotChangeTheLogRecord() {
     byte[] bytes = {1, 2, 3};
     long position = log.append(ByteBuffer.wrap(bytes));
     bytes[0] = 9;
@@ -130,7 +130,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aCursorSeesLaterAppends() {
+  void logCursorReturnsRecordsAppendedAfterItWasOpened() {
     try (LogCursor cursor = log.cursor(0);
         LogCursor late = log.cursor(log.endPosition() + 3 * FILE_BYTES)) {
       for (int i = 0; i < 300; i++) {
@@ -146,7 +146,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void syncCoversAllEarlierAppends() {
+  void logSyncAdvancesTheSyncedPositionToTheEndOfTheLog() {
     appendAll(0, 100);
     log.sync();
     assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
@@ -158,7 +158,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void syncedPositionDoesNotAdvanceWithoutAFileSync() {
+  void logDoesNotReportARecordAsDurableBeforeItsFileIsSynced() {
     log.sync();
     long syncs = files.count(FileOperation.SYNC);
     append(log, record(1));
@@ -183,7 +183,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aClosedCursorIsRefused() {
+  void advancingAClosedLogCursorFailsWithAClosedError() {
     appendAll(0, 3);
     LogCursor cursor = log.cursor(0);
     cursor.next();

@@ -52,7 +52,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void readsAreCorrectDuringConcurrentSyncsAndDrops() {
+  void logReadsReturnIntactRecordsDuringConcurrentSyncsAndTruncation() {
     ConcurrentSkipListMap<Long, Bytes> appended = new ConcurrentSkipListMap<>();
     AtomicInteger running = new AtomicInteger(2);
     Workers workers = new Workers();
@@ -129,7 +129,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void concurrentCallersShareASync() throws Exception {
+  void concurrentLogSyncCallsAreCoalescedIntoFewerFileSyncs() throws Exception {
     int callers = 16;
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);

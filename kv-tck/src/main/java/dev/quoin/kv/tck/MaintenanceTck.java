@@ -46,14 +46,14 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void anUnknownSettingIsRefused() {
+  void engineFactoryRejectsAnUnknownSetting() {
     Map<String, String> settings = new HashMap<>(subject.settings());
     settings.put("no-such-setting", "1");
     assertSettingsRefused(settings);
   }
 
   @Test
-  void anInvalidSettingValueIsRefused() {
+  void engineFactoryRejectsAnInvalidSettingValue() {
     for (Map<String, String> bad : subject.badSettings()) {
       Map<String, String> settings = new HashMap<>(subject.settings());
       settings.putAll(bad);

@@ -43,7 +43,7 @@ public abstract class PowerLossTck {
   }
 
   @Test
-  void powerLossLeavesAPrefixWithAllSyncedWrites() throws IOException {
+  void engineRecoversWritesWithoutGapsAtLeastUpToTheLastSyncAfterAPowerLoss() throws IOException {
     assumeTrue(UnsyncedWrites.isPossible(), "this test needs Linux and a C compiler");
     SplittableRandom random = new SplittableRandom(Seeds.next("power loss"));
     EngineUnderTest subject = new EngineUnderTest(factory(), settings(), List.of());

@@ -54,7 +54,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void aValueMayBeEmpty() {
+  void engineStoresAnEmptyValueAndReturnsItAfterAReopen() {
     put(key(1), Bytes.EMPTY);
     assertThat(engine.get(table, key(1))).isEqualTo(Bytes.EMPTY);
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(key(1), Bytes.EMPTY));
@@ -104,7 +104,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void putConcatenatesTheHeadAndBodyOfATwoPartValue() {
+  void putOfAValuePassedInTwoPartsStoresTheirConcatenation() {
     Bytes whole = noise(7, 300);
     for (int cut : new int[] {0, 1, 17, 299, 300}) {
       Bytes key = key(cut);
@@ -116,7 +116,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void arraySlicesAreStoredCorrectly() {
+  void putStoresTheExactBytesOfKeysAndValuesPassedAsArraySlices() {
     Bytes key = view(key(1));
     engine.put(table, key, view(noise(1, 20)), view(noise(2, 50)), Durability.BUFFERED);
     Bytes expected = noise(1, 20).concat(noise(2, 50));
@@ -129,7 +129,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void returnedValuesAreNeverModified() {
+  void valuesReturnedByReadsStayUnchangedAfterOverwritesAndEngineClose() {
     List<Bytes> read = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       put(key(i), noise(i, 100));
@@ -153,7 +153,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void returnedKeysAreNeverModified() {
+  void keysReturnedByAScanStayUnchangedAfterTheEngineCloses() {
     putAll(0, 500);
     List<Bytes> keys = Samples.keys(engine, table, ScanRange.all());
     engine.close();

@@ -134,7 +134,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void openSnapshotsAreIndependent() {
+  void snapshotKeepsItsContentsWhenOtherSnapshotsAreClosed() {
     List<Snapshot> snapshots = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       put(key(0), value(i));

@@ -212,7 +212,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aForeignTableImplementationIsRefused() {
+  void engineRejectsATableHandleThatItDidNotCreate() {
     assertHandleRefused(ErrorCode.INVALID_ARGUMENT, engine, () -> "t");
   }
 

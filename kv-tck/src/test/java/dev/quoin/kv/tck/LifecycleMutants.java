@@ -69,7 +69,7 @@ final class LifecycleMutants {
         Mutant.opening(
             "settings are ignored",
             maintenance,
-            "anUnknownSettingIsRefused",
+            "engineFactoryRejectsAnUnknownSetting",
             (directory, platform, listener, settings) -> reference(directory, platform, listener)),
         Mutant.opening(
             "damaged data is silently discarded",

@@ -51,7 +51,7 @@ class MutantsTest {
   }
 
   @Test
-  void crashKitDetectsAnEngineThatBuffersWritesInMemory() {
+  void crashTestSuiteDetectsAnEngineThatLosesWritesBufferedInMemory() {
     // A run loses no data if each of its crashes happens to follow a sync.
     assertThat(KitRunner.failsWithin(4, selectClass(CrashMutantSubject.class)))
         .as("CrashTck detects the lost writes")

@@ -55,7 +55,7 @@ final class ReadMutants {
         Mutant.of(
             "bounds are truncated to the key length limit",
             cursors,
-            "scanBoundsMayBeLongerThanAnyKey",
+            "scanAcceptsRangeBoundsLongerThanTheMaximumKeyLength",
             engine ->
                 new ChangedRanges(engine, range -> truncate(range, engine.limits().keyBytes()))),
         Mutant.of(
@@ -96,7 +96,7 @@ final class ReadMutants {
         Mutant.of(
             "a closed cursor still advances",
             cursors,
-            "aClosedCursorIsRefused",
+            "advancingAClosedTableCursorFailsWithAClosedError",
             UnclosableCursors::new),
         Mutant.of(
             "a snapshot sees later writes",
@@ -111,9 +111,13 @@ final class ReadMutants {
         Mutant.of(
             "returned values share a reused buffer",
             values,
-            "returnedValuesAreNeverModified",
+            "valuesReturnedByReadsStayUnchangedAfterOverwritesAndEngineClose",
             ReusedBuffer::new),
-        Mutant.of("an empty value reads as absent", values, "aValueMayBeEmpty", EmptyIsAbsent::new),
+        Mutant.of(
+            "an empty value reads as absent",
+            values,
+            "engineStoresAnEmptyValueAndReturnsItAfterAReopen",
+            EmptyIsAbsent::new),
         Mutant.of(
             "each thread caches its reads",
             StorageEngineTck.Concurrency.class,

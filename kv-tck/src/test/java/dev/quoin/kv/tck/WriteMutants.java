@@ -30,12 +30,12 @@ final class WriteMutants {
         Mutant.of(
             "the head of a two-part value is lost",
             values,
-            "putConcatenatesTheHeadAndBodyOfATwoPartValue",
+            "putOfAValuePassedInTwoPartsStoresTheirConcatenation",
             LostHead::new),
         Mutant.of(
             "the offset of an array slice is ignored",
             values,
-            "arraySlicesAreStoredCorrectly",
+            "putStoresTheExactBytesOfKeysAndValuesPassedAsArraySlices",
             IgnoredOffset::new),
         Mutant.of("a delete is lost", values, "aDeletedKeyHasNoValue", LostDelete::new),
         Mutant.of(
@@ -71,7 +71,10 @@ final class WriteMutants {
                 new ChangedBatches(
                     engine, writes -> writes.subList(writes.size() - 1, writes.size()).clear())),
         Mutant.of(
-            "writing a batch clears it", batches, "aBatchCanBeWrittenAgain", ClearedBatches::new),
+            "writing a batch clears it",
+            batches,
+            "writingTheSameBatchTwiceAppliesItsOperationsAgain",
+            ClearedBatches::new),
         Mutant.of(
             "another engine's batch is accepted",
             batches,
@@ -90,12 +93,12 @@ final class WriteMutants {
         Mutant.of(
             "NONE writes are lost despite a sync",
             durabilities,
-            "syncPersistsWritesWithDurabilityNone",
+            "syncPersistsEarlierWritesThatRequestedNoDurability",
             engine -> new LosesPutsOnClose(engine, Durability.NONE::equals)),
         Mutant.of(
             "synced writes are not group-committed",
             durabilities,
-            "concurrentSyncedWritesAreGroupCommitted",
+            "engineNeedsFewerDiskSyncsThanWritesWhenSyncedWritesAreConcurrent",
             NoGroupCommit::new),
         Mutant.of(
             "an oversized key is truncated",

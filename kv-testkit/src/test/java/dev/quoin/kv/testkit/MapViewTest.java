@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Runs Guava's conformance suite for {@link ConcurrentMap} on {@link TypedKeyspace#asMap}. */
 final class MapViewTest {
   @Test
-  void mapViewPassesGuavaSuiteExceptForDocumentedDifferences(@TestKv Kv kv) {
+  void keyspaceMapViewPassesGuavaMapTestsExceptForSetValueAndToString(@TestKv Kv kv) {
     TypedKeyspace<String, String> keyspace = kv.keyspace("map").typed(Codec.utf8(), Codec.utf8());
     TestResult result = new TestResult();
     ConcurrentMapTestSuiteBuilder.using(

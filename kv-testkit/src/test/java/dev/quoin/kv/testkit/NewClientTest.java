@@ -52,7 +52,7 @@ class NewClientTest {
   }
 
   @Test
-  void clientsShareAKeyspaceThatWasNotCreatedExplicitly() {
+  void clientSeesWritesOfAnotherClientInAnImplicitlyCreatedKeyspace() {
     try (TestCluster cluster = TestCluster.start(Clusters.inMemory());
         Kv kv = cluster.client();
         Kv other = cluster.client()) {

@@ -21,7 +21,7 @@ class SimulationMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void simulationDetectsEachInjectedDefect(String mutant) {
+  void clusterSimulationDetectsEachDeliberatelyInjectedBug(String mutant) {
     check(mutant, new Simulation(SimulationMutants.all().get(mutant), LENGTH));
   }
 
@@ -31,13 +31,13 @@ class SimulationMutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutantsOfTransactions")
-  void simulationDetectsEachInjectedTransactionDefect(String mutant) {
+  void clusterSimulationDetectsEachDeliberatelyInjectedTransactionBug(String mutant) {
     SimulationOptions options = SimulationMutants.ofTransactions().get(mutant);
     check(mutant, new Simulation(options, LENGTH).clients(0, 4));
   }
 
   @Test
-  void simulationDetectsAnOutcomeWronglyInferredFromTheErrorCode() {
+  void clusterSimulationDetectsAWriteOutcomeWronglyGuessedFromItsErrorCode() {
     SimulationOptions options = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
     check("an outcome is inferred from a code", new Simulation(options, LENGTH).clients(0, 0));
   }

@@ -43,7 +43,7 @@ class SimulationTest {
   }
 
   @Test
-  void nodeThatStopsWithoutAnInjectedFaultFailsTheRun() {
+  void clusterSimulationFailsWhenANodeStopsWithoutAnInjectedFault() {
     AtomicBoolean isBroken = new AtomicBoolean();
     SimulationOptions options =
         SimulationMutants.log(
@@ -83,7 +83,7 @@ class SimulationTest {
   }
 
   @Test
-  void rangeDeletionsReportTrueCountsAndOutcomesWhileSomeShardsAreDown() {
+  void rangeDeletionAccuratelyReportsWhatItDeletedWhileSomeShardsAreDown() {
     long seed = Seeds.next("range deletions");
     Simulation simulation = new Simulation(WIDE, LENGTH).clients(0, 0);
     LongStream.range(0, Seeds.rounds(3)).parallel().forEach(i -> simulation.run(seed + i));

@@ -24,7 +24,7 @@ final class TestKvTest {
   }
 
   @RepeatedTest(2)
-  void extensionInjectsANewStorePerTestAndClosesItAfterwards(@TestKv Kv kv) {
+  void junitExtensionInjectsANewStorePerTestAndClosesItAfterwards(@TestKv Kv kv) {
     assertThat(kv).isSameAs(ofTest).isNotSameAs(ofClass);
     assertThat(kv.keyspace("counts").increment(utf8("seeded"), 0)).isOne();
     EARLIER.forEach(
@@ -34,7 +34,7 @@ final class TestKvTest {
   }
 
   @Test
-  void injectedClientConnectsToTheInjectedCluster(
+  void junitExtensionInjectsAClientConnectedToTheInjectedTestCluster(
       @TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster) {
     assertThat(cluster.nodes()).hasSize(3);
     kv.keyspace("users").put(utf8("a"), utf8("1"));

@@ -245,7 +245,7 @@ final class TypedApiTest {
   }
 
   @Test
-  void batchEntriesExpireInAnEventualPool() throws Exception {
+  void entriesWrittenInABatchExpireInAnEventuallyConsistentPool() throws Exception {
     KvClient client = (KvClient) clustered;
     client.admin().createPool("fast", PoolMode.EVENTUAL, 1, "");
     client.admin().createKeyspace("carts", "fast", RouteRule.single());

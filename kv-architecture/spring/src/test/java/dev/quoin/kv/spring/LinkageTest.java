@@ -57,7 +57,7 @@ class LinkageTest {
   }
 
   @Test
-  void linkerReportsEachKindOfUnresolvableReference() {
+  void bytecodeLinkageCheckReportsEachKindOfUnresolvableReference() {
     ClassWriter broken = new ClassWriter(0);
     broken.visit(
         Opcodes.V17, 0, "Broken", null, "java/lang/Void", new String[] {"java/lang/Runnable"});

@@ -102,7 +102,7 @@ class ShopIT {
   }
 
   @Test
-  void startupFailsWithAnExplanationIfNoStoreIsConfigured() throws Exception {
+  void springBootAppFailsToStartWithAnExplanationIfNoStoreIsConfigured() throws Exception {
     Process shop =
         start(
             System.getProperty("shop.java.home", JAVA_HOME),

@@ -93,7 +93,7 @@ class ResponsesTest {
   }
 
   @Test
-  void writeFailsWhenTheResponseHasNoETag() {
+  void s3UploadFailsWhenTheResponseHasNoETag() {
     respondWith(200, "<html/>");
     assertFails(ErrorCode.IO_ERROR, "no ETag", () -> target.write("f", "n", Bytes.EMPTY));
   }
@@ -106,19 +106,19 @@ class ResponsesTest {
         "<IsTruncated>true</IsTruncated>",
         "<IsTruncated>true</IsTruncated><NextContinuationToken>same</NextContinuationToken>"
       })
-  void listFailsOnAMalformedListing(String content) {
+  void s3ListingFailsWithAnIoErrorOnAMalformedResponse(String content) {
     respondWith(200, "<ListBucketResult>" + content + "</ListBucketResult>");
     assertFails(ErrorCode.IO_ERROR, "(expected: ", () -> target.list("f"));
   }
 
   @Test
-  void readFailsWhenTheResponseExceeds64MiB() {
+  void s3DownloadFailsWhenTheResponseExceeds64MiB() {
     respondWith(200, "x".repeat(Transfer.MAX_BYTES + 1));
     assertFails(ErrorCode.TOO_LARGE, "64 MiB", () -> target.read("f", "n"));
   }
 
   @Test
-  void endlessResponseTimesOutAndClosesTheConnection() throws Exception {
+  void s3DownloadOfAnEndlessResponseTimesOutAndClosesTheConnection() throws Exception {
     CompletableFuture<IOException> disconnected = new CompletableFuture<>();
     server.createContext(
         "/",

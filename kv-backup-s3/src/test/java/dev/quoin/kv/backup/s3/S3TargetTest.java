@@ -86,7 +86,7 @@ class S3TargetTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3://backups", "s3://backups/a/b", "s3://backups/a b+c&d=e~%41"})
-  void objectsCanBeWrittenReadListedAndDeleted(String location) {
+  void s3BackupTargetWritesReadsListsAndDeletesObjects(String location) {
     try (BackupTarget files = Targets.open(location, environment)) {
       assertThat(files).hasToString(location);
       assertThat(files.list("f")).isEmpty();
@@ -115,7 +115,7 @@ class S3TargetTest {
   }
 
   @Test
-  void readListAndWriteFailWhenTheBucketIsMissing() {
+  void s3RequestsFailWithNotFoundWhenTheBucketIsMissing() {
     try (BackupTarget missing = Targets.open("s3://missing", environment)) {
       assertFails(ErrorCode.NOT_FOUND, "create the bucket missing", () -> missing.read("f", "n"));
       assertFails(ErrorCode.NOT_FOUND, "cannot list", () -> missing.list("f"));
@@ -155,8 +155,8 @@ class S3TargetTest {
 
   @ParameterizedTest
   @CsvSource({"CUT, UNAVAILABLE", "STALL, DEADLINE_EXCEEDED"})
-  void interruptedUploadFailsInDoubtAndKeepsTheOldObject(FaultyLink.Fault fault, ErrorCode code)
-      throws Exception {
+  void interruptedS3UploadReportsAnUnknownOutcomeAndKeepsTheOldObject(
+      FaultyLink.Fault fault, ErrorCode code) throws Exception {
     target.write("up", "n", SMALL);
     try (FaultyLink link = new FaultyLink(server.getPort(), fault);
         BackupTarget faulty = through(link)) {
@@ -208,7 +208,7 @@ class S3TargetTest {
   }
 
   @Test
-  void targetRejectsInvalidNamesOversizedFilesAndUseAfterClose() {
+  void s3BackupTargetRejectsInvalidNamesOversizedFilesAndUseAfterClose() {
     assertFails(ErrorCode.INVALID_ARGUMENT, "folder: ..", () -> target.list(".."));
     assertFails(ErrorCode.INVALID_ARGUMENT, "file name: a/b", () -> target.read("f", "a/b"));
     Bytes huge = UnsafeBytes.wrap(new byte[Transfer.MAX_BYTES + 1]);

@@ -112,7 +112,8 @@ class SdkCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void expiringCredentialsAreRenewedWithTheRotatedToken(Identity identity) throws Exception {
+  void expiringAwsCredentialsAreRenewedUsingTheUpdatedIdentityTokenFile(Identity identity)
+      throws Exception {
     lifetime = Duration.ofSeconds(2);
     Path token = use(identity);
     try (BackupTarget target = open()) {
@@ -128,7 +129,7 @@ class SdkCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void requestsFailWhileCredentialsAreDeniedAndSucceedAfterwards(Identity identity)
+  void s3RequestsFailOnlyWhileTheCredentialProviderDeniesAccess(Identity identity)
       throws IOException {
     use(identity);
     denies = true;
@@ -143,7 +144,7 @@ class SdkCredentialsTest {
   }
 
   @Test
-  void sdkCredentialsAreNotUsedUnlessEnabled() throws IOException {
+  void s3BackupTargetUsesAwsSdkCredentialsOnlyWhenExplicitlyEnabled() throws IOException {
     use(Identity.WEB);
     assertFails(
         ErrorCode.INVALID_ARGUMENT,

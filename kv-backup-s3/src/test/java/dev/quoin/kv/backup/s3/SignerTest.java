@@ -37,7 +37,7 @@ class SignerTest {
   }
 
   @Test
-  void signerSignsTheSessionTokenAndHidesSecretsInToString() {
+  void s3RequestSignerSignsTheSessionTokenAndHidesSecretsInToString() {
     Signer signer =
         new Signer(new Credentials("id", "hidden-1", "hidden-2"), "auto", Instant.EPOCH);
     Map<String, String> headers =

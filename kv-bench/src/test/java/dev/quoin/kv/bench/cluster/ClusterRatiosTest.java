@@ -49,7 +49,7 @@ class ClusterRatiosTest {
   }
 
   @Test
-  void ratiosCompareEachWorkloadWithEtcdOrAHardwareBaseline() {
+  void clusterBenchmarkComputesRatiosAgainstEtcdOrAHardwareBaseline() {
     row(Workload.WRITES, QuoinStore.NAME, 16_000, 30_000, 50_000);
     row(Workload.WRITES, EtcdStore.NAME, 4_000, 120_000, 40_000);
     row(Workload.OFFERED, QuoinStore.NAME, 2_000, 1_100, 16_000);
@@ -80,7 +80,7 @@ class ClusterRatiosTest {
   }
 
   @Test
-  void ratiosOmitSkippedWorkloadsAndAreNanForFailedOnes() {
+  void benchmarkRatiosAreOmittedForSkippedWorkloadsAndNaNForFailedOnes() {
     row(Workload.WRITES, QuoinStore.NAME, 16_000, 30_000, 50_000);
     rows.put(new Row.Key(Workload.WRITES, EtcdStore.NAME), LoadMetrics.failed("gone"));
     assertThat(ClusterRatios.of(plan(), rows))

@@ -16,13 +16,13 @@ class ArrivalsTest {
   }
 
   @Test
-  void arrivalTimesAreDeterminedByTheSeed() {
+  void loadGeneratorProducesTheSameRequestTimesForTheSameSeed() {
     assertThat(first(1000, 5_000, 7)).isEqualTo(first(1000, 5_000, 7)).isSorted();
     assertThat(first(1000, 5_000, 7)).isNotEqualTo(first(1000, 5_000, 8));
   }
 
   @Test
-  void arrivalsMatchTheRequestedRateWithExponentialGaps() {
+  void loadGeneratorSchedulesRequestsAsAPoissonProcessAtTheGivenRate() {
     int count = 100_000;
     long[] due = first(count, 50_000, 7);
     assertThat(due[count - 1] / 1e9).isCloseTo(2.0, within(0.04));

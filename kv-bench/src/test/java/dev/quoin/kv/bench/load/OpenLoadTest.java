@@ -23,7 +23,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void latencyIsMeasuredFromScheduledTimeAndRecordedByOutcome() {
+  void loadGeneratorMeasuresLatencyFromTheScheduledNotTheActualSendTime() {
     OpenLoad load = load(start);
     load.due(start, start);
     clock.advance(Duration.ofNanos(300 * MICRO));
@@ -47,7 +47,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void failedRequestsCountAsNeitherAcceptedNorRefused() throws Exception {
+  void loadGeneratorCountsFailedRequestsAsNeitherAcceptedNorRefused() throws Exception {
     OpenLoad load = load(start);
     for (int i = 0; i < 3; i++) {
       load.due(start, start);
@@ -63,7 +63,7 @@ class OpenLoadTest {
   }
 
   @Test
-  void requestsBeyondTheInFlightLimitAreDroppedAndCounted() {
+  void loadGeneratorDropsAndCountsRequestsBeyondItsInFlightLimit() {
     OpenLoad load = load(start);
     for (int i = 0; i < LIMIT + 5; i++) {
       load.due(start, start);

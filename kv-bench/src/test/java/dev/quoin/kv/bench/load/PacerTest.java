@@ -62,7 +62,7 @@ class PacerTest {
   }
 
   @Test
-  void pacerSendsEachRequestAtItsScheduledTime() {
+  void loadGeneratorSendsEachRequestAtItsScheduledTime() {
     run(1_000, SECOND, new SlowTarget(0, 0));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late).containsOnly(0L);
@@ -70,7 +70,7 @@ class PacerTest {
   }
 
   @Test
-  void pacerCatchesUpAfterAStallAndKeepsScheduledTimes() {
+  void loadGeneratorSendsOverdueRequestsAfterAStallWithoutShiftingItsSchedule() {
     run(1_000, SECOND, new SlowTarget(0, 50 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
     assertThat(late.get(10)).isBetween(45 * MILLI, 50 * MILLI);
@@ -79,7 +79,7 @@ class PacerTest {
   }
 
   @Test
-  void pacerReportsRequestsBeyondTheMaximumDelayAsMissed() {
+  void loadGeneratorReportsRequestsAsMissedOnceTheyExceedTheMaximumDelay() {
     run(1_000, SECOND, new SlowTarget(0, 300 * MILLI));
     assertThat(missed).hasSizeBetween(150, 250);
     assertThat(late).allMatch(nanos -> nanos <= Pacer.MAX_DELAY_NANOS);
@@ -88,7 +88,7 @@ class PacerTest {
   }
 
   @Test
-  void aPacerWithoutALimitSendsEveryOverdueRequest() {
+  void loadGeneratorWithoutAMaximumDelaySendsEveryOverdueRequest() {
     new Pacer(clock, this::advance, Long.MAX_VALUE)
         .run(new Arrivals(1_000, 3), start, start + SECOND, new SlowTarget(0, 300 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
@@ -96,7 +96,7 @@ class PacerTest {
   }
 
   @Test
-  void pacerFinishesOnTimeWhenTheTargetCannotKeepUp() {
+  void loadGeneratorFinishesOnTimeWhenTheSystemUnderTestCannotKeepUp() {
     run(10_000, SECOND, new SlowTarget(MILLI, MILLI));
     assertThat(due).hasSizeBetween(1_000, 1_200);
     assertThat(due.size() + missed.size()).isEqualTo(schedule(10_000, SECOND).size());

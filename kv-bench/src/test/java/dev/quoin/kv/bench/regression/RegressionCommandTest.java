@@ -44,7 +44,7 @@ class RegressionCommandTest {
 
   @Test
   @Tag("campaign")
-  void releasedBuildClassPathExcludesCurrentClasses() throws IOException {
+  void benchmarkClassPathForAnEarlierReleaseExcludesCurrentClasses() throws IOException {
     List<URL> path = new ArrayList<>();
     for (String part :
         Build.released(ReleaseJars.of(RELEASE)).classPath().split(File.pathSeparator, -1)) {
@@ -61,7 +61,7 @@ class RegressionCommandTest {
   /** Timing decides the verdicts, so this checks only that the exit code agrees with them. */
   @Test
   @Tag("campaign")
-  void quickRegressionRunUsesZeroToleranceAndFailsOnASlowdown() throws IOException {
+  void regressionBenchmarkInQuickModeFailsOnAnyDetectedSlowdown() throws IOException {
     int code =
         bench.execute(
             "--released=" + ReleaseJars.of(RELEASE),
@@ -80,7 +80,7 @@ class RegressionCommandTest {
 
   @Test
   @Tag("campaign")
-  void regressionRunMeasuresEveryWorkloadOnReleasedAndCurrentNodes() throws IOException {
+  void regressionBenchmarkComparesReleasedAndCurrentServersOnEveryWorkload() throws IOException {
     Schedule schedule = new Schedule(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
     assertThat(
             schedule.run(
@@ -101,7 +101,7 @@ class RegressionCommandTest {
   }
 
   @Test
-  void singleOutlierNeitherHidesNorCausesASlowdownVerdict() {
+  void singleOutlierDoesNotChangeWhetherTheBenchmarkReportsASlowdown() {
     assertThat(rates(50, 50, 50, 50, 50, 120).isSlower(0.35)).isTrue();
     assertThat(rates(50, 50, 50, 50, 50, 1).isSlower(0.35)).isTrue();
     assertThat(rates(99, 101, 100, 102, 98, 1).isSlower(0.35)).isFalse();

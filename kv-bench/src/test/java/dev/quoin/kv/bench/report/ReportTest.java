@@ -67,7 +67,7 @@ class ReportTest {
   }
 
   @Test
-  void ratioIsOmittedWhenEitherMeasurementIsMissing() {
+  void benchmarkReportOmitsARatioWhenEitherMeasurementIsMissing() {
     rate("mmap", Rows.PUT, 300_000);
     rate("rocks", Rows.PUT, 100_000);
     rate("mvstore", Rows.GET, 1);
@@ -76,7 +76,7 @@ class ReportTest {
   }
 
   @Test
-  void ratioUsesTheFastestOrderedPeerAsItsBaseline() {
+  void benchmarkComparesTheMmapEngineWithTheFastestSortedThirdPartyStore() {
     rate("mmap", Rows.GET, 120);
     rate("mvstore", Rows.GET, 90);
     rate("rocksdb-raw", Rows.GET, 100);
@@ -105,7 +105,7 @@ class ReportTest {
   }
 
   @Test
-  void mediansAreComputedPerMetricAndKeepErrorMessages() {
+  void benchmarkReportsTheMedianOfRepeatedRunsAndKeepsTheErrorOfAFailedRun() {
     for (double rate : new double[] {5, 1, 3}) {
       rate("mmap", Rows.GET, rate);
     }
@@ -124,7 +124,7 @@ class ReportTest {
   }
 
   @Test
-  void measurementRoundTripsThroughOneLineOfJson() throws Exception {
+  void benchmarkResultRoundTripsThroughOneLineOfJson() throws Exception {
     Measurement measured =
         new Measurement(
             "lmdb",
@@ -174,7 +174,7 @@ class ReportTest {
   }
 
   @Test
-  void textReportShowsResultsBaselinesErrorsAndRatios() {
+  void benchmarkTextReportShowsThroughputRatiosAndErrorMessages() {
     rate("mmap", Rows.PUT, 50_000);
     rate(Floors.NAME, Rows.PWRITE, 100_000);
     rows.add(

@@ -109,7 +109,7 @@ class ConnectionCallerTest {
   }
 
   @Test
-  void eachOperationBuildsItsRequestAndChecksTheResponseType() {
+  void benchmarkBuildsWriteRequestsAndAcceptsWriteResponsesOnlyForSetAndBatch() {
     for (Operation operation : List.of(Operation.GET, Operation.SET, Operation.BATCH)) {
       Requests requests = new Requests(payload, operation);
       assertThat(requests.request(3).isWrite()).isEqualTo(operation != Operation.GET);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DatasetTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 7, 100, 1000, 65_536, 100_003})
-  void permutationYieldsEveryNumberExactlyOnce(long bound) {
+  void randomPermutationYieldsEveryNumberBelowItsBoundExactlyOnce(long bound) {
     Permutation permutation = new Permutation(bound, 42);
     BitSet seen = new BitSet();
     for (long i = 0; i < bound; i++) {
@@ -24,7 +24,7 @@ class DatasetTest {
   }
 
   @Test
-  void keyShuffleRarelyKeepsAdjacentKeysTogether() {
+  void benchmarkKeyShuffleRarelyPlacesNearbyKeysNextToEachOther() {
     Permutation permutation = new Permutation(100_000, 1);
     int neighbours = 0;
     for (long i = 1; i < 100_000; i++) {
@@ -35,7 +35,7 @@ class DatasetTest {
   }
 
   @Test
-  void generatedKeysSortByOrdinalWithMissingKeysInBetween() {
+  void benchmarkKeysSortByIndexWithAnAbsentKeyBetweenEachPair() {
     Dataset data = new Dataset(1000, 16, 100, 1);
     for (long i = 0; i < 1000; i++) {
       byte[] key = data.key(i);
@@ -47,7 +47,7 @@ class DatasetTest {
   }
 
   @Test
-  void valueCheckDetectsWrongKeyWrongLengthAndCorruptBytes() {
+  void benchmarkRejectsAValueThatIsTruncatedCorruptOrFromAnotherKey() {
     Dataset data = new Dataset(10, 16, 100, 1);
     byte[] value = data.value(3, 2);
     data.check(3, value, 0, 100);

@@ -28,7 +28,7 @@ class PhaseTest {
   }
 
   @Test
-  void everyOperationRunsOnceOnAnyNumberOfThreads() throws Exception {
+  void benchmarkRunsEachOperationExactlyOnceRegardlessOfThreadCount() throws Exception {
     for (int threads : new int[] {1, 3, 8}) {
       BitSet run = new BitSet();
       Phase.Result result =
@@ -49,7 +49,7 @@ class PhaseTest {
   }
 
   @Test
-  void allocationIsReportedWithAndWithoutTheValueSize() throws Exception {
+  void benchmarkReportsAllocatedBytesBothIncludingAndExcludingTheValueSize() throws Exception {
     Object[] kept = new Object[1];
     Phase.Result result =
         new Phase(1, 64, Long.MAX_VALUE / 4)

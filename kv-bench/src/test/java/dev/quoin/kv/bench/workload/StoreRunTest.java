@@ -140,7 +140,7 @@ class StoreRunTest {
   }
 
   @Test
-  void lostValueIsReportedWithTheWorkloadThatFoundIt() throws Exception {
+  void benchmarkReportsAValueLostByTheStoreAndNamesTheRunningWorkload() throws Exception {
     ContenderKind lmdb = kinds().filter(kind -> kind.name().equals("lmdb-raw")).findFirst().get();
     ContenderKind forgetful =
         new ContenderKind(
@@ -165,7 +165,7 @@ class StoreRunTest {
   }
 
   @Test
-  void unsupportedDurabilityIsReportedInsteadOfMeasured() throws Exception {
+  void benchmarkReportsAnErrorForADurabilityLevelThatTheStoreLacks() throws Exception {
     ContenderKind chronicle =
         kinds().filter(kind -> kind.name().equals("chronicle")).findFirst().get();
     List<Measurement> rows = new ArrayList<>();
@@ -177,7 +177,7 @@ class StoreRunTest {
   }
 
   @Test
-  void everyHardwareBaselineReportsAPositiveRate() throws Exception {
+  void everyHardwareBaselineBenchmarkReportsAPositiveThroughput() throws Exception {
     List<Measurement> rows = new ArrayList<>();
     new Floors(plan(Floors.NAME, Durability.BUFFERED), directory, step -> {}, rows::add).run();
     assertThat(rows)
@@ -187,7 +187,7 @@ class StoreRunTest {
   }
 
   @Test
-  void runPlanRoundTripsThroughCommandLineArguments() {
+  void benchmarkConfigurationRoundTripsThroughCommandLineArguments() {
     RunPlan plan = plan("mmap", Durability.SYNC);
     assertThat(RunPlan.of(plan.arguments())).isEqualTo(plan);
     assertThatThrownBy(() -> RunPlan.of(List.of("keys=1"))).hasMessageContaining("contender");

@@ -62,7 +62,7 @@ class QuoinBindingTest {
 
   @Test
   @SuppressWarnings("JdkObsolete") // YCSB's interface asks for a Vector
-  void aScanReturnsTheChosenFieldsOfTheNextRecords() throws DBException {
+  void ycsbScanReturnsTheRequestedFieldsOfRecordsFromTheStartKey() throws DBException {
     QuoinBinding binding = open();
     for (String key : List.of("e", "d", "c", "b", "a")) {
       binding.insert("t", key, field("name", key));

@@ -131,7 +131,7 @@ class ClusterStatusTest {
   }
 
   @Test
-  void statusShowsJoiningAndDrainingNodesMovesAndWarnings() throws IOException {
+  void statusCommandReportsMembershipChangesReplicaMovesAndWarnings() throws IOException {
     reportAllHealthy();
     views.states().putAll(Map.of("n3", "draining", "n4", "joining"));
     views.moves().put("2", "n3 to n4");

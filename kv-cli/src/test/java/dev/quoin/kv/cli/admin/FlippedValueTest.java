@@ -41,7 +41,7 @@ class FlippedValueTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void getFailsAsDamagedWhenAValueHasAFlippedBit(String engine) throws IOException {
+  void getReportsCorruptionWhenOneBitOfTheStoredValueIsFlipped(String engine) throws IOException {
     SplittableRandom random = new SplittableRandom(Seeds.next("flipped values of " + engine));
     try (Kv kv = open(engine)) {
       for (int i = 0; i < ENTRIES; i++) {

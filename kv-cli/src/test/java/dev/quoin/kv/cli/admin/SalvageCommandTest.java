@@ -85,7 +85,7 @@ class SalvageCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void verifyAndSalvageNameEveryDamagedKeyAndChangeNothing(boolean withoutIndex)
+  void verifyAndSalvageCommandsListEveryDamagedKeyWithoutModifyingTheSource(boolean withoutIndex)
       throws IOException {
     load("mmap");
     damage("content-110");
@@ -120,7 +120,8 @@ class SalvageCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
-  void salvageKeepsVersionsAndExpiriesDespiteACorruptMarker(String engine) throws IOException {
+  void salvageCommandKeepsVersionsAndExpiriesWhenTheEngineIdFileIsCorrupt(String engine)
+      throws IOException {
     load(engine);
     kv.run("put", "session", "x", "--ttl", "1h", "--data", data);
     String entries = kv.run("scan", "--data", data, "-w", "json").out();
@@ -135,7 +136,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvageKeepsTheSettingsOfAKeyspace() {
+  void salvageCommandPreservesTheMaxValueSizeOfAKeyspace() {
     try (EmbeddedKv store =
         EmbeddedKv.open(
             MmapEngine.open(MmapOptions.at(data)),
@@ -147,7 +148,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvageWithoutAManifestSavesEntriesUnderANewKeyspaceName() throws IOException {
+  void salvageCommandRecoversEntriesIntoANewKeyspaceWhenTheManifestIsMissing() throws IOException {
     load("mmap");
     Files.delete(data.resolve("MANIFEST"));
     assertThat(salvage(saved).out()).contains("lost: keyspace default", "keyspace salvaged-2");
@@ -164,7 +165,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvageReportsAMissingSegmentOnceAndFlagsOnlyOlderEntries() throws IOException {
+  void missingSegmentFileIsReportedOnceAndOnlyOlderKeysAreListedAsSuspect() throws IOException {
     put("default", 100, 300);
     Files.delete(data.resolve("INDEX"));
     Files.delete(data.resolve(SegmentFiles.name(2)));
@@ -179,7 +180,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvagePrintsTheKeysLostWithAMissingSegment() throws IOException {
+  void salvageCommandPrintsTheKeysThatWereInAMissingSegmentFile() throws IOException {
     put("default", 100, 300);
     Files.delete(data.resolve(SegmentFiles.name(2)));
     assertThat(salvage(saved).out())
@@ -188,7 +189,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvageRecognizesTablesByContentWithoutManifestOrMetadata() throws IOException {
+  void salvageCommandRecoversOnlyUserKeyspacesWhenManifestAndMetadataAreLost() throws IOException {
     put("default", 100, 200);
     try (MmapEngine engine = MmapEngine.open(MmapOptions.at(data))) {
       engine.put(
@@ -206,7 +207,8 @@ class SalvageCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void salvageFindsSegmentsAndTablesNewerThanAStaleManifest(boolean newTable) throws IOException {
+  void salvageCommandRecoversEntriesThatAnOutdatedManifestDoesNotCover(boolean newTable)
+      throws IOException {
     put("default", 0, 1);
     byte[] outdated = Files.readAllBytes(data.resolve("MANIFEST"));
     int entries = newTable ? 5 : 200;
@@ -237,7 +239,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void aReadOnlyStoreRejectsALease() {
+  void readOnlyStoreRejectsLeaseCreationAsUnsupported() {
     put("default", 0, 1);
     try (EmbeddedKv store =
         EmbeddedKv.open(MmapEngine.open(MmapOptions.builder(data).readOnly(true).build()))) {
@@ -248,7 +250,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void openingAnUnwritableStoreSuggestsReadOnly() {
+  void errorForAStoreOnAReadOnlyFileSystemSuggestsTheReadOnlyOption() {
     FileStore mount =
         new ForwardingFiles(Platform.system().files()) {
           @Override
@@ -298,7 +300,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void salvageOntoAFullDiskLeavesTheTargetEmpty() throws IOException {
+  void salvagingAStoreOntoAFullDiskFailsAndLeavesTheTargetDirectoryEmpty() throws IOException {
     load("mmap");
     FileStore full =
         new ForwardingFiles(Platform.system().files()) {
@@ -320,7 +322,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void powerLossDuringSalvageNeverLeavesAnIncompleteStore() {
+  void powerLossWhileSalvagingAStoreLeavesEitherACompleteCopyOrNone() {
     CrashableFiles source = new CrashableFiles();
     try (EmbeddedKv store = open(source, data)) {
       store.keyspace("a").put(utf8("k"), utf8("v"));

@@ -61,7 +61,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void poolSplitAndCompactionKeepEntriesReadable() throws Exception {
+  void entriesStayReadableAfterSplittingTheShardsOfAPoolAndCompacting() throws Exception {
     try (LocalNodes unused = start(1, Map.of())) {
       succeed("put a 1");
       splitDefaultPool();
@@ -98,7 +98,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void shardRecoveryRequiresALostMajorityAndConfirmation() throws Exception {
+  void shardRecoverCommandRunsOnlyAfterQuorumLossAndUserConfirmation() throws Exception {
     try (LocalNodes nodes = start(5, Map.of())) {
       for (int i = 0; i < 20; i++) {
         succeed("put key-" + i + " v");
@@ -135,7 +135,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void adminCommandsRejectInvalidArgumentsAndCreateNoPool() throws Exception {
+  void adminCommandsRejectInvalidArgumentsWithAnExplanation() throws Exception {
     try (LocalNodes nodes = start(1, Map.of())) {
       assertThat(fail("pool split absent")).contains("does not exist");
       assertThat(fail("pool split default --cancel")).contains("is not being split");
@@ -170,7 +170,7 @@ final class UpkeepCommandsTest {
   }
 
   @Test
-  void compactRemovesDeletedValuesFromTheDiskOfAStandaloneNode() throws Exception {
+  void compactCommandRemovesDeletedValuesFromTheDiskOfAStandaloneNode() throws Exception {
     String config =
         "quoin.store { settings.segment-bytes = 4194304, data = \"%s\" }\nquoin.listeners.main.endpoint = \"localhost:0\""
             .formatted(directory);

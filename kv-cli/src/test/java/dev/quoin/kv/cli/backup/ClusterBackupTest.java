@@ -251,7 +251,7 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void recoverBuildsANewClusterFromSurvivingDataDirectories() throws Exception {
+  void recoverCommandBuildsANewClusterFromSurvivingDataDirectories() throws Exception {
     Path old = directory.resolve("old");
     Path fresh = directory.resolve("new");
     Map<String, String> users;
@@ -317,7 +317,7 @@ final class ClusterBackupTest {
   }
 
   @Test
-  void restoreRightAfterAKeyspaceDropWaitsForLogArchiving() throws Exception {
+  void restoreOfAJustDroppedKeyspaceWaitsUntilItsLastWritesAreArchived() throws Exception {
     Map<String, String> slow =
         Map.of("QUOIN_BACKUP_TO", backupDirectory().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "3s");
     try (LocalNodes nodes = new LocalNodes(directory.resolve("nodes"), 1, 0, slow)) {

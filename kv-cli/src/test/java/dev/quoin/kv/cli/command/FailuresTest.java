@@ -37,7 +37,7 @@ class FailuresTest {
   }
 
   @Test
-  void eachFailurePrintsOneLineOfAdviceAndHasAnExitCode() {
+  void cliMapsEachKindOfFailureToAOneLineMessageAndAnExitCode() {
     assertReported(notApplied(ErrorCode.NO_SPACE), 3, "free some space");
     assertReported(notApplied(ErrorCode.DEADLINE_EXCEEDED), 3, "a longer --timeout");
     assertReported(notApplied(ErrorCode.SESSION_EXPIRED), 3, "run the command again");

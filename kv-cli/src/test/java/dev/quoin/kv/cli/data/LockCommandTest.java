@@ -60,7 +60,7 @@ class LockCommandTest {
   }
 
   @Test
-  void lockPassesAFencingTokenAndReturnsTheChildExitCode() throws IOException {
+  void lockCommandGivesItsSubprocessAFencingTokenAndReturnsItsExitCode() throws IOException {
     Path seen = directory.resolve("seen");
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen + "; exit 9").code()).isEqualTo(9);
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen).code()).isZero();
@@ -72,7 +72,7 @@ class LockCommandTest {
   }
 
   @Test
-  void lockTimeoutDoesNotRunTheCommand() {
+  void lockCommandDoesNotStartItsSubprocessWhenAcquiringTheLockTimesOut() {
     Path seen = directory.resolve("seen");
     try (Lease lease = client.lease(TIMEOUT);
         Hold hold = lease.lock("billing").lock(TIMEOUT)) {
@@ -85,7 +85,7 @@ class LockCommandTest {
   }
 
   @Test
-  void lockIsReleasedWhenTheCommandCannotStart() {
+  void lockCommandReleasesTheLockWhenItsSubprocessCannotStart() {
     Answer none = kv.run("lock", "billing", "--endpoints", endpoint, "--", "no-such-program");
     assertThat(none.code()).isEqualTo(2);
     assertThat(none.err()).contains("no-such-program");
@@ -93,7 +93,7 @@ class LockCommandTest {
   }
 
   @Test
-  void losingTheLockStopsTheCommand() throws Exception {
+  void lockCommandStopsItsSubprocessWhenTheLockIsLost() throws Exception {
     Path seen = directory.resolve("seen");
     CompletableFuture<Answer> answer =
         CompletableFuture.supplyAsync(
@@ -105,7 +105,7 @@ class LockCommandTest {
   }
 
   @Test
-  void sigtermStopsTheCommandAndReleasesTheLock() throws Exception {
+  void lockCommandStopsItsSubprocessAndReleasesTheLockOnSigterm() throws Exception {
     Path seen = directory.resolve("seen");
     Path ended = directory.resolve("ended");
     Path err = directory.resolve("err");
@@ -128,7 +128,7 @@ class LockCommandTest {
   }
 
   @Test
-  void sigtermWhileWaitingForALockLeavesTheQueue() throws Exception {
+  void waitingLockCommandRemovesItselfFromTheLockQueueOnSigterm() throws Exception {
     try (Lease lease = client.lease(TIMEOUT);
         Hold hold = lease.lock("billing").lock(TIMEOUT)) {
       Process process =

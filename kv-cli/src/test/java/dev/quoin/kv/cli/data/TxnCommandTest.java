@@ -37,7 +37,7 @@ class TxnCommandTest {
   }
 
   @Test
-  void transactionConditionSelectsTheBranchAndTheExitCode() throws IOException {
+  void txnCommandRunsTheElseBranchAndExitsWith1WhenItsConditionIsFalse() throws IOException {
     Path file = file(CREATE_IF_ABSENT, UTF_8);
     Answer first = run("txn", file);
     assertThat(first.out())
@@ -70,7 +70,7 @@ class TxnCommandTest {
   }
 
   @Test
-  void transactionDefaultsToTheKeyspaceOfTheCommandLine() throws IOException {
+  void txnCommandAppliesOperationsToTheKeyspaceGivenOnTheCommandLine() throws IOException {
     run("txn", file(CREATE_IF_ABSENT, UTF_8), "--keyspace", "other");
     assertThat(run("get", "é").code()).isEqualTo(1);
     assertThat(run("get", "é", "--keyspace", "other").out()).isEqualTo("5\n");

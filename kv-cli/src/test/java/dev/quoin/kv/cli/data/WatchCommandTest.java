@@ -80,7 +80,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void watchFlushesEachChangeBeforeTheNextArrives() throws Exception {
+  void watchCommandPrintsEachChangeImmediatelyWithoutBuffering() throws Exception {
     try (Node node = node();
         PipedOutputStream out = new PipedOutputStream();
         BufferedReader lines =
@@ -109,7 +109,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void watchRejectsBadOptionsStaleTokensAndLocalStores() {
+  void watchCommandRejectsInvalidOptionsAndStaleResumeTokens() {
     String token;
     try (Node node = node()) {
       token = currentToken(node);
@@ -127,7 +127,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void watchHelpOmitsLocalStoreOptions() {
+  void watchCommandHelpOmitsOptionsThatApplyOnlyToEmbeddedStores() {
     for (Answer help : List.of(kv.run("watch", "--help"), kv.run("help", "watch"))) {
       assertThat(help.out()).contains("--endpoints").doesNotContain("--data", "--engine", "--set");
     }

@@ -77,7 +77,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void aWatchResumesAfterARollingRestart() throws Exception {
+  void watchResumedAfterARollingRestartDeliversEveryMissedChange() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of())) {
       Keyspace orders = nodes.client.keyspace("orders");
       orders.put(utf8("first"), utf8("v"));
@@ -104,7 +104,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void watchDeliversChangesWithLargePreviousValuesFromManyShards() throws Exception {
+  void watchRequestingPreviousValuesDeliversEveryMegabyteSizedUpdateOn12Shards() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 1, 0, Map.of("QUOIN_CLUSTER_SHARDS", "12"))) {
       Keyspace files = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE);
       ShardMap map = nodes.client.admin().map();
@@ -127,7 +127,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void rocksDbWithExternalLogKeepsAcknowledgedWritesAfterSigkill() throws Exception {
+  void rocksDbClusterRelyingOnTheRaftLogKeepsAcknowledgedWritesAfterSigkill() throws Exception {
     List<DevNode> layout = DevNode.writeConfigs(directory, 3, "rocks", 0, DevSecurity.NONE);
     Map<String, String> settings = Map.of("QUOIN_CLUSTER_SHARDS", "2");
     for (DevNode node : layout) {
@@ -160,7 +160,7 @@ final class RealClusterTest {
   }
 
   @Test
-  void keyspaceLimitHoldsUnderConcurrentWritesAndExemptsLocks() throws Exception {
+  void maxKeyspaceCountHoldsUnderConcurrentCreationAndDoesNotPreventLocking() throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of("QUOIN_STORE_KEYSPACES", "4"))) {
       List<CompletableFuture<Boolean>> writes =
           IntStream.range(0, 30)
@@ -272,7 +272,8 @@ final class RealClusterTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void leasesWorkAndStaleWritesAreRejectedOverEachTransport(TransportKind kind) throws Exception {
+  void locksAreGrantedAndWritesWithStaleTimestampsRejectedOverEachTransport(TransportKind kind)
+      throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 1, 0, Map.of());
         ClientTransport transport = kind.client(null)) {
       nodes.client.admin().createPool("loose", PoolMode.EVENTUAL, 1, "");
@@ -385,7 +386,7 @@ final class RealClusterTest {
 
   /** Set {@code -Dquoin.lease.entries=100000} for the documented size. */
   @Test
-  void aLeaseWithManyEntriesSurvivesLeaderChangesWithoutWatchEvents() throws Exception {
+  void leaseKeepsAllItsEntriesUnchangedWhenAShardLeaderStops() throws Exception {
     int entries = Integer.getInteger("quoin.lease.entries", 2_000);
     Duration time = Duration.ofSeconds(10);
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of());

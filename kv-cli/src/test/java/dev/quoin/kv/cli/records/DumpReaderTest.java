@@ -61,7 +61,7 @@ class DumpReaderTest {
 
   /** A deleted entry has no expiry, so a later load would make it permanent. */
   @Test
-  void dumpOmitsAnEntryDeletedBeforeItsExpiryIsRead() {
+  void dumpOmitsAnEntryThatIsDeletedBetweenTheScanAndItsTtlLookup() {
     List<FileRecord> records =
         read(
             key -> {
@@ -72,7 +72,7 @@ class DumpReaderTest {
   }
 
   @Test
-  void dumpStopsReadingExpiriesWhenTheStoreDoesNotSupportThem() {
+  void dumpExportsAllEntriesWithoutTtlsWhenTheStoreDoesNotSupportTtlLookups() {
     for (int i = 0; i < 3; i++) {
       keyspace.put(utf8("large" + i), utf8("v".repeat(1_000_000)));
     }

@@ -34,7 +34,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void malformedLineIsReportedWithItsLineNumber() {
+  void malformedLineInAnImportFileIsReportedWithItsLineNumber() {
     assertThatThrownBy(() -> read("a\t1\nno tab\n".getBytes(UTF_8), RecordFormat.TSV))
         .isInstanceOf(UsageException.class)
         .hasMessageContaining("line 2")
@@ -60,7 +60,8 @@ class RecordFormatsTest {
   /** Covers the ways in which editors and spreadsheets save files on different systems. */
   @ParameterizedTest
   @EnumSource(names = {"TSV", "JSON"})
-  void readerAcceptsBomCrlfBlankLinesAndUtf16(RecordFormat form) throws IOException {
+  void importFileReaderAcceptsByteOrderMarksCrlfBlankLinesAndUtf16(RecordFormat form)
+      throws IOException {
     List<FileRecord> records =
         List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -101,7 +102,7 @@ class RecordFormatsTest {
           JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a timestamp
           JSON | [{"key":"a","value":""}]     | line 1: expected a JSON object on each line
           """)
-  void readerRejectsAmbiguousLineEndingsAndInvalidJsonFields(
+  void importFileReaderRejectsAmbiguousLineEndingsAndInvalidJsonFields(
       RecordFormat form, String escaped, String message) {
     String file = escaped.replace("\\t", "\t").replace("\\r", "\r").replace("\\n", "\n");
     assertThatThrownBy(() -> read(file.getBytes(UTF_8), form))
@@ -141,7 +142,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void jsonRoundTripsArbitraryBytes() throws IOException {
+  void jsonDumpFormatRoundTripsArbitraryBinaryKeysAndValues() throws IOException {
     SplittableRandom random = new SplittableRandom(11);
     List<FileRecord> records = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
@@ -174,7 +175,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void readerResumesAtASavedOffsetWithTheSameChecksum() throws IOException {
+  void importFileReaderSkippingToASavedOffsetMatchesASequentialRead() throws IOException {
     StringBuilder file = new StringBuilder();
     for (int i = 0; i < 30_000; i++) {
       file.append("key-").append(i).append('\t').append("v".repeat(i % 40)).append('\n');
@@ -203,7 +204,7 @@ class RecordFormatsTest {
   }
 
   @Test
-  void csvReaderHandlesQuotingAndReportsMalformedRows() throws IOException {
+  void csvReaderParsesQuotedFieldsAndReportsMalformedRows() throws IOException {
     String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
     assertThat(read(saved.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(

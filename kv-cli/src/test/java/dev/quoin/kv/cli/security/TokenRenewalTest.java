@@ -68,7 +68,7 @@ class TokenRenewalTest {
 
   @ParameterizedTest
   @EnumSource(TransportKind.class)
-  void writesAndWatchesContinueAcrossTokenExpiryWithoutRetries(TransportKind kind)
+  void writesAndWatchesSucceedWithoutRetriesWhenTheAuthTokenExpires(TransportKind kind)
       throws Exception {
     try (KvClient client =
         KvClient.builder()

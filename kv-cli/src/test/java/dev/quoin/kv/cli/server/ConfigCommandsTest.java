@@ -62,7 +62,8 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void configCheckRejectsSecurityWithoutUsersAndScheduleWithoutTarget() throws IOException {
+  void configCheckRejectsAuthWithoutUsersAndABackupScheduleWithoutADestination()
+      throws IOException {
     assertThat(check("security.enabled = true").err()).contains("no users who could log in");
     assertThat(check("security { enabled = true, administrator.password = sesame }").code())
         .isZero();
@@ -85,7 +86,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void configuredListenerOverridesTheDefaultEndpointVariable() {
+  void listenerInTheConfigFileOverridesTheDefaultEndpointFromTheEnvironment() {
     Map<String, String> image = Map.of("QUOIN_DEFAULT_ENDPOINT", "0.0.0.0:7400");
     assertThat(NodeConfig.parse("", "test", image).listeners())
         .singleElement()
@@ -100,7 +101,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void configPrintsValuesAndSources() throws IOException {
+  void configCommandPrintsEachSettingWithItsValueAndWhereItWasSet() throws IOException {
     Path file = config("security.administrator.password = sesame");
     assertThat(kv.run("config", "--config", file, "--changed", "-w", "simple").out().lines())
         .containsExactly(
@@ -110,7 +111,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void configDoesNotPrintAMisspelledSecret() throws IOException {
+  void configCommandDoesNotPrintThePasswordWhenItsSettingNameIsMisspelled() throws IOException {
     Answer answer = kv.run("config", "--config", config("security.administrator.pasword = sesame"));
     assertThat(answer.code()).isEqualTo(2);
     assertThat(answer.out() + answer.err()).contains("did you mean").doesNotContain("sesame");

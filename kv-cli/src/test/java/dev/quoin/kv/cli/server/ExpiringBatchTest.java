@@ -28,7 +28,8 @@ final class ExpiringBatchTest {
   private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
 
   @Test
-  void batchPutStoresItsExpiryOverEveryProtocol(@TempDir Path directory) throws Exception {
+  void expiryOfAPutInABatchIsStoredOverHttpGrpcAndTheNativeProtocol(@TempDir Path directory)
+      throws Exception {
     String settings =
         """
     quoin.store.data = "%s"

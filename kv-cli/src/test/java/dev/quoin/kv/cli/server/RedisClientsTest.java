@@ -110,7 +110,7 @@ final class RedisClientsTest {
 
   @Test
   @Order(1)
-  void standaloneJedisClientWorksThroughOneClusterNode() {
+  void nonClusterJedisClientCanReadAndWriteThroughASingleNodeOfACluster() {
     try (redis.clients.jedis.RedisClient client =
         redis.clients.jedis.RedisClient.create("localhost", PORT)) {
       client.set("jedis", "1", SetParams.setParams().nx().ex(100));
@@ -130,7 +130,7 @@ final class RedisClientsTest {
 
   @Test
   @Order(1)
-  void standaloneLettuceClientWorksThroughOneClusterNode() {
+  void nonClusterLettuceClientCanReadAndWriteThroughASingleNodeOfACluster() {
     RedisClient client = RedisClient.create(RedisURI.create("localhost", PORT));
     try (StatefulRedisConnection<String, String> connection = client.connect()) {
       RedisCommands<String, String> commands = connection.sync();

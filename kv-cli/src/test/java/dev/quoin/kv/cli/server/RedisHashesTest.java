@@ -93,7 +93,7 @@ final class RedisHashesTest {
   }
 
   @Test
-  void redisHashHasAStableEncodingThatIsValidated() {
+  void redisHashIsStoredInAFixedBinaryFormatAndRejectedWhenCorrupt() {
     redis.hset("h", "f", "v");
     try (Kv kv = TestNodes.client(node)) {
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);

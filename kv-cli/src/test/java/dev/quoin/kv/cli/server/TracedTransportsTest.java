@@ -117,7 +117,7 @@ final class TracedTransportsTest {
   }
 
   @Test
-  void requestFromAClientWithoutATracerStartsNoSpan() {
+  void serverCreatesNoTraceSpanForANettyOrGrpcClientWithTracingDisabled() {
     put(TransportKind.NETTY, "main", Tracer.NONE);
     put(TransportKind.GRPC, "grpc", Tracer.NONE);
     assertThat(spans).isEmpty();

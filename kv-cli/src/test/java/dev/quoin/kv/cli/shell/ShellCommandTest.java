@@ -84,7 +84,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void commandsInheritShellOptionsAndCanOverrideThem() {
+  void commandsInTheCliShellInheritItsOptionsUnlessTheyOverrideThem() {
     assertThat(shell("put a 1\nput a 2 --keyspace other\n", "--keyspace", "some").code()).isZero();
     assertThat(shell("get a -w simple\nget a\n", "--keyspace", "some", "-w", "json").out())
         .startsWith("1\n{\"key\":\"a\",\"value\":\"1\"");
@@ -96,7 +96,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void shellRejectsUnsupportedCommandsWithAdvice() {
+  void cliShellRejectsUnsupportedCommandsAndSuggestsAnAlternative() {
     shell("put a 1\n");
     Map.of(
             "server --config x",
@@ -177,7 +177,7 @@ class ShellCommandTest {
   }
 
   @Test
-  void restoreInAShellIgnoresTheKeyspaceOptionOfTheShell() {
+  void restoreInTheCliShellRestoresAllKeyspacesEvenWhenOneIsSelected() {
     Path backups = directory.resolve("backups");
     shell("put a 1\nput b 2 --keyspace users\n");
     kv.run("backup", "create", "--data", directory.resolve("store"), "--to", backups);

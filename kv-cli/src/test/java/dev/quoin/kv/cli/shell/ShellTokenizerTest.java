@@ -22,7 +22,7 @@ class ShellTokenizerTest {
   }
 
   @Test
-  void hashStartsACommentOnlyAtTheStartOfAWord() {
+  void cliShellTreatsAHashSignAsACommentOnlyAtTheStartOfAWord() {
     assertThat(ShellTokenizer.of("get a#b # the rest\nget c"))
         .containsExactly("get", "a#b", "get", "c");
     assertThat(ShellTokenizer.of("# nothing")).isEmpty();

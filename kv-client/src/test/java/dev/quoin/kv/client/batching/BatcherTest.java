@@ -164,7 +164,7 @@ class BatcherTest {
   }
 
   @Test
-  void writesResentFromAnOversizedBatchStayInDoubtIfTheSessionExpires() {
+  void inDoubtWritesResentFromAnOversizedBatchFailAsInDoubtIfTheSessionExpires() {
     ScriptedCall first = oneInFlight();
     puts(2);
     first.answer(WRITTEN);
@@ -266,7 +266,7 @@ class BatcherTest {
   }
 
   @Test
-  void batchResponseWithTooFewPartsFailsEveryCallAsInternal() {
+  void batchResponseWithTooFewResultsFailsEveryCallWithAnInternalError() {
     ScriptedCall first = oneInFlight();
     puts(1);
     gets(1);

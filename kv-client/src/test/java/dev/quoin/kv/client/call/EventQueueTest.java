@@ -21,7 +21,7 @@ class EventQueueTest {
   private final List<Integer> seen = new ArrayList<>();
 
   @Test
-  void aFullQueueDropsNewEventsAndDeliversTheRestInOrder() {
+  void fullEventQueueDropsNewEventsAndDeliversQueuedOnesInOrder() {
     EventQueue queue = new EventQueue(guard, time.platform());
     IntStream.range(0, EventQueue.CAPACITY + 3).forEach(i -> queue.add(() -> seen.add(i)));
     assertThat(seen).isEmpty();
@@ -43,7 +43,7 @@ class EventQueueTest {
   }
 
   @Test
-  void flushGivesUpOnABlockedListenerAfterTheTimeoutOrAnInterrupt() throws Exception {
+  void eventQueueFlushStopsWaitingForABlockedListenerOnTimeoutOrInterrupt() throws Exception {
     EventQueue queue = new EventQueue(guard, Platform.system());
     CompletableFuture<Boolean> entered = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();

@@ -93,7 +93,7 @@ class TracesTest {
   }
 
   @Test
-  void multiStepRangeDeletionIsRecordedAsOneSpan() {
+  void rangeDeletionThatTakesSeveralRequestsIsTracedAsOneSpan() {
     CompletableFuture<Long> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     for (boolean more : new boolean[] {true, true, false}) {
       fixture.advanceMillis(10);

@@ -91,7 +91,7 @@ class InterruptTest {
   }
 
   @Test
-  void interruptedWriteIsCancelledAsInDoubt() throws Exception {
+  void interruptedWriteFailsWithAnInDoubtOutcome() throws Exception {
     KvException failure = interrupted(keyspace -> keyspace.put(KEY, VALUE));
     assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
     assertThat(failure.getStackTrace())

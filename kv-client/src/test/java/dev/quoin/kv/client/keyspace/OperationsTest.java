@@ -34,7 +34,7 @@ class OperationsTest {
   private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void rangeDeletionThatFailsAfterItsFirstStepIsPartial() {
+  void rangeDeletionThatFailsHalfwayReportsThatItWasPartlyApplied() {
     fixture.builder.retry(RetryOptions.never());
     CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     fixture.advanceMillis(10);
@@ -49,7 +49,7 @@ class OperationsTest {
   }
 
   @Test
-  void rangeDeletionThatFailsInItsFirstStepHasThatStepsOutcome() {
+  void rangeDeletionWhoseFirstRequestIsInDoubtFailsWithAnInDoubtOutcome() {
     fixture.builder.retry(RetryOptions.never());
     CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     fixture.advanceMillis(10);
@@ -58,7 +58,7 @@ class OperationsTest {
   }
 
   @Test
-  void rangeDeletionCancelledBetweenStepsIsPartial() {
+  void rangeDeletionCancelledHalfwayReportsThatItWasPartlyApplied() {
     CompletableFuture<?> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     fixture.advanceMillis(10);
     fixture.node.take().answer(new Response.Removed(7, true));
@@ -67,7 +67,7 @@ class OperationsTest {
   }
 
   @Test
-  void responseOfTheWrongTypeFailsTheCallAsInternal() {
+  void responseOfTheWrongTypeFailsTheCallWithAnInternalError() {
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
     fixture.node.behaviour = call -> call.answer(Response.Done.INSTANCE);
@@ -86,7 +86,7 @@ class OperationsTest {
   }
 
   @Test
-  void pingDescribeAndStatusReportAHealthyNode() {
+  void clientCanPingAHealthyNodeAndReportsItsEngineAndOpenConnection() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
     try (MemoryNode server = new MemoryNode();
         Listener listener =

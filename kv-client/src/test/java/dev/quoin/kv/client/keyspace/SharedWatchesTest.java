@@ -76,7 +76,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void watchesThatShareAPollEachReceiveOnlyChangesTheyHaveNotSeen() {
+  void watchesSharingOneRequestEachReceiveOnlyChangesTheyHaveNotSeen() {
     var first = poll(10);
     var same = poll(10);
     var ahead = poll(11);
@@ -96,7 +96,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void watchesShareAPollOnlyIfPositionRangeAndTimeoutAreCompatible() {
+  void watchesWithIncompatiblePositionsRangesOrTimeoutsSendSeparateRequests() {
     var all =
         List.of(
             poll(10),
@@ -127,7 +127,7 @@ class SharedWatchesTest {
   }
 
   @Test
-  void sharedWatchRequestIsCancelledWithItsLastWatch() {
+  void requestSharedByWatchesIsCancelledOnlyWhenAllOfThemAreCancelled() {
     var first = poll(10);
     var second = poll(10);
     first.cancel(true);

@@ -162,7 +162,7 @@ class BreakerTest {
   }
 
   @Test
-  void breakerWithAWindowOfOneOpensAndClosesOnASingleCall() {
+  void circuitBreakerWithWindowSizeOneOpensOnOneFailureAndClosesOnOneSuccess() {
     NodeBreaker breaker =
         breaker(BreakerOptions.defaults().calls(1, 1).recovery(Duration.ofNanos(1), 1));
     for (int i = 0; i < 5; i++) {
@@ -206,7 +206,7 @@ class BreakerTest {
   }
 
   @Test
-  void failedConditionsDoNotOpenTheBreaker() {
+  void rejectedConditionalWritesDoNotOpenTheCircuitBreaker() {
     fixture.node.behaviour = call -> call.answer(new Response.ConditionFailed(new Version(9, 0)));
     for (int i = 0; i < 50; i++) {
       CompletableFuture<?> write = fixture.keyspace().putIfAbsent(KEY, KEY);
@@ -217,7 +217,7 @@ class BreakerTest {
   }
 
   @Test
-  void overloadsAreCountedButDoNotOpenTheBreaker() {
+  void overloadErrorsAreCountedButDoNotOpenTheCircuitBreaker() {
     nodeFails(ErrorCode.OVERLOADED);
     for (int i = 0; i < 50; i++) {
       assertFailed(get(), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);

@@ -245,7 +245,7 @@ class PoolTest {
   }
 
   @Test
-  void readIsRetriedWhenTheNodeRespondsWithClosed() {
+  void readIsRetriedWhenTheNodeReportsThatItIsClosed() {
     CompletableFuture<?> read = get();
     fixture.advanceMillis(10);
     fixture.node.take().fail(ErrorCode.CLOSED, Outcome.NOT_APPLIED);

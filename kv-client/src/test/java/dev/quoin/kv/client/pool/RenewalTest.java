@@ -33,7 +33,7 @@ class RenewalTest {
   }
 
   @Test
-  void unauthenticatedCallsMoveToNewConnectionsWithoutCountingAsFailures() {
+  void callsRejectedAsUnauthenticatedSucceedWhenRetriedOnNewConnections() {
     fixture.builder.pool(PoolOptions.defaults().connections(4, 4));
     List<CompletableFuture<?>> reads = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -48,7 +48,7 @@ class RenewalTest {
   }
 
   @Test
-  void callFailsWhenAlsoUnauthenticatedOnTheNewConnection() {
+  void callFailsAfterBeingRejectedAsUnauthenticatedOnTwoConnections() {
     fixture.node.behaviour = RenewalTest::reject;
     assertFailed(get(), ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED);
     assertThat(fixture.node.connects).isEqualTo(2);
@@ -76,7 +76,7 @@ class RenewalTest {
   }
 
   @Test
-  void callMovedToARenewedConnectionCanBeCancelled() {
+  void cancellingACallResentOnANewConnectionCancelsTheResentRequest() {
     CompletableFuture<?> read = get();
     reject(fixture.node.take());
     fixture.advanceMillis(20);

@@ -50,7 +50,7 @@ class EventualCallsTest {
   }
 
   @Test
-  void batchIsInDoubtIfItsRetryWithANewerTimestampFails() {
+  void batchWriteFailsAsInDoubtIfItsRetryAfterATimestampConflictFails() {
     CompletableFuture<?> batch =
         cluster.keyspace().batch(Batch.builder().put(cluster.key(1), VALUE).build());
     next().answer(new Response.ConditionFailed(new Version(LATER, 0)));
@@ -63,7 +63,7 @@ class EventualCallsTest {
   }
 
   @Test
-  void eventualWriteNeedsATimestampEvenIfTheClientsShardMapIsStale() {
+  void clientWithAStaleShardMapResendsAnEventuallyConsistentWriteWithAValidTimestamp() {
     List<Long> accepted = new ArrayList<>();
     Consumer<ScriptedCall> eventual =
         call -> {

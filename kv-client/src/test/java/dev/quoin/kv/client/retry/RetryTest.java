@@ -85,7 +85,7 @@ class RetryTest {
   }
 
   @Test
-  void notAppliedWriteWithoutASessionIsRetried() {
+  void writeWithoutASessionIsRetriedIfItWasDefinitelyNotApplied() {
     fixture.builder.sessions(false);
     CompletableFuture<?> write = put();
     fixture.advanceMillis(10);
@@ -146,7 +146,7 @@ class RetryTest {
   }
 
   @Test
-  void writeWithoutASessionIgnoresTheAttemptTimeout() {
+  void writeWithoutASessionWaitsUntilItsDeadlineDespiteThePerAttemptTimeout() {
     fixture
         .builder
         .sessions(false)

@@ -83,7 +83,7 @@ class RouterTest {
   }
 
   @Test
-  void clientStartsRoutingWhenAStandaloneNodeBecomesACluster() {
+  void clientStartsRoutingByShardWhenAStandaloneNodeBecomesACluster() {
     ShardMap later = cluster.node("n1").map;
     cluster.node("n1").map = null;
     ClientFixture.ignore(put(3));
@@ -278,7 +278,7 @@ class RouterTest {
   }
 
   @Test
-  void getAllWithinOneShardGoesToItsLeader() {
+  void multiKeyReadWithinOneShardIsSentToTheShardLeader() {
     cluster.started();
     ClientFixture.ignore(cluster.keyspace().getAll(List.of(cluster.key(2), cluster.key(2))));
     cluster.advanceMillis(5);
@@ -286,7 +286,7 @@ class RouterTest {
   }
 
   @Test
-  void eventualReadsAreSpreadEvenlyOverReplicas() {
+  void eventuallyConsistentReadsAreSpreadEvenlyOverReplicas() {
     cluster.started();
     for (int i = 0; i < 30; i++) {
       ClientFixture.ignore(
@@ -341,7 +341,7 @@ class RouterTest {
   }
 
   @Test
-  void clientReportsAnInDoubtMultiShardRangeDeletionAsInDoubt() {
+  void multiShardRangeDeletionFailsAsInDoubtWhenTheNodeReportsAnUnknownOutcome() {
     cluster.started();
     cluster.members.forEach(
         name ->

@@ -180,7 +180,7 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void possiblyAppliedIncrementsAreReportedInDoubtWithShortDeadlines() {
+  void incrementsWithShortDeadlinesAreReportedAsInDoubtIfTheyMayHaveBeenApplied() {
     rounds(
         seed -> {
           KvClientBuilder options =
@@ -196,7 +196,7 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void possiblyAppliedIncrementsAreReportedInDoubtWithoutSessions() {
+  void incrementsWithoutASessionAreReportedAsInDoubtIfTheyMayHaveBeenApplied() {
     rounds(
         seed -> {
           KvClientBuilder options = fixture.builder.sessions(false);

@@ -59,7 +59,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void versionOfAPutAdvancesTheReadToken() {
+  void readAfterAPutSendsTheVersionOfThatPutInItsReadToken() {
     nodesAnswer(new Response.Written(new Version(500, 3)));
     CompletableFuture<?> write = cluster.keyspace().put(cluster.key(2), VALUE);
     cluster.advanceMillis(5);
@@ -70,7 +70,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void clientReadTokenOnlyMovesForwardWithEachResponse() {
+  void responseFromALaggingReplicaDoesNotMoveTheClientReadTokenBackwards() {
     nodesAnswer(seen(new Response.Counted(1), 3, 600));
     CompletableFuture<Boolean> deletion = cluster.keyspace().delete(cluster.key(3));
     cluster.advanceMillis(5);
@@ -111,7 +111,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void joinedReadTokensKeepTheHighestIndexOfEachShard() {
+  void mergingTwoReadTokensKeepsTheHighestLogIndexOfEachShard() {
     Bytes one = new ReadToken(Map.of(1L, 5L)).encode();
     Bytes other = new ReadToken(Map.of(1L, 3L, 2L, 9L)).encode();
     assertThat(ReadTokens.join(null, null)).isNull();
@@ -124,7 +124,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void readTokenIncludesNewerShardsThatAreMissingFromTheMap() {
+  void readTokenIncludesNewShardsThatTheCachedShardMapDoesNotListYet() {
     ReadTokens known = new ReadTokens();
     List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(group, 10 * group));
     Request read = new Request.Get("k", Bytes.utf8("a"), ReadOptions.of(Consistency.SEQUENTIAL));

@@ -66,7 +66,7 @@ class SessionsTest {
   }
 
   @Test
-  void eachStepOfARangeDeletionHasItsOwnSequenceNumber() {
+  void eachRequestOfARangeDeletionHasItsOwnSequenceNumber() {
     CompletableFuture<Long> deletion = fixture.keyspace().deleteRange(KeyRange.all());
     fixture.advanceMillis(10);
     ScriptedCall first = fixture.node.take();
@@ -80,7 +80,7 @@ class SessionsTest {
   }
 
   @Test
-  void clientAcknowledgesOnlyTheContiguousPrefixOfCompletedWrites() {
+  void clientAcknowledgesWriteResponsesOnlyUpToTheFirstPendingWrite() {
     List<CompletableFuture<?>> writes = puts(4);
     fixture.advanceMillis(10);
     List<ScriptedCall> calls = new ArrayList<>(fixture.node.calls);
@@ -99,7 +99,7 @@ class SessionsTest {
   }
 
   @Test
-  void unacknowledgedWritesAreLimitedToTheSessionWindow() {
+  void writesWaitWhileTheSessionHasTheMaximumNumberOfUnacknowledgedWrites() {
     fixture.builder.pool(PoolOptions.defaults().callsPerConnection(10_000));
     List<CompletableFuture<?>> writes = puts(SequenceWindow.SIZE + 10);
     CompletableFuture<?> shortTimeout = fixture.withTimeout(Duration.ofMillis(500)).put(KEY, VALUE);
@@ -123,7 +123,7 @@ class SessionsTest {
   }
 
   @Test
-  void nextWriteReleasesTheSequenceNumberOfATimedOutWrite() {
+  void clientAcknowledgesTheSequenceNumberOfATimedOutWriteInItsNextWrite() {
     CompletableFuture<?> lost = fixture.withTimeout(Duration.ofSeconds(1)).put(KEY, VALUE);
     fixture.advanceMillis(10);
     fixture.advanceMillis(1_000);
@@ -141,7 +141,7 @@ class SessionsTest {
   }
 
   @Test
-  void writesOnTheirFirstAttemptAreResentInANewSessionAfterExpiry() {
+  void writesWhoseFirstAttemptFindsTheSessionExpiredAreResentInANewSession() {
     List<CompletableFuture<?>> writes = puts(2);
     fixture.advanceMillis(10);
     long session = fixture.node.calls.get(0).context.session();
@@ -178,7 +178,7 @@ class SessionsTest {
   }
 
   @Test
-  void notAppliedWriteMovesToANewSessionWhenTheSessionExpires() {
+  void writeKnownToBeUnappliedIsRetriedInANewSessionWhenItsSessionExpires() {
     CompletableFuture<?> write = put();
     fixture.advanceMillis(10);
     fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
@@ -189,7 +189,7 @@ class SessionsTest {
   }
 
   @Test
-  void writeFailsWhenItsSecondSessionAlsoExpires() {
+  void writeFailsWhenItsSessionAndTheReplacementSessionBothExpire() {
     CompletableFuture<?> write = put();
     fixture.advanceMillis(10);
     expire(fixture.node.take());
@@ -303,7 +303,7 @@ class SessionsTest {
           new Attempt(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, false));
 
   @Test
-  void possiblyAppliedWriteIsNeverRenumberedOrReportedAsNotApplied() {
+  void possiblyAppliedWriteKeepsItsSequenceNumberAndIsNeverReportedAsNotApplied() {
     for (Attempt first : ATTEMPTS) {
       for (Attempt second : ATTEMPTS) {
         for (Attempt third : ATTEMPTS) {

@@ -85,7 +85,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void resultsEncodeToGoldenBytesAndBack() {
+  void catalogCommandResultsEncodeToGoldenBytesAndBack() {
     Map<CatalogResult, String> golden = new LinkedHashMap<>();
     golden.put(new CatalogResult.Accepted(300, 2), "0100" + "ac02" + "02");
     for (Refusal reason : Refusal.values()) {
@@ -143,7 +143,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void snapshotAppendsEventualPoolsAfterTheOlderFields() {
+  void catalogSnapshotEncodesEventuallyConsistentPoolsInATrailingField() {
     Catalog catalog = populated();
     String before = hex(catalog.snapshot());
     catalog.apply(5, new RaiseFeatureLevel(1).encode());
@@ -179,7 +179,7 @@ class CatalogCodecTest {
     "0102016e000101" + "01" + "0177" + "00" + "01, endpoint: :1",
     "0107" + "016e0170" + "0178" + "0101, route: x",
   })
-  void decodeRejectsMalformedCommands(String hex, String why) {
+  void catalogCommandDecoderRejectsMalformedBytes(String hex, String why) {
     assertThrown(ErrorCode.INVALID_ARGUMENT, () -> CatalogCommand.decode(bytes(hex)), why);
   }
 

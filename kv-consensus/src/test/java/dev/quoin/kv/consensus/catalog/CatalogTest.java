@@ -195,7 +195,7 @@ class CatalogTest {
   }
 
   @Test
-  void registeringWithTheSameDiskKeepsTheIncarnation() {
+  void nodeThatRegistersAgainWithTheSameDiskKeepsItsIncarnationNumber() {
     assertThat(accepted(catalog, register("n1", 0, 1))).isEqualTo(1);
     long epoch = catalog.state().epoch();
     assertThat(accepted(catalog, register("n1", 0, 1))).as("repeated").isEqualTo(1);
@@ -208,7 +208,7 @@ class CatalogTest {
   }
 
   @Test
-  void registeringWithANewDiskSupersedesTheOldIncarnation() {
+  void nodeThatRegistersWithANewDiskGetsANewIncarnationNumberAndTheOldOneIsRejected() {
     accepted(catalog, register("n1", 0, 1));
     assertThat(accepted(catalog, register("n1", 0, 78))).isEqualTo(2);
     assertThat(stateOf("n1")).isEqualTo(NodeState.UP);
@@ -269,7 +269,7 @@ class CatalogTest {
   }
 
   @Test
-  void drainBelowTheReplicaCountRequiresForce() {
+  void drainingANodeRequiresForceIfFewerNodesThanReplicasWouldRemain() {
     assertRefused(
         new DrainNode("n1", false), Refusal.TOO_FEW_NODES, "draining n1 would leave 2 nodes");
     accepted(catalog, new DrainNode("n1", true));
@@ -406,7 +406,7 @@ class CatalogTest {
   }
 
   @Test
-  void shardMapListsClusterIdEpochAndReplicas() {
+  void shardMapContainsTheClusterIdTheEpochAndTheReplicasOfEachShard() {
     ShardMap map = catalog.state().shardMap();
     assertThat(map.clusterId()).isEqualTo("sample");
     assertThat(map.epoch()).isEqualTo(catalog.state().epoch());
@@ -418,7 +418,7 @@ class CatalogTest {
   }
 
   @Test
-  void applyRejectsStaleIndexesAndUnknownCommands() {
+  void clusterCatalogRejectsAStaleLogIndexOrAnUnknownCommand() {
     long before = catalog.appliedIndex();
     assertThatThrownBy(() -> catalog.apply(before, keyspace("x").encode()))
         .hasMessage("index: " + before + " (expected: > " + before + ")");

@@ -86,7 +86,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void groupRecoveryCancelsASplitAndKeepsTheShardOrder() {
+  void recoveringARaftGroupCancelsItsShardSplitAndLeavesTheShardOrderUnchanged() {
     apply(START);
     long attempt = apply(new RenewSplit(3));
     assertThat(refusal(new RecoverGroup(0, "n1", List.of()))).isEqualTo(Refusal.WRONG_STATE);
@@ -111,7 +111,7 @@ class ElasticCommandsTest {
   }
 
   @Test
-  void quotaMeasurementIsIgnoredAfterTheLimitChanges() {
+  void quotaExceededReportIsIgnoredIfTheQuotaHasChangedSinceTheMeasurement() {
     apply(Samples.keyspace("events"));
     apply(new SetQuota("events", 100));
     apply(new JudgeQuota(2, 100, true));

@@ -68,7 +68,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void leaderConfirmsAReadOnlyWithAFollowerInItsTermAndMembership() {
+  void linearizableReadIsConfirmedOnlyByAFollowerWithTheSameTermAndMembership() {
     CompletableFuture<Long> index = rounds.confirm(leader);
     calls.get(0).respond(new Standing(leading.term() + 1, leading.membershipIndex(), 0));
     assertThat(index).isNotDone();
@@ -82,14 +82,14 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void readIsUnconfirmedIfTheLeaderHasSteppedDown() {
+  void linearizableReadIsNotConfirmedByALeaderThatHasSteppedDown() {
     CompletableFuture<Long> index = rounds.confirm(follower);
     calls.get(0).respond(following);
     assertThat(index).isCompletedWithValue(ReadRounds.UNCONFIRMED);
   }
 
   @Test
-  void responseConfirmsOnlyReadsThatBeganBeforeItsRequest() {
+  void leaderReplyConfirmsOnlyLinearizableReadsStartedBeforeTheRequestWasSent() {
     List<CompletableFuture<Long>> early = new ArrayList<>();
     rounds.together(
         () -> early.addAll(List.of(rounds.confirm(follower), rounds.confirm(follower))));
@@ -104,7 +104,7 @@ class ReadRoundsTest implements GroupPeers {
   }
 
   @Test
-  void queuedReadsAlsoFailWhenTheRequestToTheLeaderTimesOut() {
+  void queuedLinearizableReadsFailWhenTheReadIndexRequestToTheLeaderTimesOut() {
     List<CompletableFuture<Long>> both =
         List.of(rounds.confirm(follower), rounds.confirm(follower));
     calls

@@ -63,7 +63,7 @@ class CarryForwardTest extends SharedLogFixture {
   }
 
   @Test
-  void syncFailureDuringCompactionStopsTheLog() {
+  void raftLogRejectsFurtherCompactionAfterAnFsyncFailsDuringCompaction() {
     append(group(1), 1, 1, 1);
     append(group(2), 1, 1, 200);
     group(2).saveSnapshotMetadata(snapshot(200, 1));

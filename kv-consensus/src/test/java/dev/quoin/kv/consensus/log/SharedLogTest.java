@@ -48,7 +48,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void entriesBelowASnapshotAreKeptUntilDurablyApplied() {
+  void raftLogKeepsEntriesCoveredByASnapshotUntilTheyAreDurablyApplied() {
     append(group(1), 1, 1, 10);
     group(1).saveSnapshotMetadata(snapshot(8, 1));
     assertThat(group(1).firstIndex()).isEqualTo(1);
@@ -69,7 +69,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void snapshotThatDoesNotMatchTheLogDiscardsCoveredEntries() {
+  void raftLogDiscardsEntriesUpToTheIndexOfAConflictingSnapshot() {
     append(group(1), 1, 1, 10);
     group(1).saveSnapshotMetadata(snapshot(8, 2));
     assertThat(group(1).firstIndex()).isEqualTo(9);
@@ -113,7 +113,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void savingUnchangedStateWritesNothing() {
+  void savingUnchangedRaftStateWritesNothingToTheLog() {
     group(1).saveIdentity(utf8("me"));
     group(1).saveMembers(utf8("we"));
     group(1).saveTerm(3, null);
@@ -242,7 +242,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void openRejectsATargetSizeBelowTheMinimum() {
+  void openingTheRaftLogRejectsATargetSizeBelowTheMinimum() {
     assertThrown(
         ErrorCode.INVALID_ARGUMENT,
         () -> SharedLog.open(store.physical, 100, SharedLogListener.NONE),

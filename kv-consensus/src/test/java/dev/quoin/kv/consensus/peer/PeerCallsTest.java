@@ -123,7 +123,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void callWaitsForASlowPeerButFailsWhenThePeerIsGone() {
+  void peerCallKeepsWaitingForASlowPeerButFailsOnceThePeerStopsListening() {
     advance(Duration.ofMillis(50));
     CompletableFuture<Bytes> answer = new CompletableFuture<>();
     pair.b.serve(ECHO, (from, request) -> answer);
@@ -147,7 +147,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void callFailsIfThePeerRestartsBeforeTheFirstProbe() {
+  void peerCallFailsAsInDoubtIfThePeerRestartsBeforeTheFirstLivenessProbe() {
     pair.b.serve(ECHO, (from, request) -> new CompletableFuture<>());
     CompletableFuture<Bytes> lost =
         pair.a.call("b", ECHO, HELLO, pair.deadlineIn(Duration.ofMinutes(1)));
@@ -200,7 +200,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void inFlightCallsAreLimitedOnCallerAndReceiver() {
+  void callerAndReceiverBothRejectPeerCallsBeyondTheInFlightLimit() {
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
     pair.b.serve(
         ECHO,
@@ -227,7 +227,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void largeRequestUsesTheBulkLink() {
+  void largePeerRequestIsSentOnTheConnectionReservedForBulkData() {
     List<String> sent = new ArrayList<>();
     pair.a.connect("c", link("urgent", sent), link("bulk", sent));
     assertThat(pair.a.call("c", ECHO, HELLO, soon)).isNotDone();

@@ -131,7 +131,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void failedSubmitIsNotAppliedIfRejectedAndInDoubtOnTimeout() {
+  void forwardedWriteFailsAsNotAppliedIfRejectedAndAsInDoubtIfItTimesOut() {
     CompletableFuture<Applied> refused = calls.submit("b", GROUP, PUT, soon);
     CompletableFuture<Applied> elsewhere = calls.submit("b", GROUP + 1, PUT, soon);
     replica.applied.completeExceptionally(
@@ -158,7 +158,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void submitDropsTheTraceIfThePeerDoesNotSupportTracing() {
+  void writeIsForwardedWithoutTraceContextIfThePeerDoesNotSupportTracing() {
     PeerService refusing =
         (from, request) -> {
           throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
@@ -220,7 +220,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void readIndexReturnsTheRemoteIndexOrFailure() {
+  void readIndexRequestToAPeerReturnsItsIndexOrPropagatesItsError() {
     CompletableFuture<Long> index = calls.readIndex("b", GROUP, soon);
     pair.time.run();
     assertThat(index).isCompletedWithValue(77L);
@@ -279,7 +279,7 @@ class ShardCallsTest {
   }
 
   @Test
-  void severalShardsAreReadWithOneRequestAndFailSeparately() {
+  void multiShardReadReturnsTheResultOfOneShardEvenIfAnotherShardFails() {
     ReadResult result = new ReadResult(5, new Response.Counted(3));
     replica.reading.complete(result);
     var call =

@@ -23,7 +23,7 @@ class HashRingTest {
   }
 
   @Test
-  void preferenceListContainsEveryNodeOnce() {
+  void hashRingPreferenceListContainsEveryNodeOnce() {
     List<String> nodes = nodes("n", 7);
     HashRing ring = new HashRing(nodes);
     SplittableRandom random = new SplittableRandom(1);
@@ -36,7 +36,7 @@ class HashRingTest {
   }
 
   @Test
-  void preferenceListsDoNotDependOnNodeOrder() {
+  void hashRingPreferenceListsDoNotDependOnTheInputOrderOfNodes() {
     List<String> nodes = nodes("n", 9);
     HashRing ring = new HashRing(nodes);
     Collections.shuffle(nodes, new Random(3));
@@ -48,7 +48,7 @@ class HashRingTest {
   }
 
   @Test
-  void removingANodeKeepsTheOrderOfTheOthers() {
+  void removingANodeFromTheHashRingKeepsThePreferenceOrderOfTheOthers() {
     List<String> nodes = nodes("n", 8);
     HashRing ring = new HashRing(nodes);
     HashRing without = new HashRing(nodes.subList(0, 7));
@@ -62,7 +62,7 @@ class HashRingTest {
 
   /** Measures the largest share relative to the mean, as quoted in {@link HashRing#POINTS}. */
   @Test
-  void morePointsPerNodeBalanceTheRingBetter() {
+  void hashRingIsMoreEvenlyBalancedWithMoreVirtualNodes() {
     double before = Double.MAX_VALUE;
     StringBuilder measured = new StringBuilder();
     for (int points : new int[] {16, 64, 128, 256, 512}) {

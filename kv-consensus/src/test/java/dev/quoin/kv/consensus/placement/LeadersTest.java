@@ -75,7 +75,7 @@ class LeadersTest {
   }
 
   @Test
-  void balancingUsesMinimalHandoversAndKeepsTheCatalogLeader() {
+  void leaderBalancingUsesTheFewestTransfersAndDoesNotMoveTheCatalogLeader() {
     List<PlacedGroup> groups = place(13, nodes(3));
     Map<Long, String> leaders = new TreeMap<>();
     groups.forEach(group -> leaders.put(group.group(), "n1"));
@@ -84,7 +84,7 @@ class LeadersTest {
   }
 
   @Test
-  void balancingChainsHandoversWhenNoDirectOneExists() {
+  void leaderBalancingUsesAChainOfTransfersWhenNoSingleTransferEvensTheLoad() {
     // n1 leads two groups. n3 can replace only n2, which must then replace n1.
     List<PlacedGroup> groups =
         List.of(
@@ -97,7 +97,7 @@ class LeadersTest {
   }
 
   @Test
-  void balancingMovesOnlyTheLeadershipsOfAnExcludedNode() {
+  void leaderBalancingAfterExcludingANodeMovesOnlyTheLeadersOnThatNode() {
     List<PlacedGroup> groups = place(12, nodes(3));
     Map<Long, String> leaders = new TreeMap<>();
     groups.forEach(group -> leaders.put(group.group(), "n1"));
@@ -116,7 +116,7 @@ class LeadersTest {
   }
 
   @Test
-  void noHandoverIsProposedWithoutNodesOrLeaders() {
+  void leaderBalancingProposesNoTransferIfThereAreNoNodesOrNoKnownLeaders() {
     List<PlacedGroup> groups = place(12, nodes(3));
     assertThat(Leaders.next(groups, Map.of(1L, "n1"), Topology.of(Set.of(), Placement.COPIES)))
         .isNull();

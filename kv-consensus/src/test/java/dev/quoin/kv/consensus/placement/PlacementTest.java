@@ -122,7 +122,7 @@ class PlacementTest {
   }
 
   @Test
-  void removingANodeMovesFewReplicasBesidesItsOwn() {
+  void removingANodeMovesAlmostNoReplicasOtherThanThoseItHosted() {
     int lost = 0;
     int moved = 0;
     for (int nodes = 4; nodes <= 12; nodes++) {
@@ -185,7 +185,7 @@ class PlacementTest {
 
   /** Adds and removes random nodes, and plans again after every single move. */
   @Test
-  void replanningAfterEachMoveConvergesWithFewExtraMoves() {
+  void replanningPlacementAfterEachReplicaMoveConvergesWithFewExtraMoves() {
     long seed = Seeds.next("node changes");
     SplittableRandom random = new SplittableRandom(seed);
     int totalPlanned = 0;

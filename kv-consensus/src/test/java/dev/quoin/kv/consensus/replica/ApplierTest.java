@@ -89,7 +89,7 @@ class ApplierTest {
   }
 
   @Test
-  void applyIsDeferredToTheNextTickUnlessAReadIsWaiting() {
+  void committedEntryIsAppliedOnTheNextTimerTickUnlessAReadIsWaitingForIt() {
     commit(entry("a", "1"));
     assertThat(group.scheduler.size()).isZero();
     CompletableFuture<Long> reader = group.replica.sequential(1, Long.MAX_VALUE);
@@ -161,7 +161,7 @@ class ApplierTest {
   }
 
   @Test
-  void engineIsSyncedByTimeOrSizeAndTheLogIsNotified() {
+  void replicaSyncsItsEngineAtATimeOrByteLimitAndThenAllowsLogTruncation() {
     commit(entry("a", "1"));
     group.settle();
     group.replica.tick();
@@ -232,7 +232,7 @@ class ApplierTest {
   }
 
   @Test
-  void snapshotReplacesTheStateMachineBetweenBatches() {
+  void replicaInstallsASnapshotAndThenAppliesOnlyTheEntriesAfterIt() {
     List<Bytes> entries = new ArrayList<>();
     for (int i = 1; i <= 10; i++) {
       entries.add(entry("k" + i, "v"));
@@ -276,7 +276,7 @@ class ApplierTest {
   }
 
   @Test
-  void snapshotIsSkippedIfItsIndexIsAlreadyApplied() {
+  void replicaSkipsInstallingASnapshotWhoseIndexItHasAlreadyApplied() {
     commit(entry("a", "1"));
     group.settle();
     CompletableFuture<Void> done =

@@ -66,7 +66,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void eventualReadSeesAnAcknowledgedWriteThatIsStillBuffered() {
+  void eventuallyConsistentReadSeesAnAcknowledgedWriteThatIsStillBuffered() {
     postponeOnePut();
     CompletableFuture<Long> read = group.replica.eventual(LATER);
     assertThat(read).isNotDone();
@@ -76,7 +76,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void newWatchStartsAfterAnAcknowledgedWriteThatIsStillBuffered() {
+  void newWatchSkipsAnEarlierAcknowledgedWriteThatIsStillBuffered() {
     postponeOnePut();
     var start =
         group.replica.changes(
@@ -86,7 +86,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void bufferedBatchReachesTheEngineEvenIfTheNextEntryNeverCommits() {
+  void bufferedWriteReachesTheEngineEvenIfTheNextLogEntryNeverCommits() {
     postponeOnePut();
     group.clock.advance(Duration.ofMillis(100));
     group.settle();
@@ -94,7 +94,7 @@ class BusyLeaderTest {
   }
 
   @Test
-  void sessionRegistrationIsAppliedImmediatelyWithoutBuffering() {
+  void replicaAppliesACommittedSessionRegistrationWithoutBufferingIt() {
     group.write(new Command.RegisterSession(7));
     var unused = commitBefore(TestGroup.put("a", "1"));
     assertThat(group.replica.appliedIndex()).isEqualTo(1);

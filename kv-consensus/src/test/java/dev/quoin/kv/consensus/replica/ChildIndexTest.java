@@ -22,7 +22,7 @@ class ChildIndexTest {
   private static final int ROWS = 5_000;
 
   @Test
-  void newShardOfASplitSortsItsCopiedRowsOnceItHasCaughtUp(@TempDir Path directory) {
+  void shardCreatedByASplitCompactsItsEngineOnceAllRowsAreCopied(@TempDir Path directory) {
     try (MmapEngine engine = MmapEngine.open(MmapOptions.at(directory))) {
       KeyspaceStateMachine.initializeChild(engine, 0);
       KeyspaceStateMachine child = KeyspaceStateMachine.open(engine, Durability.BUFFERED);

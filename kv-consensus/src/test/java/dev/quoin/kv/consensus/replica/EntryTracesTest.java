@@ -38,7 +38,7 @@ final class EntryTracesTest {
   }
 
   @Test
-  void oldestTracesAreEvictedWhenTheirEntriesNeverArrive() {
+  void oldestTraceContextsAreEvictedWhenTooManyWaitForTheirLogEntries() {
     for (int timestamp = 0; timestamp < 100; timestamp++) {
       traces.expect(new TracedEntry(timestamp, Collections.nCopies(4096, "a")));
     }
@@ -47,14 +47,14 @@ final class EntryTracesTest {
   }
 
   @Test
-  void noTracesAreKeptWithoutATracer() {
+  void traceContextsOfLogEntriesAreNotStoredWhenTracingIsDisabled() {
     EntryTraces unused = new EntryTraces(Tracer.NONE);
     unused.expect(new TracedEntry(7, List.of("a")));
     assertThat(unused.begin(List.of(entry(7)))).isEmpty();
   }
 
   @Test
-  void tracedEntryRoundTripsAndRejectsTruncatedOrTrailingBytes() {
+  void traceContextMessageRoundTripsAndDecodingRejectsMissingOrExtraBytes() {
     TracedEntry entry = new TracedEntry(-5, List.of("00-a-b-01", "00-c-d-01 e=f"));
     Bytes encoded = entry.encode();
     assertThat(TracedEntry.decode(encoded)).isEqualTo(entry);

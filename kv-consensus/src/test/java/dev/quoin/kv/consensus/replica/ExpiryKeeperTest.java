@@ -55,7 +55,7 @@ class ExpiryKeeperTest {
   }
 
   @Test
-  void staleExpiryRecordsAreRemovedOnlyAfterTheClusterIsUpgraded() {
+  void staleExpiryIndexRecordsAreRemovedOnlyAfterTheClusterIsUpgraded() {
     group.featureLevel = Feature.STALE_RECORDS.level() - 1;
     group.replica.leading(true);
     for (int i = 0; i < 2_500; i++) {
@@ -77,7 +77,7 @@ class ExpiryKeeperTest {
   }
 
   @Test
-  void expiryIndexCleanupKeepsARecordThatIsInUseAgain() {
+  void expiryIndexCleanupKeepsTheRecordOfAKeyWhoseExpiryWasSetAgain() {
     group.replica.leading(true);
     put("k", 200_000);
     group.write(TestGroup.put("k", "without expiry"));

@@ -38,7 +38,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void transactionCommitRecordIsBatchedWithTheNextLogEntry() {
+  void transactionCommitRecordSharesALogEntryWithTheNextWrite() {
     group.write(new Command.Resolve(FIRST, 1));
     group.run();
     assertThat(group.log).hasSize(1);
@@ -49,7 +49,7 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void transactionCommitRecordIsProposedAloneIfNoWriteFollows() {
+  void transactionCommitIsAppliedAfterAShortDelayEvenIfNoWriteFollows() {
     group.write(new Command.Resolve(FIRST, 1));
     group.clock.advance(Duration.ofMillis(25));
     group.run();

@@ -64,7 +64,7 @@ class ProposalsTest {
   }
 
   @Test
-  void commandsAreBatchedWhileTheInFlightLimitIsReached() {
+  void leaderBatchesCommandsIntoOneLogEntryWhileTooManyEntriesAreUncommitted() {
     List<CompletableFuture<Result>> all = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       all.add(group.submit(TestGroup.put("k" + i, "v")));
@@ -81,7 +81,7 @@ class ProposalsTest {
   }
 
   @Test
-  void entrySizeIsBoundedAndALargeCommandGetsItsOwnEntry() {
+  void leaderLimitsLogEntrySizeAndGivesALargeCommandItsOwnEntry() {
     int mib = 1 << 20;
     List<CompletableFuture<Result>> all = new ArrayList<>();
     all.add(group.submit(TestGroup.put("a", "small")));
@@ -117,7 +117,7 @@ class ProposalsTest {
   }
 
   @Test
-  void pendingCommandLimitRejectsExcessAndIsReleasedByResults() {
+  void replicaRejectsWritesOverThePendingLimitUntilEarlierOnesComplete() {
     for (int round = 0; round < 3; round++) {
       List<CompletableFuture<Result>> all = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
@@ -132,7 +132,7 @@ class ProposalsTest {
   }
 
   @Test
-  void pendingByteLimitRejectsExcessAndIsReleasedOnAnyFailure() {
+  void replicaRejectsWritesOverThePendingByteLimitUntilAnEarlierOneFails() {
     int large = 12 << 20;
     for (int round = 0; round < 4; round++) {
       CompletableFuture<Result> admitted = group.submit(TestGroup.put("a", large));
@@ -166,7 +166,7 @@ class ProposalsTest {
   }
 
   @Test
-  void rejectedProposalIsNotAppliedAndUncertainOneIsInDoubt() {
+  void failedRaftProposalIsReportedAsNotAppliedOnlyIfItWasDefinitelyRejected() {
     CompletableFuture<Result> one = group.submit(TestGroup.put("a", "1"));
     group.settle();
     CompletableFuture<Result> two = group.submit(TestGroup.put("b", "1"));
@@ -180,7 +180,7 @@ class ProposalsTest {
   }
 
   @Test
-  void deadlineDropsQueuedCommandsButProposedOnesStillApply() {
+  void timedOutWriteIsDroppedIfQueuedButStillAppliedIfAlreadyProposed() {
     List<CompletableFuture<Result>> inFlight = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       inFlight.add(group.submit(TestGroup.put("under" + i, "v")));
@@ -205,7 +205,7 @@ class ProposalsTest {
   }
 
   @Test
-  void failedConditionStillReturnsItsLogIndex() {
+  void conditionalWriteThatFailsItsConditionStillReturnsItsLogIndex() {
     group.write(TestGroup.put("a", "1"));
     group.run();
     CompletableFuture<Applied> refused =
@@ -243,7 +243,7 @@ class ProposalsTest {
   }
 
   @Test
-  void closeFailsProposedCommandsInDoubtAndOthersNotApplied() {
+  void closingAReplicaFailsProposedWritesAsInDoubtAndQueuedOnesAsNotApplied() {
     CompletableFuture<Result> applied = group.submit(TestGroup.put("a", "1"));
     group.run();
     CompletableFuture<Result> proposed = group.submit(TestGroup.put("b", "1"));

@@ -47,7 +47,7 @@ class ReadsTest {
   }
 
   @Test
-  void readsArrivingDuringAQuorumRoundShareTheNextRound() {
+  void linearizableReadsArrivingDuringALeadershipCheckShareTheNextCheck() {
     CompletableFuture<Long> first = linearizable();
     CompletableFuture<Long> late = linearizable();
     CompletableFuture<Long> later = linearizable();
@@ -79,7 +79,7 @@ class ReadsTest {
   }
 
   @Test
-  void failedQuorumRoundFailsOnlyItsOwnReads() {
+  void failedLeadershipCheckFailsOnlyTheReadsThatWereWaitingForIt() {
     CompletableFuture<Long> first = linearizable();
     group.settle();
     CompletableFuture<Long> second = linearizable();
@@ -94,7 +94,7 @@ class ReadsTest {
   }
 
   @Test
-  void deadlineFailsReadsAtEveryWaitingStage() {
+  void readsWaitingForAQuorumOrForALogIndexFailAtTheirDeadline() {
     CompletableFuture<Long> inRound = linearizable();
     group.settle();
     CompletableFuture<Long> waiting = linearizable();
@@ -149,7 +149,7 @@ class ReadsTest {
   }
 
   @Test
-  void closeFailsWaitingReads() {
+  void closingAReplicaFailsItsWaitingReads() {
     CompletableFuture<Long> inRound = linearizable();
     group.settle();
     CompletableFuture<Long> waiting = linearizable();

@@ -145,7 +145,7 @@ class ReplicaCrashTest {
 
   @ParameterizedTest
   @EnumSource
-  void replayAfterRandomCrashesReachesTheSameState(TestEngine kind) {
+  void replicaReplayingItsLogAfterRandomCrashesReachesTheCrashFreeState(TestEngine kind) {
     long seed = Seeds.next("crashes of a replica on " + kind);
     SplittableRandom random = new SplittableRandom(seed);
     List<@Nullable Bytes> log = log(random);

@@ -70,14 +70,14 @@ class TimeJumpsTest {
   }
 
   @Test
-  void leasesKeepTheirTimeLeftWhenATransactionAdvancesTheClock() {
+  void leasesKeepTheirRemainingTtlWhenATransactionAdvancesTheHybridClock() {
     group.write(new Command.Resolve(new TransactionId(1, 1), HybridLogicalClock.at(tomorrow)));
     group.write(TestGroup.put("other", "v"));
     assertLeasesKeepTheirTimeLeft();
   }
 
   @Test
-  void leasesKeepTheirTimeLeftWhenABackupAdvancesTheClock() {
+  void leasesKeepTheirRemainingTtlWhenABackupAdvancesTheHybridClock() {
     var unused = group.replica.advance(tomorrow, tomorrow, group.clock.nanos() + 1_000_000_000L);
     assertLeasesKeepTheirTimeLeft();
   }

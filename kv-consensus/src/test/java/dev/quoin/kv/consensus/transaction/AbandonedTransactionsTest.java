@@ -67,7 +67,7 @@ final class AbandonedTransactionsTest {
   }
 
   @Test
-  void abandonedTransactionIsAbortedIfUndecided() throws Exception {
+  void abandonedTransactionWithoutACommitDecisionIsAborted() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 2)) {
       prepare(cluster);
       // Waits until the key is unlocked.
@@ -78,7 +78,7 @@ final class AbandonedTransactionsTest {
   }
 
   @Test
-  void abandonedTransactionIsCommittedEverywhereIfDecided() throws Exception {
+  void abandonedTransactionWithACommitDecisionIsCommittedOnEveryShard() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 2)) {
       prepare(cluster);
       assertThat(decide(cluster)).isInstanceOf(Result.Decided.class);

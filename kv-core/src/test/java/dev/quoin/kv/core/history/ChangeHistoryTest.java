@@ -96,7 +96,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void readAheadOfTheChangeHistoryWaitsUntilItCatchesUp() {
+  void changeHistoryReadFromAFuturePositionWaitsForChangesAfterThatPosition() {
     CompletableFuture<Part> result = readAfter(StoredChange.endOf(2));
     write(history, "a");
     write(history, "b");
@@ -116,7 +116,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void readOfEvictedChangesFailsWithHistoryGone() {
+  void readingChangesEvictedFromTheHistoryFailsWithAHistoryGoneError() {
     ChangeHistory small = history(1_000);
     for (int i = 0; i < 20; i++) {
       write(small, "k" + i);
@@ -139,7 +139,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void previousValuesAreRetainedOnlyBrieflyAfterAReadRequestsThem() {
+  void changeHistoryRecordsPreviousValuesOnlyBrieflyAfterAReaderAsksForThem() {
     assertThat(history.keepsPrevious()).isFalse();
     var unused =
         history.read(
@@ -150,7 +150,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void packedChangeHistoryPreservesEveryFieldAndPosition() {
+  void compactEncodingOfTheChangeHistoryPreservesEveryFieldAndPosition() {
     List<StoredChange> all = new ArrayList<>();
     for (int i = 1; i <= 8_000; i++) {
       ValueHeader header =
@@ -180,7 +180,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void changeCompletesOnlyTheLongPollsWhoseRangeContainsIt() {
+  void writeWakesOnlyTheLongPollsThatWatchARangeContainingItsKey() {
     List<CompletableFuture<Part>> all = new ArrayList<>();
     for (char first = 'a'; first <= 'z'; first++) {
       all.add(

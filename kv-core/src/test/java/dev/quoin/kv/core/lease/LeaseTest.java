@@ -281,7 +281,7 @@ class LeaseTest {
   }
 
   @Test
-  void droppingAKeyspaceWithLeasedEntriesKeepsTheLeasesLocks() {
+  void lockStaysValidWhenAKeyspaceWithEntriesOfTheSameLeaseIsDropped() {
     Lease lease = fixture.lease();
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));

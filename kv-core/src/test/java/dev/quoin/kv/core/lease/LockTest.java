@@ -202,7 +202,7 @@ class LockTest {
   }
 
   @Test
-  void lockAcquisitionRethrowsUnresolvedAndNonRetryableFailures() {
+  void lockAcquisitionRethrowsInDoubtAndNonRetryableErrors() {
     FailingKv failing = new FailingKv(fixture.kv);
     Lock lock = fixture.clientManagedLease(failing, fixture.time.platform()).lock("billing");
     Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();

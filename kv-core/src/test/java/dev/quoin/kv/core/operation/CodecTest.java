@@ -178,7 +178,7 @@ class CodecTest {
   }
 
   @Test
-  void commandEncodingMatchesGoldenBytes() {
+  void replicatedCommandEncodingMatchesGoldenBytes() {
     submissions()
         .forEach(
             (golden, submission) -> {
@@ -188,7 +188,7 @@ class CodecTest {
   }
 
   @Test
-  void resultEncodingMatchesGoldenBytes() {
+  void commandResultEncodingMatchesGoldenBytes() {
     results()
         .forEach(
             (golden, result) -> {
@@ -212,7 +212,7 @@ class CodecTest {
 
   /** A bound may be longer than any key, for example when a caller appends to a key. */
   @Test
-  void rangeBoundsAreTruncatedToOneByteBeyondTheKeyLimit() {
+  void encodingAKeyRangeTruncatesItsBoundsToTheMaxKeyLengthPlusOneByte() {
     Bytes longest = utf8("k".repeat(CommandCodec.MAX_KEY_BYTES));
     KeyRange wide = KeyRange.of(longest.concat(utf8("a".repeat(200))), longest.concat(utf8("b")));
     KeyRange cut = KeyRange.of(longest.concat(utf8("a")), longest.concat(utf8("b")));
@@ -224,7 +224,7 @@ class CodecTest {
   }
 
   @Test
-  void batchCommandsWithExtremeExpiriesRoundTrip() {
+  void batchCommandsWithExtremeExpiryTimesRoundTripThroughTheCodec() {
     for (Expiry expiry :
         List.of(
             Expiry.KEPT,
@@ -334,7 +334,7 @@ class CodecTest {
   }
 
   @Test
-  void mutatedInputEitherRoundTripsOrIsRejected() {
+  void commandResultAndQueryCodecsRoundTripOrRejectFuzzedInput() {
     long seed = Seeds.next("fuzzed commands, results and queries");
     SplittableRandom random = new SplittableRandom(seed);
     List<byte[]> commands =

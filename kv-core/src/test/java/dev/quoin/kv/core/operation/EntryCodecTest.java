@@ -31,7 +31,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void combinedWritesEncodingMatchesGoldenBytes() {
+  void encodingOfALogEntryWithSeveralWritesMatchesGoldenBytes() {
     List<Submission> writes =
         List.of(
             new Submission(5, 9, 7, put("k", Bytes.utf8("v"), Condition.ALWAYS)),
@@ -82,7 +82,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void logEntryRoundTrips() {
+  void logEntryRoundTripsThroughItsCodec() {
     assertThat(EntryCodec.decode(9, encode(77, COMMANDS)))
         .isEqualTo(new LogEntry(9, 77, COMMANDS, encode(77, COMMANDS)));
     assertThat(EntryCodec.decode(1, encode(-1, List.of())))
@@ -128,7 +128,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void mutatedLogEntryEitherRoundTripsOrIsRejected() {
+  void logEntryCodecRoundTripsOrRejectsFuzzedInput() {
     long seed = Seeds.next("fuzzed entries");
     SplittableRandom random = new SplittableRandom(seed);
     Bytes valid = encode(1, COMMANDS);

@@ -54,7 +54,7 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void logEntriesShareOneEngineBatchAndSeeEarlierWrites() {
+  void logEntriesAppliedTogetherShareOneEngineWriteAndSeeEarlierEntries() {
     try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<List<Result>> results =
@@ -84,7 +84,7 @@ class JoinedEntriesTest {
 
   /** Each log entry has its own size budget, regardless of the entries applied with it. */
   @Test
-  void oversizedLogEntriesGetTheSameResultsAloneOrBatched() {
+  void oversizedLogEntriesGiveTheSameResultsAppliedSinglyOrTogether() {
     Bytes large = Bytes.copyOf(new byte[7 << 20]);
     List<LogEntry> log = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
@@ -109,7 +109,7 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void longRunOfLogEntriesIsSplitIntoAFewEngineBatches() {
+  void stateMachineSplitsManyLargeLogEntriesIntoAFewEngineWriteBatches() {
     Bytes value = Bytes.copyOf(new byte[1 << 20]);
     List<LogEntry> log = new ArrayList<>();
     for (int i = 1; i <= 20; i++) {
@@ -124,7 +124,7 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void idleSessionsExpireInBoundedSteps() {
+  void stateMachineExpiresALimitedNumberOfIdleSessionsPerCommand() {
     try (CountingEngine engine = new CountingEngine(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<Submission> register = new ArrayList<>();
@@ -147,7 +147,7 @@ class JoinedEntriesTest {
   }
 
   @Test
-  void batchingLogEntriesChangesNeitherResultsNorState() {
+  void applyingLogEntriesInBatchesGivesTheSameResultsAndStateAsOneByOne() {
     long seed = Seeds.next("JoinedEntriesTest");
     SplittableRandom random = new SplittableRandom(seed);
     List<LogEntry> log = KeyspaceStateMachineTest.randomLog(random, 400);

@@ -135,7 +135,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void appliedLogEntriesAreSkippedEvenAfterReopening() {
+  void stateMachineSkipsAlreadyAppliedLogEntriesEvenAfterReopening() {
     apply(put(A, "1"));
     apply(put(A, "2"));
     assertThat(apply(machine, 2, 99, List.of(Submission.of(put(A, "x"))))).isEmpty();
@@ -193,7 +193,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void commandsThatWouldOverflowTheEngineBatchAreRejected() {
+  void stateMachineRejectsCommandsThatWouldExceedTheMaxWriteBatchSize() {
     Bytes large = Bytes.copyOf(new byte[10 << 20]);
     Command put = new PutOperation(KEYSPACE, A, large, Condition.ALWAYS, 0);
     Command batch = new BatchOperation(KEYSPACE, Batch.builder().put(B, large).build().writes());
@@ -235,7 +235,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void acknowledgedResultsAreDiscardedAndTheirRetriesRejected() {
+  void stateMachineDiscardsResultsAcknowledgedByTheClientAndRejectsLaterRetries() {
     apply(new Command.RegisterSession(5));
     submit(5, 1, 0, put(A, "1"));
     submit(5, 2, 0, put(A, "2"));
@@ -248,7 +248,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void commandBeyondTheSessionWindowIsRejectedAsOverloaded() {
+  void commandIsRejectedAsOverloadedIfItsSessionHasTooManyUnacknowledgedResults() {
     apply(new Command.RegisterSession(5));
     List<Submission> many = new ArrayList<>();
     for (int i = 1; i <= SessionWindow.SIZE + 1; i++) {
@@ -262,7 +262,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void commandInAnExpiredSessionFailsInDoubtAndIsNotExecuted() {
+  void commandInAnExpiredSessionIsNotExecutedAndFailsWithAnInDoubtOutcome() {
     apply(new Command.RegisterSession(5), new Command.RegisterSession(6));
     submit(5, 1, 0, put(A, "1"));
     submit(6, 1, 0, put(B, "1"));
@@ -315,7 +315,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void replicaThatRestartsAndReplaysMatchesAnUninterruptedOne() {
+  void replicaThatRestartsAndReplaysItsLogReachesTheSameStateAsOneThatDoesNot() {
     long seed = Seeds.next("KeyspaceStateMachineTest");
     SplittableRandom random = new SplittableRandom(seed);
     Path path = directory.resolve("f");

@@ -103,7 +103,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void sweepRemovesExpiryRecordsOfOverwrittenKeysAndDroppedKeyspaces() {
+  void expiryIndexCleanupRemovesRecordsOfOverwrittenKeysAndDroppedKeyspaces() {
     ValueHeader expiring = at(SECOND, 600_000);
     for (int i = 0; i < 3_000; i++) {
       one.merge(List.of(Cell.put(KEYSPACE, utf8("k" + i), expiring, utf8("v"))));
@@ -162,7 +162,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void digestRecomputedAfterARestartIncludesLaterWrites() {
+  void antiEntropyDigestRecomputedAfterARestartIncludesWritesSinceTheRestart() {
     one.merge(List.of(put("a", 1, "x"), put("b", 2, "x"), removal("a", 3)));
     long[] before = one.pages().sums();
     engines.remove(0).close();
@@ -203,7 +203,7 @@ class LastWriteWinsStoreTest {
   }
 
   @Test
-  void lastWriteWinsMergeReportsATimestampTieButNotADuplicate() {
+  void lastWriteWinsMergeReportsAConflictForATimestampTieButNotForADuplicate() {
     Cell put = put("k", SECOND, "v");
     long[] winners = new long[3];
     one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);

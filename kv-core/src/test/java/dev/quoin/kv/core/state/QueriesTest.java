@@ -198,7 +198,8 @@ class QueriesTest {
   }
 
   @Test
-  void concurrentReadSeesWholeBatchesAndNothingPastTheVisibleIndex() throws InterruptedException {
+  void concurrentReadNeverSeesAPartialBatchOrWritesBeyondTheReportedLogIndex()
+      throws InterruptedException {
     List<Bytes> keys = List.of(utf8("a"), utf8("b"));
     AtomicBoolean stop = new AtomicBoolean();
     Thread writer =

@@ -30,7 +30,7 @@ class ReferencedChangesTest {
 
   /** Watches may move between replicas, so a reference must decode to what a copy would hold. */
   @Test
-  void watchChangesAreTheSameWhetherCopiedOrReadFromTheLogEntry() {
+  void watchEventsDecodedFromALogEntryEqualThoseRecordedWhileApplyingIt() {
     SplittableRandom random = new SplittableRandom(Seeds.next("referenced changes"));
     try (StorageEngine one = open("one");
         StorageEngine other = open("other")) {

@@ -46,7 +46,7 @@ class MailboxTest {
   }
 
   @Test
-  void batchedPostsWakeTheEventLoopOnlyWhenTheBatchEnds() {
+  void tasksPostedInABatchWakeTheEventLoopOnlyWhenTheBatchEnds() {
     mailbox.together(
         () -> {
           post("a");
@@ -59,7 +59,7 @@ class MailboxTest {
   }
 
   @Test
-  void postedTasksStillRunWhenTheBatchThrows() {
+  void tasksPostedToTheEventLoopStillRunWhenThePostingCallbackThrows() {
     assertThatThrownBy(
             () ->
                 mailbox.together(

@@ -26,13 +26,13 @@ final class ArrivalEstimatorTest {
   }
 
   @Test
-  void estimatedWaitIncludesEarlierReadsOfTheSameLoopIteration() {
+  void estimatedRequestQueueTimeIncludesEarlierReadsInTheSameEventLoopIteration() {
     clock.advance(Duration.ofNanos(500));
     assertThat(iterate(30)).isEqualTo(30);
   }
 
   @Test
-  void estimatedQueueTimeIncludesThePreviousEventLoopIteration() {
+  void estimatedRequestQueueTimeIncludesThePreviousEventLoopIteration() {
     iterate(30);
     assertThat(iterate(20)).isEqualTo(50);
     assertThat(iterate(0)).isEqualTo(20);
@@ -40,7 +40,7 @@ final class ArrivalEstimatorTest {
   }
 
   @Test
-  void eventLoopIdleTimeReducesTheEstimatedWait() {
+  void eventLoopIdleTimeReducesTheEstimatedRequestQueueTime() {
     iterate(30);
     clock.advance(Duration.ofNanos(10));
     assertThat(iterate(5)).isEqualTo(25);
@@ -49,7 +49,7 @@ final class ArrivalEstimatorTest {
   }
 
   @Test
-  void estimatedWaitStartsAtZeroAfterALongIdlePeriod() {
+  void estimatedRequestQueueTimeResetsToZeroAfterTheEventLoopIdlesForALongTime() {
     iterate(30);
     clock.advance(Duration.ofNanos(100));
     assertThat(clock.nanos() - estimator.arrivedNanos()).isZero();

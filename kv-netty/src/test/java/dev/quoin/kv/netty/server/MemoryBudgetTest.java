@@ -27,7 +27,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void reservationOverTheMemoryBudgetFailsUnlessItIsSmall() {
+  void exhaustedMemoryBudgetRejectsLargeReservationsButAdmitsSmallOnes() {
     MemoryBudget memory = new MemoryBudget(100_000);
     MemoryReservation first = new MemoryReservation(memory);
     MemoryReservation second = new MemoryReservation(memory);
@@ -44,7 +44,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void responseOverTheMemoryBudgetIsReplacedByAFailure() {
+  void responseOverTheMemoryBudgetIsReplacedByAnOverloadError() {
     MemoryBudget memory = new MemoryBudget(10_000);
     assertThat(ResponseBudget.admit(memory, found(9_000), MemoryBudgetTest::refusal))
         .isEqualTo(found(9_000));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandBatchTest {
   @Test
-  void batchLimitShrinksWhenRepliesAreLarge() {
+  void maxNumberOfCommandsPerBatchShrinksWhenRepliesAreLarge() {
     BatchLimit limit = new BatchLimit();
     limit.update(1, 1 << 20);
     assertThat(limit.parts()).isEqualTo(1);
@@ -20,7 +20,7 @@ final class CommandBatchTest {
   }
 
   @Test
-  void commandBatchAcceptsOnlyStoreCallsOnDistinctKeysUpToItsLimit() {
+  void commandBatchRejectsDuplicateKeysLocalRepliesAndCommandsOverItsSizeLimit() {
     Step.Call first = getCall(Bytes.utf8("a"));
     CommandBatch batch = new CommandBatch(first, 3);
     assertThat(batch.add(getCall(Bytes.utf8("a")))).isFalse();

@@ -42,7 +42,7 @@ final class GlobTest {
 
   @ParameterizedTest
   @CsvSource({"user:*, user:", "us\\*er?x, us*er", "abc, abc", "[a]b, ''", "*a, ''"})
-  void literalPrefixEndsAtTheFirstWildcard(String pattern, String prefix) {
+  void literalPrefixOfAGlobPatternEndsAtTheFirstWildcard(String pattern, String prefix) {
     assertThat(new Glob(Bytes.utf8(pattern)).literalPrefix()).isEqualTo(Bytes.utf8(prefix));
   }
 

@@ -128,7 +128,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void sizeLimitAppliesToTheSumOfACommandsArguments() {
+  void respDecoderRejectsACommandWhoseArgumentsTogetherExceedTheSizeLimit() {
     RespDecoder decoder = new RespDecoder(100);
     ByteBuf in = bytes("*3\r\n$3\r\nSET\r\n$40\r\n" + "k".repeat(40) + "\r\n$60\r\n");
     assertThatThrownBy(() -> decode(in, decoder))

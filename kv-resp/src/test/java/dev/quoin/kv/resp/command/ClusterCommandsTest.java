@@ -84,7 +84,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void nodeThatLeadsNoShardIsReportedAsAReplica() {
+  void redisClusterCommandsReportANodeThatLeadsNoShardAsAReplica() {
     SlotMap members = new SlotMap(map("n1"));
     String id = members.leaders().get(0).id();
     assertThat(members.followers(members.leaders().get(0)))

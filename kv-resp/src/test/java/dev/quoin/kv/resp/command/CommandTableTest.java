@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandTableTest {
   @Test
-  void everyCommandIsFoundByItsName() {
+  void redisCommandTableFindsEveryCommandByName() {
     for (RespCommand command : RespCommands.all()) {
       assertThat(RespCommands.named(RespArguments.pack(command.name()))).isSameAs(command);
       assertThat(RespCommands.named(command.name())).isSameAs(command);

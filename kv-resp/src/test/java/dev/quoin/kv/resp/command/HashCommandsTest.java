@@ -92,7 +92,7 @@ final class HashCommandsTest {
   }
 
   @Test
-  void theWrongTypeInATransactionFailsOnlyThatCommand() {
+  void wrongTypeErrorInARedisTransactionFailsOnlyTheOffendingCommand() {
     assertThat(ask("MULTI|APPEND h x|HSET s a 1|HSET h c 1|EXEC"))
         .endsWith("*3|" + WRONG_TYPE + WRONG_TYPE + ":1|");
   }

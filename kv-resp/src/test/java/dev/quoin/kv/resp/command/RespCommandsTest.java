@@ -49,7 +49,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void getAndStrlenReflectSetAndDel() {
+  void redisGetReturnsTheStoredValueAfterSetAndNilAfterDel() {
     assertThat(ask("GET a", "SET a 1", "GET a", "strlen a", "STRLEN b", "DEL a b", "GET a"))
         .isEqualTo("$-1|+OK|$1|1|:1|:0|:1|$-1|");
   }
@@ -89,7 +89,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void multiKeyCommandsHandleMissingAndRepeatedKeys() {
+  void redisExistsCountsARepeatedKeyTwiceButDelCountsItOnce() {
     assertThat(ask("MSET a 1 b 2", "MGET a x b a", "EXISTS a a x b", "DEL a a x b", "DBSIZE"))
         .isEqualTo("+OK|*4|$1|1|$-1|$1|2|$1|1|:3|:2|:0|");
   }
@@ -116,7 +116,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void multiKeyCommandsHandleHundredsOfKeys() {
+  void redisMultiKeyCommandsProcessAllOf300Keys() {
     String keys =
         IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
     String pairs =
@@ -229,7 +229,7 @@ final class RespCommandsTest {
   }
 
   @Test
-  void infoConfigAndCommandDescribeTheServer() {
+  void redisIntrospectionCommandsReturnServerSettingsAndCommandMetadata() {
     assertThat(ask("INFO quoin")).isEqualTo("$73|" + INFO_QUOIN);
     assertThat(ask("CONFIG GET save appendonly", "CONFIG GET a*", "CONFIG GET x", "CONFIG SET a b"))
         .isEqualTo(

@@ -99,7 +99,7 @@ final class RewriteTest {
   }
 
   @Test
-  void concurrentReadModifyWritesOfOneKeyShareOneWrite() {
+  void concurrentRedisReadModifyWriteCommandsOnOneKeyAreMergedIntoOneWrite() {
     ManualExecutor executor = new ManualExecutor();
     StoreHandler slow = new StoreHandler(executor);
     List<EmbeddedClient> clients =
@@ -120,7 +120,7 @@ final class RewriteTest {
   }
 
   @Test
-  void queuedIncrementsAndAppendsOfOneKeyAreCombined() {
+  void queuedRedisIncrementsOrAppendsOfOneKeyAreMergedIntoOneRequest() {
     ManualExecutor executor = new ManualExecutor();
     StoreHandler slow = new StoreHandler(executor);
     List<EmbeddedClient> clients =
@@ -133,7 +133,7 @@ final class RewriteTest {
   }
 
   @Test
-  void overflowInCombinedIncrementsFailsOnlyTheOffendingCommand() {
+  void overflowAmongMergedRedisIncrementsFailsOnlyTheOffendingCommand() {
     ManualExecutor executor = new ManualExecutor();
     StoreHandler slow = new StoreHandler(executor);
     String addMax = "INCRBY n 9223372036854775807";
@@ -160,7 +160,7 @@ final class RewriteTest {
   }
 
   @Test
-  void setXxOnAMissingKeyDoesNotSeeALaterQueuedWrite() {
+  void redisSetXxOnAMissingKeyReturnsNilEvenIfALaterQueuedCommandCreatesIt() {
     ManualExecutor executor = new ManualExecutor();
     List<EmbeddedClient> clients =
         sendFromSeparateClients(
@@ -170,7 +170,7 @@ final class RewriteTest {
   }
 
   @Test
-  void inDoubtCombinedWriteFailsEveryCommandAndIsNotRetried() {
+  void mergedRedisIncrementsAllFailWithoutRetryIfTheWriteOutcomeIsUnknown() {
     ManualExecutor executor = new ManualExecutor();
     StoreHandler slow = new StoreHandler(executor);
     RequestHandler losingResponses =
@@ -203,7 +203,7 @@ final class RewriteTest {
 
   /** Simulates a cluster in mid-upgrade, which supports neither expiry nor in-place updates. */
   @Test
-  void commandsFallBackToGetAndPutOnNodesWithoutInPlaceUpdates() {
+  void redisCommandsFallBackToGetAndPutIfTheNodeLacksServerSideUpdates() {
     RequestHandler older =
         (context, request, responder) -> {
           if (request.needsUpdates()) {

@@ -22,7 +22,7 @@ final class ScanCursorsTest {
   }
 
   @Test
-  void scanCursorFitsADoubleAndIsUnknownAfterARestart() {
+  void redisScanCursorIsExactAsADoubleAndInvalidAfterARestart() {
     ScanCursors before = new ScanCursors(at(1_800_000_000_000L));
     ScanCursors after = new ScanCursors(at(1_800_000_000_001L));
     long old = before.advance(0, Bytes.utf8("a"));

@@ -101,7 +101,8 @@ final class SeveralKeysTest {
 
   @ParameterizedTest
   @CsvSource({"COPY a b, :1", "RENAME a b, +OK", "RENAMENX a b, :1"})
-  void copyAndRenameDoNotGiveAnOverwrittenSourceItsOldTtl(String command, String reply) {
+  void redisCopyAndRenameDropTheOldTtlIfTheSourceIsConcurrentlyOverwritten(
+      String command, String reply) {
     try (EmbeddedClient client =
         racingWith(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS))) {
       assertThat(client.ask("SET a 1 EX 100\r\n" + command + "\r\nGET b\r\nTTL b\r\n"))
@@ -113,7 +114,7 @@ final class SeveralKeysTest {
 
   /** Clients automatically retry a command whose error says that it was not applied. */
   @Test
-  void renameIsInDoubtWhenDeletingTheSourceFails() {
+  void redisRenameReportsAnUnknownOutcomeIfDeletingTheSourceKeyFails() {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient client =
         resp(
@@ -179,7 +180,7 @@ final class SeveralKeysTest {
   }
 
   @Test
-  void msetnxWithoutTransactionsRollsBackWhenAKeyExists() {
+  void redisMsetnxOnAStoreWithoutTransactionsLeavesNoNewKeysIfOneKeyExists() {
     try (EmbeddedClient client = resp(withoutTransactions(new StoreHandler()))) {
       assertThat(
               client.ask(

@@ -109,7 +109,7 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void manySubscriptionsShareABoundedNumberOfWatches() {
+  void manyRedisSubscriptionsShareABoundedNumberOfKeyRangeWatches() {
     StringBuilder command = new StringBuilder("SUBSCRIBE");
     for (int i = 100; i < 300; i++) {
       command.append(" __keyspace@0__:k").append(i);
@@ -193,7 +193,7 @@ final class SubscriptionCommandsTest {
         "CONFIG SET notify-keyspace-events KEA; +OK|",
         "CONFIG SET save x; -ERR unknown subcommand 'SET'"
       })
-  void publishConfigAndInvalidSubscribeCommandsGetTheExpectedReplies(
+  void redisPubSubRejectsPublishAndBadSubscribesButAcceptsNotificationConfig(
       String command, String answer) {
     assertThat(ask(command + "|")).startsWith(answer);
   }
@@ -234,7 +234,7 @@ final class SubscriptionCommandsTest {
   }
 
   @Test
-  void permanentWatchFailureClosesTheSubscribersConnection() {
+  void redisSubscriberIsDisconnectedWithAnErrorWhenItsKeyWatchFailsPermanently() {
     ask("SUBSCRIBE __keyevent@0__:set|");
     node.fail(ErrorCode.FORBIDDEN);
     assertThat(receive()).isEqualTo("-NOPERM injected failure|");

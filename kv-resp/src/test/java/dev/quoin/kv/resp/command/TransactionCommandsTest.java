@@ -171,13 +171,13 @@ final class TransactionCommandsTest {
   }
 
   @Test
-  void repeatedWatchKeepsTheFirstVersionUntilUnwatch() {
+  void redisWatchOfAnAlreadyWatchedKeyDoesNotForgetAnEarlierChange() {
     assertThat(ask("WATCH a|SET a 1|WATCH a|MULTI|EXEC|")).isEqualTo("+OK|+OK|+OK|+OK|*-1|");
     assertThat(ask("WATCH a|SET a 2|UNWATCH|MULTI|UNWATCH|EXEC|")).endsWith("+QUEUED|*1|+OK|");
   }
 
   @Test
-  void execAbortsAfterAFailedWatch() {
+  void redisExecAbortsIfThePrecedingWatchCommandReturnedAnError() {
     assertThat(ask("WATCH fail:OVERLOADED|MULTI|SET a 1|EXEC|GET a|"))
         .isEqualTo("-BUSY injected failure|+OK|+QUEUED|*-1|$-1|");
   }

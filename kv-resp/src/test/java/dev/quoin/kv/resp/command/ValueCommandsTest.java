@@ -171,7 +171,7 @@ final class ValueCommandsTest {
   }
 
   @Test
-  void keysListsMatchingKeysAndFlushdbDeletesAll() {
+  void redisKeysCommandListsMatchesAndFlushdbEmptiesTheDatabase() {
     assertThat(ask("MSET one 1 two 2 three 3", "KEYS t*", "KEYS *o*", "KEYS x"))
         .isEqualTo("+OK|*2|$5|three|$3|two|*2|$3|one|$3|two|*0|");
     assertThat(ask("FLUSHDB FOO", "DBSIZE", "FLUSHDB ASYNC", "DBSIZE", "FLUSHDB"))

@@ -166,7 +166,7 @@ class FetchedKeysTest {
   }
 
   @Test
-  void accessControlStartsWhileTheIssuerIsDownAndRetriesTheFetch() throws Exception {
+  void nodeStartsWhileTheJwksEndpointIsDownAndFetchesTheKeysLater() throws Exception {
     server.handler = JwksServer.response(503, "");
     start();
     assertThat(outcome(identify(one))).isEqualTo("UNAVAILABLE");
@@ -177,7 +177,7 @@ class FetchedKeysTest {
   }
 
   @Test
-  void slowIssuerBlocksNoThreadAndWaitingLoginsAreLimited() throws Exception {
+  void loginsThatAwaitASlowJwksFetchBlockNoThreadAndAreLimitedInNumber() throws Exception {
     start();
     assertThat(outcome(identify(one))).isEqualTo(CART);
     server.publish(one, two);

@@ -57,13 +57,13 @@ final class PartialAuthorizationTest {
   }
 
   @Test
-  void fullyForbiddenBatchIsNotForwarded() {
+  void authorizationRejectsEveryPartOfAFullyForbiddenBatchAndForwardsNothing() {
     assertThat(select("other", "another").admitted(NO_SESSION, caller)).isNull();
     assertThat(results()).containsExactly(ErrorCode.FORBIDDEN, ErrorCode.FORBIDDEN);
   }
 
   @Test
-  void batchInASessionIsRejectedWholeIfOneWriteIsForbidden() {
+  void batchInAClientSessionIsRejectedEntirelyIfOneWriteIsForbidden() {
     RequestContext session = NO_SESSION.withSession(5, 1, 0);
     assertThat(select("mine", "other").admitted(session, caller)).isNull();
     assertThat(caller.answers()).isEmpty();

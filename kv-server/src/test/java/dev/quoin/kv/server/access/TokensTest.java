@@ -59,7 +59,7 @@ class TokensTest {
   }
 
   @Test
-  void keyVerifiesOnlyTokensThatMatchItsAlgorithmAndKeyId() throws Exception {
+  void jwtIsRejectedIfTheTrustedKeyDeclaresAnotherAlgorithmOrKeyId() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     JsonWebSignature signature = new JsonWebSignature();
     signature.setPayload("{\"sub\":\"ann\",\"iss\":\"us\",\"aud\":\"quoin\",\"exp\":99999999999}");
@@ -101,7 +101,7 @@ class TokensTest {
   }
 
   @Test
-  void eachKeyTypeVerifiesOnlyItsOwnAlgorithm() throws Exception {
+  void jwtIsAcceptedOnlyIfATrustedKeyMatchesItsSignatureAlgorithm() throws Exception {
     PublicJsonWebKey rsa = RsaJwkGenerator.generateJwk(2048);
     PublicJsonWebKey curve = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     PublicJsonWebKey edwards = OkpJwkGenerator.generateJwk(OctetKeyPairJsonWebKey.SUBTYPE_ED25519);
@@ -210,7 +210,7 @@ class TokensTest {
   }
 
   @Test
-  void removingTheLastKeyRevokesItsTokens() throws Exception {
+  void removingTheLastTrustedSigningKeyRevokesTheJwtsItSigned() throws Exception {
     JsonWebKey key = OctJwkGenerator.generateJwk(256);
     String token = signed(key, c -> {});
     String weak = publicKeys(OctJwkGenerator.generateJwk(128));
@@ -233,7 +233,7 @@ class TokensTest {
   }
 
   @Test
-  void rolesClaimStringIsSplitButListElementsAreNot() throws Exception {
+  void jwtRolesClaimIsSplitOnSpacesOnlyIfItIsAStringRatherThanAList() throws Exception {
     assertThat(isAdministrator(List.of("billing admin"))).isFalse();
     assertThat(isAdministrator(List.of("sales,admin"))).isFalse();
     assertThat(isAdministrator(List.of("billing", "admin"))).isTrue();
@@ -249,7 +249,7 @@ class TokensTest {
   }
 
   @Test
-  void keyFileWithoutAUsableKeyIsRejected() throws Exception {
+  void jwtKeyFileWithoutAUsableVerificationKeyIsRejected() throws Exception {
     String weak = publicKeys(OctJwkGenerator.generateJwk(128));
     String privateKey = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
     for (String content : List.of("", "{}", "{\"keys\":[]}", "{\"keys\":7}", weak, privateKey)) {
@@ -261,7 +261,7 @@ class TokensTest {
   }
 
   @Test
-  void mutatedTokensFailOnlyWithUnauthenticated() throws Exception {
+  void randomlyCorruptedJwtCausesNoErrorOtherThanAnAuthenticationFailure() throws Exception {
     PublicJsonWebKey curve = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     Tokens tokens = tokens(publicKeys(curve));
     String valid =

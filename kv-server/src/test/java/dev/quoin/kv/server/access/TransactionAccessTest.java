@@ -106,7 +106,7 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void transactionWithAFailedCheckIsAuditedWithItsElseBranch(@TempDir Path directory)
+  void auditLogRecordsTheElseBranchWritesOfATransactionWhoseConditionFails(@TempDir Path directory)
       throws IOException {
     List<Response> answers = List.of(new Response.Counted(1), Response.Found.NOTHING);
     assertThat(auditLines(directory, ALL, new Response.Transacted(0, answers)))
@@ -128,7 +128,7 @@ final class TransactionAccessTest {
   }
 
   @Test
-  void transactionThatWritesNothingIsAuditedAsConditionFailed(@TempDir Path directory)
+  void auditLogRecordsAFailedConditionForATransactionThatWroteNothing(@TempDir Path directory)
       throws IOException {
     Request.Transact many =
         new Request.Transact(

@@ -18,7 +18,7 @@ class ClusterMetricsTest {
   }
 
   @Test
-  void gaugesReportReplicasLeadersLagAndLogSize(@TempDir Path directory) {
+  void clusterGaugesReportReplicaCountsReplicationLagAndRaftLogSize(@TempDir Path directory) {
     try (ClusterFixture fixture = new ClusterFixture(directory)) {
       new ClusterMetrics(registry).watch(fixture.cluster);
       assertThat(gauge("replicas")).isEqualTo(FakeCluster.SHARDS);
@@ -46,7 +46,7 @@ class ClusterMetricsTest {
   }
 
   @Test
-  void gaugesReportTheStatusOfEventualPools() {
+  void clusterGaugesReportTheReplicationStatusOfEventuallyConsistentPools() {
     try (FakeCluster cluster = new FakeCluster()) {
       new ClusterMetrics(registry).watch(cluster);
       assertThat(List.of("coordinated", "behind", "suspects", "comparison.age.seconds"))

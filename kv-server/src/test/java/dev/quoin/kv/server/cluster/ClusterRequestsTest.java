@@ -97,7 +97,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void scanFailsRetryablyBeforeTheNodeJoinsACluster() {
+  void scanFailsWithARetryableErrorBeforeTheNodeJoinsACluster() {
     ClusterRequests unjoined =
         new ClusterRequests(
             new FakeCluster(),
@@ -117,7 +117,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void batchIsRejectedAsCrossShardUnlessItsKeysShareARoute() {
+  void writeBatchIsRejectedAsCrossShardUnlessItsKeysShareARoutingKey() {
     Batch one = Batch.builder().put(utf8("{x}1"), utf8("1")).delete(utf8("{x}2")).build();
     assertThat(fixture.call(new Request.Batch("tag", one))).isInstanceOf(Response.Written.class);
     assertThat(fixture.call(ClusterFixture.get("tag", "{x}1")))
@@ -167,7 +167,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void aRangeDeletionThatOneShardRejectsIsPartial() {
+  void rangeDeletionThatOneShardRejectsReportsThatItWasPartlyApplied() {
     fill("default", 50);
     fixture.cluster.shards.values().iterator().next().failure =
         KvException.notApplied(ErrorCode.UNAVAILABLE, "no leader");
@@ -185,7 +185,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void writeNeedsAnOpenSessionAndIsAppliedOnceWhenRetried() {
+  void writeInAClientSessionFailsUntilTheSessionIsOpenAndIsDeduplicatedOnRetry() {
     RequestContext first = ClusterFixture.NO_SESSION.withSession(5, 1, 0);
     assertThat(fixture.failureOf(first, ClusterFixture.put("default", "a", "1")).code())
         .isEqualTo(ErrorCode.SESSION_EXPIRED);
@@ -267,7 +267,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void responseToARequestWithAReadTokenCarriesTheAdvancedToken() {
+  void responseToARequestWithAReadTokenCarriesATokenWithTheLatestLogIndex() {
     long group = fixture.shardOf("default", "a").group();
     Bytes token = new ReadToken(Map.of(group, 1L, 99L, 7L)).encode();
     RequestContext context = ClusterFixture.context(token, 0, 0);
@@ -283,7 +283,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void routedRequestToAFollowerIsRedirectedToTheLeader() {
+  void followerRedirectsARequestFromAShardAwareClientToTheLeader() {
     FakeShard shard = fixture.shardOf("default", "a");
     long epoch = fixture.cluster.shardMap().epoch();
     RequestContext routed = ClusterFixture.context(null, epoch, 0);
@@ -311,7 +311,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void metadataRequestsReturnTheShardMapKeyspacesReplicasAndFacts() {
+  void clusterNodeAnswersMetadataRequestsWithTheCurrentClusterTopology() {
     long epoch = fixture.cluster.shardMap().epoch();
     assertThat(fixture.call(new Request.GetShardMap(0)))
         .isEqualTo(new Response.Mapped(fixture.cluster.shardMap()));
@@ -325,7 +325,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void keyspacesAndNodesAreChangedThroughTheCatalog() {
+  void adminRequestsForKeyspacesAndNodesUpdateTheClusterMetadata() {
     Request create = new Request.CreateKeyspace("users", "", RouteRule.tag());
     assertThat(fixture.call(create)).isEqualTo(Response.Done.INSTANCE);
     assertThat(fixture.cluster.shardMap().keyspace("users").pool()).isEqualTo("main");
@@ -349,7 +349,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void aRangeDeletionDeletesNothingIfOneShardLacksItsSession() {
+  void rangeDeletionDeletesNothingIfOneShardHasEvictedTheClientSession() {
     fill("default", 50);
     fixture.call(new Request.OpenSession(7));
     evictSessionsOfOneShard();
@@ -367,7 +367,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void partlyAppliedRangeDeletionIsNotReportedAsAnExpiredSession() {
+  void rangeDeletionResumedAfterSessionEvictionReportsThatItWasPartlyApplied() {
     fill("default", 5 * RangeDeletions.REMOVED_PER_STEP);
     Request delete = new Request.DeleteRange("default", KeyRange.all());
     fixture.call(new Request.OpenSession(7));
@@ -382,7 +382,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void aRangeDeletionWithAnInvalidSequenceAcknowledgesNothing() {
+  void rangeDeletionWithInvalidSequenceNumbersIsRejectedAndLeavesTheSessionUsable() {
     fill("default", 50);
     Request delete = new Request.DeleteRange("default", KeyRange.all());
     fixture.call(new Request.OpenSession(7));
@@ -394,7 +394,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void newRangeDeletionChecksItsSessionOnEveryShardBeforeDeleting() {
+  void secondRangeDeletionInASessionDeletesNothingIfAShardEvictedTheSession() {
     fill("default", 5 * RangeDeletions.REMOVED_PER_STEP);
     Request delete = new Request.DeleteRange("default", KeyRange.all());
     fixture.call(new Request.OpenSession(7));
@@ -413,7 +413,7 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void aSessionDoesNotOpenIfOneRegistrationIsInDoubt() {
+  void openingAClientSessionFailsIfOneShardReportsAnUnknownOutcome() {
     fixture.shardOf("default", "a").failure =
         new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the leader changed");
 

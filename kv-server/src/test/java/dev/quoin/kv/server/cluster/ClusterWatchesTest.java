@@ -74,7 +74,7 @@ class ClusterWatchesTest {
   }
 
   @Test
-  void watchReturnsTheFirstShardsChangesAndCancelsTheOtherReads() {
+  void watchReturnsChangesOfTheFirstShardToRespondAndCancelsOtherShardReads() {
     RecordingCaller reported = poll();
     assertThat(reported.response).isNull();
     FakeShard second = shards().get(1);
@@ -87,7 +87,7 @@ class ClusterWatchesTest {
   }
 
   @Test
-  void watchToleratesAnUnavailableShardUnlessAllAreUnavailable() {
+  void watchSkipsAnUnavailableShardAndFailsIfAllShardsAreUnavailable() {
     RecordingCaller reported = poll();
     pendingRead(shards().get(0))
         .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica"));
@@ -108,7 +108,7 @@ class ClusterWatchesTest {
   }
 
   @Test
-  void watchFailsWhenOneShardsHistoryIsGone() {
+  void watchFailsWhenOneShardHasDiscardedTheRequestedChangeHistory() {
     RecordingCaller reported = poll();
     pendingRead(shards().get(2))
         .completeExceptionally(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
@@ -116,7 +116,7 @@ class ClusterWatchesTest {
   }
 
   @Test
-  void watchRejectsATokenOfAnotherKeyspaceOrCluster() {
+  void watchRejectsAResumeTokenFromAnotherKeyspaceOrCluster() {
     assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, watch("tag", token.encode())).code())
         .isEqualTo(ErrorCode.NOT_FOUND);
     Bytes other = new WatchToken(token.keyspace(), ReadToken.NOTHING.with(77, 5)).encode();

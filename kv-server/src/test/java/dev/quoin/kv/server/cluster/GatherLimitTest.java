@@ -33,7 +33,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void readConcurrencyRisesWithSmallResultsAndFallsWithLargeOnes() {
+  void readMemoryLimiterAllowsMoreConcurrentReadsWhenResultsAreSmall() {
     for (int i = 0; i < 1_000; i++) {
       var unused = read();
     }
@@ -49,7 +49,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void readThatThrowsReleasesItsMemoryAndDoesNotBlockLaterReads() {
+  void readMemoryLimiterRunsTheNextReadAfterAReadThrows() {
     assertThat(
             limit.run(
                 () -> {
@@ -62,7 +62,7 @@ class GatherLimitTest {
   }
 
   @Test
-  void eachKeyspaceCanRunOneReadEvenIfTheSharedMemoryLimitIsReached() {
+  void readMemoryLimiterStillRunsOneReadAtATimeWhenSharedMemoryIsExhausted() {
     var unused = new GatherLimit(1_000, reserved, 1_000).run(CompletableFuture::new);
     for (int i = 0; i < 50; i++) {
       unused = read();

@@ -83,7 +83,7 @@ class MergedPagesTest {
   }
 
   @Test
-  void mergedPagesHaveAboutTheRequestedSize() {
+  void multiShardScanReturnsPagesOfAboutTheRequestedByteSize() {
     assertThat(pages(Scan.all().pageBytes(1)).get(0).entries()).hasSize(1);
     List<Response.Page> pages = pages(Scan.all().pageBytes(41_000));
     assertThat(pages).hasSizeBetween(3, 6);
@@ -92,7 +92,7 @@ class MergedPagesTest {
   }
 
   @Test
-  void scanRequestsLargerPagesFromTheShardThatSuppliedTheKeys() {
+  void multiShardScanRequestsLargerPagesFromTheShardThatFilledTheLastPage() {
     // Each shard first gets a quarter of the page; later shares follow where the keys were.
     FakeShard shard = fixture.shardOf("tag", "{x}");
     for (int i = 0; i < COUNT; i++) {
@@ -124,7 +124,7 @@ class MergedPagesTest {
   }
 
   @Test
-  void routedScanOfOneShardIsRedirectedToItsLeader() {
+  void followerRedirectsASingleShardScanFromAShardAwareClientToTheLeader() {
     FakeShard shard = fixture.shardOf("single", "");
     shard.leader = "n3";
     long epoch = fixture.cluster.shardMap().epoch();

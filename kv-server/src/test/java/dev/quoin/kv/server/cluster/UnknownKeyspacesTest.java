@@ -52,7 +52,7 @@ class UnknownKeyspacesTest {
   }
 
   @Test
-  void readsAndDeletesFindAnUnknownKeyspaceEmptyAndCreateNothing() {
+  void readsAndDeletesTreatAnUnknownKeyspaceAsEmptyAndDoNotCreateIt() {
     long epoch = fixture.cluster.shardMap().epoch();
     assertThat(fixture.call(ClusterFixture.get("users", "a"))).isEqualTo(Response.Found.NOTHING);
     assertThat(fixture.call(new Request.GetAll("users", List.of(utf8("a")), ReadOptions.DEFAULT)))

@@ -92,7 +92,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void everySettingHasACommentAndIsRead() {
+  void everySettingInTheReferenceConfigHasACommentAndIsKnownToTheParser() {
     settings()
         .forEach(
             (path, value) ->
@@ -124,7 +124,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void referenceConfigurationHasTheExpectedTopLevelBlocks() {
+  void referenceConfigurationHasExactlyTheTenKnownTopLevelSections() {
     Config reference = Layers.reference();
     assertThat(reference.getObject("quoin").keySet())
         .containsExactlyInAnyOrder(

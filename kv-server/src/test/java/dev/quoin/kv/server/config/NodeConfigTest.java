@@ -96,7 +96,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void configuredListenersReplaceTheDefaultListener() {
+  void configuredNetworkListenersReplaceTheDefaultListener() {
     NodeConfig config =
         NodeConfig.parse(
             """

@@ -25,7 +25,8 @@ class ValueFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void byteOrderMarksAndLineEndingsAreStrippedFromValueFiles(String encoding) throws IOException {
+  void settingReadFromAFileIsStrippedOfItsByteOrderMarkAndTrailingNewlines(String encoding)
+      throws IOException {
     for (String end : List.of("", "\n", "\r\n", "\r", "\n\n")) {
       String file = file("\uFEFFsé same " + end, encoding);
       assertThat(read(Map.of(PASSWORD_FILE, file)).security().password()).isEqualTo("sé same ");

@@ -49,7 +49,7 @@ class AdaptiveModelTest {
   }
 
   @Test
-  void tasksStayOnTheEventLoopWhenOnlyAFewAreSlow() {
+  void adaptiveExecutorKeepsTasksOnTheEventLoopWhenOnlyAFewAreSlow() {
     for (int i = 0; i < 1_000; i++) {
       assertThat(runsInline(i % 100 == 0 ? SLOW : QUICK)).isTrue();
       clock.advance(Duration.ofMillis(1));
@@ -57,7 +57,7 @@ class AdaptiveModelTest {
   }
 
   @Test
-  void slowTasksMoveToThePoolForIncreasingPeriods() {
+  void adaptiveExecutorOffloadsToAThreadPoolForLongerEachTimeTasksAreSlow() {
     assertThat(runUntilOffloaded()).isBetween(5, 20);
     clock.advance(Duration.ofMillis(900));
     assertThat(runsInline(QUICK)).isFalse();
@@ -74,7 +74,7 @@ class AdaptiveModelTest {
   }
 
   @Test
-  void slowTasksStayOnTheEventLoopWhileTheCpuIsSaturated() {
+  void adaptiveExecutorKeepsSlowTasksOnTheEventLoopWhileTheCpuIsSaturated() {
     load = 1;
     for (int i = 0; i < 1_000; i++) {
       assertThat(runsInline(SLOW)).isTrue();
@@ -84,7 +84,7 @@ class AdaptiveModelTest {
   }
 
   @Test
-  void blockingTasksNeverRunOnTheEventLoop() {
+  void adaptiveExecutorRunsABlockingTaskOffTheEventLoop() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
     assertThat(model.executeBlocking(() -> ran.complete(Thread.currentThread()))).isTrue();
     assertThat(ran.join()).isNotSameAs(Thread.currentThread());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
   @Test
-  void admissionEnforcesRequestAndByteLimitsIndependently() {
+  void admissionControlEnforcesRequestCountAndByteLimitsIndependently() {
     Admission admission = new Admission(3, 100);
     assertThat(admission.tryAcquire(60)).isTrue();
     assertThat(admission.tryAcquire(41)).as("too many bytes").isFalse();
@@ -30,7 +30,7 @@ class AdmissionTest {
   }
 
   @Test
-  void admissionCountsCorrectlyAtTheMaximumLimits() {
+  void admissionControlCountersDoNotOverflowAtTheLargestAllowedLimits() {
     Admission admission = new Admission(Admission.MAX_REQUESTS, Admission.MAX_BYTES);
     assertThat(admission.tryAcquire(Admission.MAX_BYTES)).isTrue();
     assertThat(admission.tryAcquire(1)).isFalse();

@@ -83,7 +83,7 @@ class CallBatchTest {
   }
 
   @Test
-  void poolRunsSixteenRequestsPerTaskAndGroupsTheirResponses() throws Exception {
+  void threadPoolDispatcherSplitsABatchIntoTasksOf16RequestsAnsweredTogether() throws Exception {
     Dispatcher dispatching = start("pool", 100, false);
     service.pause();
     handleAll(dispatching, Collections.nCopies(40, GET));
@@ -103,7 +103,7 @@ class CallBatchTest {
   }
 
   @Test
-  void dispatcherGroupsTheSyncedWritesOfABatchAndRunsItsReadsSeparately() throws Exception {
+  void dispatcherExecutesTheDurableWritesOfABatchTogetherAndApartFromItsReads() throws Exception {
     Dispatcher dispatching = start("pool", 100, true);
     service.pause();
     handleAll(dispatching, List.of(PUT, GET, PUT, GET));
@@ -154,7 +154,7 @@ class CallBatchTest {
   }
 
   @Test
-  void consecutiveWritesReachTheServiceTogether() {
+  void dispatcherPassesConsecutiveWritesOfABatchToTheStoreInOneCall() {
     handleAll(start("event-loop", 100, false), List.of(PUT, PUT, PUT, GET, PUT, GET, PUT, PUT));
     responders.forEach(FakeResponder::answer);
     assertThat(service.writeGroups).containsExactly(3, 2);

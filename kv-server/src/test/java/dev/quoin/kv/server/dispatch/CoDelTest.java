@@ -47,14 +47,14 @@ class CoDelTest {
   }
 
   @Test
-  void coDelLetsARequestQueueForTheFullIntervalWhenNotOverloaded() {
+  void loadShedderAllowsQueueDelaysUpToTheCoDelIntervalWhenNotOverloaded() {
     assertThat(delay.shouldRun(500 * MILLI, 0)).isTrue();
     assertThat(delay.shouldRun(500 * MILLI, 10_000 * MILLI)).as("a second long wait").isTrue();
     assertThat(delay.shouldRun(501 * MILLI, 10_000 * MILLI)).isFalse();
   }
 
   @Test
-  void coDelShortensTheAllowedQueueDelayAfterARejection() {
+  void loadShedderShortensTheAllowedQueueDelayAfterARequestIsRejected() {
     delay.recordRejection(0);
     assertThat(delay.shouldRun(5 * MILLI, MILLI)).isTrue();
     assertThat(delay.shouldRun(6 * MILLI, 2 * MILLI)).isFalse();
@@ -72,7 +72,7 @@ class CoDelTest {
   }
 
   @Test
-  void queueDelayStaysWithinTheTargetAtThreeTimesCapacity() {
+  void loadShedderKeepsQueueDelayWithin5MillisWhenLoadIsThreeTimesCapacity() {
     load(30, 500);
     load(30, 20_000);
     assertThat(accepted).as("throughput stays at capacity").isEqualTo(200_000);
@@ -93,7 +93,7 @@ class CoDelTest {
   }
 
   @Test
-  void idlePeriodResetsTheOverloadState() {
+  void loadShedderAllowsLongQueueDelaysAgainAfterAnIdlePeriod() {
     load(30, 3_000);
     queue.clear();
     millis += 10_000;

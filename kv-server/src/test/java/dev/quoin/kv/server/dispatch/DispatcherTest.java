@@ -91,7 +91,8 @@ class DispatcherTest {
 
   @ParameterizedTest
   @MethodSource("dev.quoin.kv.server.dispatch.ExecutionModelTest#models")
-  void requestsAreAnsweredOnceInEveryExecutionModel(String model) throws Exception {
+  void dispatcherAnswersEachRequestExactlyOnceUnderEveryThreadingModel(String model)
+      throws Exception {
     Dispatcher dispatching = start(ExecutionModelTest.options(model, 200));
     assertThat(dispatching.model()).isEqualTo(model);
     List<FakeResponder> all = new ArrayList<>();
@@ -117,7 +118,7 @@ class DispatcherTest {
   }
 
   @Test
-  void onlyShortRequestsRunOnTheEventLoop() {
+  void dispatcherRunsGetsOnTheEventLoopButRangeOperationsOnOtherThreads() {
     start("event-loop");
     service.pause();
     List<FakeResponder> counts = new ArrayList<>();
@@ -169,7 +170,7 @@ class DispatcherTest {
   }
 
   @Test
-  void fullQueueRejectsRequestsImmediatelyAndReleasesTheirPermits() throws Exception {
+  void dispatcherWithAFullQueueRejectsRequestsAndDoesNotCountThemAsInFlight() throws Exception {
     Dispatcher dispatching = start("pool");
     service.pause();
     List<FakeResponder> all = new ArrayList<>();
@@ -256,7 +257,7 @@ class DispatcherTest {
   }
 
   @Test
-  void serviceExceptionsAreReportedToTheCallerAndTheListener() throws Exception {
+  void dispatcherReportsStoreExceptionsToTheCallerAndTheRequestListener() throws Exception {
     Dispatcher dispatching = start("pool");
     service.answer =
         () -> {
@@ -333,7 +334,7 @@ class DispatcherTest {
   }
 
   @Test
-  void cancelledOrExpiredScanReleasesItsPermit() throws Exception {
+  void cancelledOrTimedOutScanNoLongerCountsAsAnInFlightRequest() throws Exception {
     Dispatcher dispatching = start("pool");
     FakeResponder cancelled = FakeResponder.withCredit(1);
     FakeResponder stuck = FakeResponder.withCredit(1);
@@ -384,7 +385,7 @@ class DispatcherTest {
   }
 
   @Test
-  void watchesDoNotFillTheQueueForLongRequests() {
+  void dispatcherAcceptsMoreWatchesThanItsQueueForLongRunningRequestsHolds() {
     start("event-loop");
     service.pause();
     List<FakeResponder> all = new ArrayList<>();

@@ -63,7 +63,7 @@ class ExecutionModelTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void everyAcceptedTaskRunsBeforeCloseReturns(String name) {
+  void requestExecutorRunsEveryAcceptedTaskBeforeCloseReturns(String name) {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     assertThat(model.name()).isEqualTo(name);
     AtomicInteger run = new AtomicInteger();
@@ -82,7 +82,8 @@ class ExecutionModelTest {
 
   @ParameterizedTest
   @MethodSource("offloadingModels")
-  void executeNeverBlocksAndRejectsTasksWhenTheQueueIsFull(String name) throws Exception {
+  void requestExecutorRejectsTasksInsteadOfBlockingWhenItsQueueIsFull(String name)
+      throws Exception {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     CountDownLatch gate = new CountDownLatch(1);
     AtomicInteger run = new AtomicInteger();
@@ -109,7 +110,7 @@ class ExecutionModelTest {
 
   @ParameterizedTest
   @MethodSource("offloadingModels")
-  void tasksRunConcurrentlyOffTheCallingThread(String name) {
+  void requestExecutorRunsTasksConcurrentlyOffTheCallingThread(String name) {
     ExecutionModel model = options(name).newModel(Platform.system().clock());
     CountDownLatch together = new CountDownLatch(THREADS);
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -129,7 +130,7 @@ class ExecutionModelTest {
   }
 
   @Test
-  void eventLoopModelRunsTasksOnTheCallingThread() {
+  void eventLoopExecutorRunsTasksOnTheCallingThread() {
     ExecutionModel model = options(EventLoopModel.NAME).newModel(Platform.system().clock());
     AtomicReference<Thread> ran = new AtomicReference<>();
     model.execute(() -> ran.set(Thread.currentThread()));

@@ -95,7 +95,7 @@ class LaterAnswerTest {
   }
 
   @Test
-  void asyncFailuresAreReportedToTheCaller() throws Exception {
+  void dispatcherReportsAnAsynchronousStoreFailureToTheCaller() throws Exception {
     FakeResponder rejected = handle(PUT);
     next().fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
     assertThat(rejected.failure()).hasMessage("overloaded");

@@ -31,7 +31,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void onlyTheSlowestCallsAreKept() {
+  void slowCallLogKeepsOnlyTheSlowestCallsInDescendingOrderOfDuration() {
     int all = 3 * SlowCalls.KEPT;
     for (int i = 1; i <= all; i++) {
       // Records the durations in a shuffled order.

@@ -32,7 +32,7 @@ final class TrafficTest {
   }
 
   @Test
-  void trafficRatesAreTheDifferencesBetweenSamples() {
+  void trafficHistoryComputesRequestRatesFromConsecutiveCounterSamples() {
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
       log.sample();
       advance(STEP);

@@ -23,7 +23,7 @@ final class ObjectKeysTest {
   private record Pair(Object first, Object second) {}
 
   @Test
-  void equalObjectsHaveTheSameKey() {
+  void equalJavaObjectsAreEncodedAsTheSameStoreKey() {
     String shared = "a".repeat(2);
     Map<Integer, String> oversized = new HashMap<>(1_000);
     oversized.putAll(Map.of(1, "a", 17, "b"));
@@ -42,7 +42,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void differentObjectsGetDistinctKeysOfBoundedLength() {
+  void differentJavaObjectsAreEncodedAsDistinctStoreKeysOfBoundedLength() {
     List<Object> keys =
         List.of(
             "1",
@@ -75,7 +75,7 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void plainObjectIsRejectedAsAKey() {
+  void keyEncoderRejectsAPlainJavaLangObject() {
     assertThatThrownBy(() -> ObjectKeys.of(new Object()))
         .hasMessageContaining("cannot use the object as a key");
   }
@@ -100,13 +100,13 @@ final class ObjectKeysTest {
   }
 
   @Test
-  void fieldsThatSerializationOmitsCannotMakeKeysCollide() {
+  void keyEncoderRejectsAnObjectThatInheritsFieldsFromANonSerializableClass() {
     assertThatThrownBy(() -> ObjectKeys.of(new Fields(1, new Query())))
         .hasMessageContaining("Base is not serializable");
   }
 
   @Test
-  void objectKeyDependsOnFieldContentsNotIdentity() {
+  void keyEncodedFromAJavaObjectDependsOnFieldValuesNotOnObjectIdentity() {
     for (Supplier<Object> part :
         List.<Supplier<Object>>of(
             () -> java.time.LocalDate.of(2030, 1, 1),

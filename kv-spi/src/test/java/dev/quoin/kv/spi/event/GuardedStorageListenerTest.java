@@ -54,7 +54,7 @@ class GuardedStorageListenerTest {
   }
 
   @Test
-  void secondListenerIsNotifiedEvenIfTheFirstThrows() {
+  void combinedStorageListenerNotifiesTheSecondListenerEvenIfTheFirstThrows() {
     StorageListener both = StorageListener.both(throwing(), named("second"));
     both.synced(7, 7);
     both.deviceFailed(Path.of("directory"), KvException.notApplied(ErrorCode.IO_ERROR, "failed"));
@@ -64,7 +64,7 @@ class GuardedStorageListenerTest {
   }
 
   @Test
-  void guardedListenerIsNotWrappedTwice() {
+  void addingExceptionHandlingToAStorageListenerTwiceReturnsTheSameWrapper() {
     StorageListener guarded = StorageListener.guarded(named("one"));
     assertThat(StorageListener.guarded(guarded)).isSameAs(guarded);
     assertThat(StorageListener.guarded(StorageListener.NONE)).isSameAs(StorageListener.NONE);

@@ -54,7 +54,7 @@ class MessagesTest {
   }
 
   @Test
-  void requestsAndResponsesCopyTheirCollections() {
+  void requestsAndResponsesMakeDefensiveCopiesOfTheirCollections() {
     List<Bytes> keys = new ArrayList<>(List.of(utf8("a")));
     Request.GetAll all = new Request.GetAll("k", keys, ReadOptions.DEFAULT);
     Entry entry = new Entry(utf8("a"), utf8("v"), new Version(1, 0));
@@ -81,7 +81,7 @@ class MessagesTest {
   }
 
   @Test
-  void requestConstructorsRejectZeroPagesAndUnsupportedParts() {
+  void requestConstructorsRejectAScanOfZeroPagesAndAPingInsideABatch() {
     assertThatThrownBy(() -> new Request.Scan("k", Scan.all(), 0))
         .hasMessage("pages: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new Request.Many(List.of(new Request.Ping())))
@@ -89,7 +89,7 @@ class MessagesTest {
   }
 
   @Test
-  void exceptionRoundTripsThroughAFailedResponse() {
+  void exceptionKeepsItsCodeAndMessageWhenConvertedToAnErrorResponseAndBack() {
     KvException failure = new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "full");
     KvException back = Response.Failed.of(failure).toException();
     assertThat(back.code()).isEqualTo(ErrorCode.NO_SPACE);
@@ -113,7 +113,7 @@ class MessagesTest {
   }
 
   @Test
-  void requestContextReportsRemainingTimeAndSessionFields() {
+  void requestContextReturnsTheTimeUntilItsDeadlineAndItsSessionIdentifiers() {
     RequestContext context = RequestContext.until(100).withSession(7, 2, 1);
     assertThat(context.remainingNanos(40)).isEqualTo(60);
     assertThat(context.session()).isEqualTo(7);
@@ -124,7 +124,7 @@ class MessagesTest {
   }
 
   @Test
-  void invalidKeyspaceNamesEmptyKeysAndTimeoutsAreRejected() {
+  void argumentChecksRejectBadKeyspaceNamesEmptyKeysAndNonPositiveTimeouts() {
     Arguments.checkKeyspace("users.v-2_A");
     Arguments.checkKey("k", utf8("a"));
     Arguments.checkTimeout(Duration.ofNanos(1));

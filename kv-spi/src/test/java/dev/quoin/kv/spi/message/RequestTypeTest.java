@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 
 final class RequestTypeTest {
   @Test
-  void everyRequestClassHasARequestTypeWithItsName() {
+  void requestTypeEnumHasOneSameNamedConstantPerRequestClass() {
     assertThat(Stream.of(RequestType.values()).map(RequestType::label))
         .containsExactlyInAnyOrderElementsOf(labels(Request.class).toList());
   }
 
   @Test
-  void everyEditClassHasAnEditTypeWithItsName() {
+  void updateOperationEnumHasOneSameNamedConstantPerOperationClass() {
     assertThat(Stream.of(Edit.Type.values()).map(type -> type.name().toLowerCase(Locale.ROOT)))
         .containsExactlyInAnyOrderElementsOf(labels(Edit.class).toList());
   }
@@ -33,7 +33,7 @@ final class RequestTypeTest {
   }
 
   @Test
-  void requiredProtocolFeaturesDependOnTheRequestContent() {
+  void requestRequiresTheProtocolFeaturesThatItsNestedOperationsUse() {
     Bytes key = Bytes.utf8("k");
     Request plain = new Request.Put("a", key, key, PutOptions.ALWAYS);
     Request expiring =

@@ -41,7 +41,7 @@ class KeyHashTest {
     "user:1, 1, 0",
     "user:1, 512, 435"
   })
-  void keyToShardMappingNeverChanges(String key, int shards, int shard) {
+  void keyToShardMappingMatchesGoldenValues(String key, int shards, int shard) {
     assertThat(KeyHash.shard(KeyHash.of(Bytes.utf8(key)), shards)).isEqualTo(shard);
   }
 

@@ -19,7 +19,7 @@ class ReadTokenTest {
       "0104" + "0005" + "06ac02" + "0001" + "f6ffffffffffffff7f" + "ffffffffffffffff7f";
 
   @Test
-  void readTokenKeepsTheHighestIndexOfEachGroup() {
+  void readTokenKeepsTheHighestLogIndexSeenForEachRaftGroup() {
     ReadToken token = ReadToken.NOTHING.with(3, 10).with(4, 1);
     assertThat(token.with(3, 9)).isSameAs(token);
     assertThat(token.with(3, 11).index(3)).isEqualTo(11);
@@ -57,13 +57,13 @@ class ReadTokenTest {
   }
 
   @Test
-  void readTokenRejectsANegativeGroupAndAZeroIndex() {
+  void readTokenRejectsANegativeRaftGroupIdAndAZeroLogIndex() {
     assertThatThrownBy(() -> new ReadToken(Map.of(-1L, 1L))).hasMessageContaining("group -1");
     assertThatThrownBy(() -> new ReadToken(Map.of(1L, 0L))).hasMessageContaining("index 0");
   }
 
   @Test
-  void mutatedReadTokenEitherRoundTripsOrIsRejected() {
+  void readTokenDecoderEitherRejectsRandomlyCorruptedBytesOrRoundTripsThem() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     Mutations.fuzz(
         seed,

@@ -31,7 +31,8 @@ class RouteRuleTest {
     "tag, a{b, a{b",
     "tag, user:1, user:1",
   })
-  void routeRuleExtractsTheRoutingPartOfAKey(String rule, String key, String route) {
+  void shardRoutingRuleExtractsThePartOfAKeyThatDeterminesItsShard(
+      String rule, String key, String route) {
     assertThat(RouteRule.parse(rule).routeOf(utf8(key))).isEqualTo(utf8(route));
   }
 
@@ -62,7 +63,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void batchKeysWithDifferentRoutesFailWithCrossShard() {
+  void batchValidationThrowsACrossShardErrorIfKeysHaveDifferentRoutingKeys() {
     RouteRule.tag().checkOneRoute("k", utf8("{a}1"), utf8("{a}2"));
     RouteRule.tag().checkOneRoute("k", utf8("{a}1"), utf8("a"));
     RouteRule.single().checkOneRoute("k", utf8("1"), utf8("2"));
@@ -96,7 +97,7 @@ class RouteRuleTest {
   }
 
   @Test
-  void routingKeyDerivedFromARangeMatchesEveryKeyInTheRange() {
+  void routingKeyDerivedFromAKeyRangeEqualsThatOfEveryKeyInTheRange() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     List<RouteRule> rules =

@@ -93,7 +93,7 @@ class ShardMapTest {
   }
 
   @Test
-  void rangeMapsToOneShardOnlyIfItsKeysShareARoute() {
+  void keyRangeMapsToASingleShardOnlyIfAllItsKeysShareARoutingKey() {
     assertThat(SAMPLE.shards(USERS, KeyRange.all())).hasSize(2);
     assertThat(SAMPLE.shards(USERS, KeyRange.prefix(utf8("k1")))).hasSize(2);
     assertThat(SAMPLE.shards(USERS, KeyRange.prefix(utf8("{k1}"))))
@@ -111,7 +111,7 @@ class ShardMapTest {
   }
 
   @Test
-  void leaderHintUpdatesTheShardMapOnlyForAKnownReplica() {
+  void shardMapAcceptsANewLeaderOnlyIfThatNodeIsAReplicaOfTheShard() {
     ShardMap hinted = SAMPLE.withLeader(2, "n2");
     assertThat(hinted.pools().get("main").shards().get(1).leader()).isEqualTo("n2");
     assertThat(hinted.pools().get("main").shards().get(0))
@@ -122,7 +122,7 @@ class ShardMapTest {
   }
 
   @Test
-  void shardMapRejectsDanglingReferencesAndDuplicates() {
+  void shardMapRejectsDuplicateEntriesAndReferencesToUnknownNodesOrPools() {
     Pool pool = new Pool("p", List.of(new Shard(1, List.of("n3"), null)));
     assertRejected(Map.of("p", pool), Map.of(), "replicas [n3] are not all among the nodes [n1");
     Pool twice =
@@ -169,7 +169,7 @@ class ShardMapTest {
   }
 
   @Test
-  void mutatedShardMapEitherRoundTripsOrIsRejected() {
+  void shardMapDecoderEitherRejectsRandomlyCorruptedBytesOrRoundTripsThem() {
     long seed = Long.getLong("quoin.tck.seed", System.nanoTime());
     Mutations.fuzz(
         seed,

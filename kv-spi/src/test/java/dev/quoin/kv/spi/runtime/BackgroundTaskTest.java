@@ -48,21 +48,21 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void pendingRequestsForABackgroundTaskCoalesceIntoOneRun() {
+  void backgroundTaskTriggeredTwiceBeforeItStartsRunsOnce() {
     task.request();
     task.request();
     assertThat(runAll()).isOne();
   }
 
   @Test
-  void requestDuringABackgroundRunTriggersAnotherRun() {
+  void backgroundTaskTriggeredWhileRunningRunsAgain() {
     duringFirstRun = task::request;
     task.request();
     assertThat(runAll()).isEqualTo(2);
   }
 
   @Test
-  void failedBackgroundRunIsReportedAndRetried() {
+  void backgroundTaskThatThrowsIsReportedAndRetried() {
     duringFirstRun =
         () -> {
           throw new StackOverflowError();
@@ -73,7 +73,7 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void taskRejectedByTheSchedulerRunsOnTheNextRequest() {
+  void backgroundTaskRejectedByTheSchedulerRunsWhenTriggeredAgain() {
     rejections = 3;
     task.request();
     assertThat(runAll()).isZero();
@@ -83,14 +83,14 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void aClosedTaskDoesNotRun() {
+  void scheduledBackgroundTaskDoesNotRunAfterItIsClosed() {
     task.request();
     task.close();
     assertThat(runAll()).isZero();
   }
 
   @Test
-  void aTaskContinuesIfItsFailureCannotBeLogged() {
+  void backgroundTaskIsRescheduledAfterARejectionEvenIfItsErrorHandlerThrows() {
     rejections = 1;
     new BackgroundTask(
             this,
@@ -104,7 +104,7 @@ class BackgroundTaskTest implements Scheduler {
   }
 
   @Test
-  void executorsKeepWorkingAfterTheSchedulerRejectsATask() {
+  void executorsRunLaterTasksAfterTheSchedulerRejectsOne() {
     SerialTask serial = new SerialTask(this::execute, this::work);
     BoundedExecutor bounded = new BoundedExecutor(this::execute, 1);
     for (Runnable request : List.<Runnable>of(serial::run, () -> bounded.execute(this::work))) {

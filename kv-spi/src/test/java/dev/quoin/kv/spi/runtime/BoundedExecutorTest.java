@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class BoundedExecutorTest {
   @Test
-  void oneWorkerDrainsAllQueuedTasks() {
+  void boundedExecutorWithALimitOfOneRunsAllQueuedTasksOnOneWorker() {
     Queue<Runnable> threads = new ArrayDeque<>();
     BoundedExecutor executor = new BoundedExecutor(threads::add, 1);
     AtomicInteger ran = new AtomicInteger();

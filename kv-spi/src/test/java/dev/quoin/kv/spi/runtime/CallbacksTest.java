@@ -23,7 +23,7 @@ class CallbacksTest {
   }
 
   @Test
-  void callbacksRunOnAnotherThread() {
+  void callbackExecutorRunsCallbacksOffTheSubmittingThread() {
     CompletableFuture<Thread> runner = new CompletableFuture<>();
     callbacks.execute(() -> runner.complete(Thread.currentThread()));
     assertThat(runner.orTimeout(20, TimeUnit.SECONDS).join()).isNotSameAs(Thread.currentThread());
@@ -48,7 +48,7 @@ class CallbacksTest {
   }
 
   @Test
-  void everyCallbackFromConcurrentSubmittersRuns() {
+  void callbackExecutorRunsEveryCallbackSubmittedByConcurrentThreads() {
     CountDownLatch done = new CountDownLatch(4 * TASKS);
     IntStream.range(0, 4)
         .mapToObj(

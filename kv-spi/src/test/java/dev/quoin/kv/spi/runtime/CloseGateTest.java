@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CloseGateTest {
   @Test
-  void closedGateRejectsNewCalls() {
+  void shutdownGuardRejectsNewCallsOnceClosed() {
     CloseGate gate = new CloseGate("engine at x");
     gate.leave(gate.enter());
     gate.checkOpen();
@@ -37,7 +37,7 @@ class CloseGateTest {
   }
 
   @Test
-  void closeWaitsForCallsInProgress() throws InterruptedException {
+  void closingAShutdownGuardWaitsForCallsInProgress() throws InterruptedException {
     CloseGate gate = new CloseGate("it");
     int ticket = gate.enter();
     CountDownLatch closed = new CountDownLatch(2);
@@ -63,7 +63,7 @@ class CloseGateTest {
    * The closing thread frees native memory, so a call still in progress would be a use after free.
    */
   @Test
-  void noCallIsInProgressAfterCloseReturns() throws InterruptedException {
+  void shutdownGuardHasNoCallInProgressAfterCloseReturns() throws InterruptedException {
     for (int round = 0; round < 200; round++) {
       CloseGate gate = new CloseGate("it");
       AtomicIntegerArray freed = new AtomicIntegerArray(1);

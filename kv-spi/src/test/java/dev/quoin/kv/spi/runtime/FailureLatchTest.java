@@ -15,7 +15,7 @@ class FailureLatchTest {
   private final FailureLatch latch = new FailureLatch("the log");
 
   @Test
-  void failureLatchKeepsTheFirstFailureAndNotifiesOnce() {
+  void storageFailureLatchKeepsOnlyTheFirstFailureAndNotifiesItsListenerOnce() {
     List<KvException> reported = new ArrayList<>();
     latch.onFailure(reported::add);
     assertThatCode(() -> latch.check(Outcome.NOT_APPLIED)).doesNotThrowAnyException();
@@ -35,7 +35,7 @@ class FailureLatchTest {
   }
 
   @Test
-  void permanentOutOfSpaceFailureIsReportedAsAnIoError() {
+  void writesAfterAFatalDiskFullFailureAreRejectedWithAnIoError() {
     latch.set(new KvException(ErrorCode.NO_SPACE, Outcome.IN_DOUBT, "a sync met a full disk"));
     assertThat(rejection().code()).isEqualTo(ErrorCode.IO_ERROR);
   }

@@ -25,7 +25,7 @@ class FullDiskTest {
   }
 
   @Test
-  void failedIoStepIsRetriedOnceWhenSpaceIsAvailable() throws IOException {
+  void failedFileOperationIsRetriedOnceIfTheDiskHasFreeSpace() throws IOException {
     AtomicInteger attempts = new AtomicInteger();
     DiskSpace.runChecked(
         directory.resolve("new"),

@@ -32,7 +32,7 @@ class GroupSyncTest {
   }
 
   @Test
-  void syncToReturnsOnlyAfterItsPositionIsDurable() throws Exception {
+  void groupCommitReturnsToEachWriterOnlyAfterItsWriteIsDurable() throws Exception {
     GroupSync group =
         new GroupSync(
             written::get,
@@ -64,7 +64,7 @@ class GroupSyncTest {
   }
 
   @Test
-  void writersThatArriveDuringASyncShareTheNextOne() throws Exception {
+  void groupCommitServesAllWritersThatArriveDuringAnFsyncWithOneMoreFsync() throws Exception {
     CountDownLatch syncStarted = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     GroupSync group =
@@ -96,7 +96,7 @@ class GroupSyncTest {
   }
 
   @Test
-  void failedSyncFailsAllWaitingAndLaterWritersInDoubt() throws Exception {
+  void failedFsyncFailsWaitingAndLaterWritersWithAnUnknownOutcome() throws Exception {
     CountDownLatch syncStarted = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     GroupSync group =
@@ -126,7 +126,7 @@ class GroupSyncTest {
   }
 
   @Test
-  void unexpectedExceptionInASyncFailsAsInternalAndInDoubt() {
+  void runtimeExceptionDuringFsyncBecomesAnInternalErrorWithAnUnknownOutcome() {
     GroupSync group =
         new GroupSync(
             written::get,

@@ -16,7 +16,7 @@ class SerialTaskTest {
   private final List<String> seen = new ArrayList<>();
 
   @Test
-  void reentrantRequestsCoalesceIntoOneRunAfterTheCurrentOne() {
+  void serialTaskThatTriggersItselfTwiceRunsOnceMoreAfterItFinishes() {
     SerialTask[] task = new SerialTask[1];
     task[0] =
         new SerialTask(
@@ -33,7 +33,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void pendingRequestsCoalesceIntoOneExecutorTask() {
+  void serialTaskTriggeredTwiceBeforeItStartsIsSubmittedAndRunOnce() {
     Queue<Runnable> threads = new ArrayDeque<>();
     SerialTask task = new SerialTask(threads::add, () -> seen.add("run"));
     task.run();
@@ -45,7 +45,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void failureLatchRejectsWritesWithTheFirstFailuresMessage() {
+  void writesAfterTwoFatalStorageFailuresAreRejectedWithTheFirstErrorMessage() {
     FailureLatch latch = new FailureLatch("log x");
     latch.onFailure(failure -> seen.add(String.valueOf(failure.getMessage())));
     latch.check(Outcome.NOT_APPLIED);
@@ -60,7 +60,7 @@ class SerialTaskTest {
   }
 
   @Test
-  void closersCloseEveryResourceInReverseOrderDespiteAFailure() {
+  void resourceCloserClosesAllResourcesInReverseOrderEvenIfOneThrows() {
     Closers closers = new Closers();
     closers.add(() -> seen.add("first"));
     closers.add(

@@ -79,14 +79,14 @@ class SettingsReaderTest {
   }
 
   @Test
-  void unknownSettingIsRejectedWithTheValidNames() {
+  void unknownSettingIsRejectedWithAnErrorThatListsTheValidNames() {
     assertRejected(
         () -> readAll(settings("size", "7")),
         "setting of engine toy: size (expected: one of bytes, colour, fast, files, ratio)");
   }
 
   @Test
-  void inRangeRejectsValuesOutsideItsBounds() {
+  void settingRangeCheckRejectsValuesOutsideItsInclusiveBounds() {
     assertThat(SettingsReader.inRange("n", 3, 3, 4)).isEqualTo(3);
     assertRejected(() -> SettingsReader.inRange("n", 2, 3, 4), "n: 2 (expected: 3 to 4)");
     assertRejected(() -> SettingsReader.inRange("n", 5, 3, 4), "n: 5 (expected: 3 to 4)");

@@ -36,7 +36,7 @@ class SystemFileStoreTest {
   private final FileStore files = Platform.system().files();
 
   @Test
-  void filesAreCreatedListedRenamedLinkedAndDeleted() throws IOException {
+  void basicFileStoreOperationsTakeEffectOnTheRealFileSystem() throws IOException {
     Path deep = directory.resolve("a/b/c");
     files.createDirectories(deep);
     files.createDirectories(deep);
@@ -61,7 +61,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void replaceOverwritesAFileAndRemovesALeftoverTemporaryFile() throws IOException {
+  void atomicFileReplacementOverwritesTheFileAndRemovesAStaleTemporaryFile() throws IOException {
     Path file = directory.resolve("f");
     files.replace(file, new byte[] {1});
     // What a crash in the middle of an earlier replacement leaves behind.
@@ -74,7 +74,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void lockSyncAndReplaceWorkOnAnInterruptedThread() throws Exception {
+  void fileStoreOperationsSucceedOnAnInterruptedThreadAndKeepTheInterruptFlag() throws Exception {
     Path file = directory.resolve("lock");
     Thread.currentThread().interrupt();
     AutoCloseable hold = files.lock(file);
@@ -284,7 +284,7 @@ class SystemFileStoreTest {
   }
 
   @Test
-  void anotherClassLoaderIsRejectedWithoutReleasingThePosixLock() throws Exception {
+  void lockingALockedFileFromAnotherClassLoaderFailsAndKeepsThePosixLock() throws Exception {
     Path file = directory.resolve("lock");
     URL[] classes = {
       Platform.class.getProtectionDomain().getCodeSource().getLocation(),

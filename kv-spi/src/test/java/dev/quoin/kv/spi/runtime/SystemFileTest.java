@@ -66,7 +66,7 @@ class SystemFileTest {
   }
 
   @Test
-  void openModesEnforceFileExistenceAndWriteAccess() throws IOException {
+  void fileOpenModeDeterminesWhetherTheFileMustExistAndIsWritable() throws IOException {
     Path path = directory.resolve("f");
     assertThatThrownBy(() -> files.open(path, OpenMode.READ))
         .isInstanceOf(NoSuchFileException.class);
@@ -154,7 +154,7 @@ class SystemFileTest {
    * descriptor. The file is deleted here, so that reopening it would fail.
    */
   @Test
-  void interruptedSyncDoesNotReopenTheFile() throws Exception {
+  void fsyncOfADeletedOpenFileSucceedsDespiteRepeatedInterrupts() throws Exception {
     Path path = directory.resolve("f");
     AtomicReference<Throwable> failure = new AtomicReference<>();
     AtomicBoolean finished = new AtomicBoolean();

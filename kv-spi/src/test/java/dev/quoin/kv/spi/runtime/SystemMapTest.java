@@ -50,7 +50,7 @@ class SystemMapTest {
 
   /** The loops are long enough for the JIT compiler, whose code reports a fault only later. */
   @Test
-  void writeToATruncatedMemoryMapReturnsFalseAndThrowsNoLaterError() throws IOException {
+  void memoryMappedWritePastTheEndOfATruncatedFileReturnsFalseWithoutThrowing() throws IOException {
     ByteBuffer source = ByteBuffer.allocateDirect(1000);
     for (int i = 0; i < source.limit(); i++) {
       source.put(i, (byte) (i | 1));

@@ -83,7 +83,7 @@ class SystemSchedulerTest {
   }
 
   @Test
-  void replacingOnePlatformComponentKeepsTheOthers() {
+  void platformWithClockReplacesTheClockAndKeepsTheSchedulerAndRandomSource() {
     Platform platform = Platform.system();
     Clock clock =
         new Clock() {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SystemThreadsTest {
   @Test
-  void startRunsTheTaskOnANamedDaemonThread() {
+  void threadStarterRunsTheTaskOnADaemonThreadWithTheGivenName() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
     Threads.system().start("quoin-test", () -> ran.complete(Thread.currentThread()));
     Thread thread = ran.join();

@@ -30,7 +30,7 @@ class DefaultsTest {
   }
 
   @Test
-  void putOfAPlainValueDelegatesToTheOverloadWithAnEmptyHeader() {
+  void defaultPutMethodPassesAnEmptyValueHeaderToTheOverloadThatTakesOne() {
     Table table = () -> "t";
     Bytes key = Bytes.utf8("k");
     recording(StorageEngine.class).put(table, key, key, Durability.NONE);
@@ -40,7 +40,7 @@ class DefaultsTest {
   }
 
   @Test
-  void storageListenerIgnoresEventsThatItDoesNotOverride() {
+  void defaultMethodsOfStorageListenerDoNothing() {
     List<String> hints = new ArrayList<>();
     StorageListener listener =
         new StorageListener() {

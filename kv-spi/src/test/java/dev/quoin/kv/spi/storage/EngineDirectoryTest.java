@@ -74,7 +74,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void openAcceptsADirectoryWithAnOlderFormat() throws IOException {
+  void engineDirectoryWithAnOlderFormatVersionOpensAsAnExistingStore() throws IOException {
     create();
     try (EngineDirectory directory = EngineDirectory.open(files, path, "mmap", 4)) {
       assertThat(directory.isFresh()).isFalse();
@@ -82,7 +82,8 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void openRejectsAnotherEngineANewerFormatAndADirectoryInUse() throws IOException {
+  void engineDirectoryFailsToOpenIfInUseOrWrittenByAnotherEngineOrInANewerFormat()
+      throws IOException {
     create();
     assertThat(failure(() -> EngineDirectory.open(files, path, "rocks", 3), ErrorCode.WRONG_ENGINE))
         .hasMessageContaining("holds the data of engine mmap (expected: rocks)");
@@ -128,7 +129,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void interruptedDirectoryCreationRestartsUnlessTheMarkerWasWritten() throws IOException {
+  void halfCreatedEngineDirectoryIsWipedOnOpenUnlessItsMarkerFileExists() throws IOException {
     open().close();
     Files.writeString(path.resolve("half-made"), "x");
     Files.writeString(path.resolve("QUOIN.new"), "engi");
@@ -148,14 +149,14 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void directoryWithOnlyATemporaryCreationMarkerOpensAsFresh() throws IOException {
+  void engineDirectoryHoldingOnlyATempFileFromAnAbortedCreationOpensAsNew() throws IOException {
     Files.createDirectories(path);
     Files.writeString(path.resolve("QUOIN.making.new"), "");
     create();
   }
 
   @Test
-  void fileInPlaceOfTheDirectoryOrAnUnreadableMarkerIsAnIoError() throws IOException {
+  void engineDirectoryThatIsAFileOrHasAnUnreadableMarkerFileCausesAnIoError() throws IOException {
     Files.createDirectories(path.getParent());
     Files.writeString(path, "a file");
     failure(this::open, ErrorCode.IO_ERROR);
@@ -167,7 +168,7 @@ class EngineDirectoryTest {
   }
 
   @Test
-  void storageValueTypesHaveTheExpectedDefaultsAndCopyTheirInput() {
+  void scanRangeDefaultsToForwardWithValuesAndEngineStatisticsCopyTheirMap() {
     assertThat(ScanRange.all().reverse()).isFalse();
     assertThat(ScanRange.all().keysOnly()).isFalse();
     ScanRange reverse = ScanRange.reverse(KeyRange.all()).withoutValues();

@@ -53,7 +53,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void undecodableValueIsACacheMiss() {
+  void springCacheTreatsAValueThatCannotBeDeserializedAsAMiss() {
     Cache cache = cache("a", true);
     cache.put("k", "1");
     Keyspace keyspace = kv.keyspace("cache");
@@ -64,7 +64,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void concurrentMissesShareOneLoad() throws Exception {
+  void concurrentCacheMissesOnTheSameKeyCallTheValueLoaderOnce() throws Exception {
     QuoinCache cache = (QuoinCache) cache("a", true);
     AtomicInteger loads = new AtomicInteger();
     CompletableFuture<String> slow = new CompletableFuture<>();
@@ -97,7 +97,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void aFailedLoadIsNotCached() {
+  void springCachePropagatesAValueLoaderExceptionAndCachesNothing() {
     Cache cache = cache("a", true);
     assertThatThrownBy(
             () ->
@@ -117,7 +117,7 @@ final class QuoinCacheTest {
   }
 
   @Test
-  void loadedValueDoesNotOverwriteAConcurrentPutOrEviction() {
+  void cacheLoaderResultDoesNotUndoAConcurrentPutOrEviction() {
     Cache cache = cache("a", true);
     Cache elsewhere = cache("a", true);
     assertThat(

@@ -95,7 +95,7 @@ final class QuoinLockRegistryTest {
   }
 
   @Test
-  void leadershipPassesToTheOtherCandidateWhenTheLeaderStops() throws Exception {
+  void springLeaderElectionPromotesTheOtherCandidateWhenTheLeaderStops() throws Exception {
     LockRegistryLeaderInitiator first = new LockRegistryLeaderInitiator(here);
     LockRegistryLeaderInitiator second = new LockRegistryLeaderInitiator(there);
     try {

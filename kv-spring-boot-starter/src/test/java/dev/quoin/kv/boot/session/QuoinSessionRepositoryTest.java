@@ -68,7 +68,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void aRequestThatEndsAfterTheLogoutDoesNotReviveTheSession() {
+  void savingADeletedHttpSessionDoesNotRecreateIt() {
     QuoinSession session = saved(PRINCIPAL, "alice");
     sessions.deleteById(session.getId());
     session.setAttribute("a", 1);
@@ -79,7 +79,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void principalIndexFollowsSessionIdAndPrincipalChanges() {
+  void findByPrincipalNameReflectsAChangedSessionIdOrUserName() {
     QuoinSession session = saved(PRINCIPAL, "alice");
     String other = saved(PRINCIPAL, "alice").getId();
     String first = session.getId();
@@ -112,7 +112,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void deleteByIdFindsASessionUnderItsUnsavedNewId() {
+  void deleteByIdDeletesAnHttpSessionWhoseIdWasChangedButNotYetSaved() {
     QuoinSession session = saved("a", 1);
     sessions.deleteById(session.changeSessionId());
     assertThat(kv.keyspace("sessions").count(KeyRange.all())).isZero();
@@ -123,7 +123,7 @@ final class QuoinSessionRepositoryTest {
   }
 
   @Test
-  void unserializableAttributeFailsTheSaveUnlessItIsAnException() {
+  void sessionSaveFailsOnAnUnserializableAttributeButOmitsAnUnserializableException() {
     assertThat(
             sessions
                 .findById(

@@ -72,7 +72,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void openRejectsAStoreLeftUnsyncedBeforeAReboot() throws IOException {
+  void lmdbOpenFailsAsDamagedIfTheMachineRebootedWhileWritesWereUnsynced() throws IOException {
     LmdbOptions options =
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     LmdbEngine.open(options).close();
@@ -84,7 +84,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void unsyncedModeIsUnsupportedWithoutABootId() {
+  void lmdbRebootDetectionFailsAsUnsupportedIfTheOsProvidesNoBootId() {
     BootMarker mark =
         new BootMarker(Platform.system().files(), directory, directory.resolve("no-boot-id"));
     assertFails(ErrorCode.UNSUPPORTED, mark::set);

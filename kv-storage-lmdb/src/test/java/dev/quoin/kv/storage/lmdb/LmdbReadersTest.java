@@ -55,7 +55,7 @@ class LmdbReadersTest {
   }
 
   @Test
-  void getsSucceedWithMoreThreadsThanReaderSlots() {
+  void lmdbGetsSucceedWhenThreadsOutnumberTheMaxReadersSetting() {
     LmdbOptions options =
         LmdbOptions.builder(directory).maxReaders(4).readerWait(Duration.ofSeconds(20)).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {
@@ -77,7 +77,7 @@ class LmdbReadersTest {
   }
 
   @Test
-  void longRunningSnapshotIsReportedOnce() {
+  void lmdbEngineWarnsOnceAboutASnapshotThatStaysOpenTooLong() {
     List<String> hints = new ArrayList<>();
     LmdbOptions options =
         LmdbOptions.builder(directory)
@@ -101,7 +101,7 @@ class LmdbReadersTest {
 
   /** Each leaked reader would hold 10 KB of native memory. */
   @Test
-  void closeFreesTheNativeMemoryOfReaders() throws IOException {
+  void openingAndClosingAnLmdbEngineRepeatedlyLeaksNoNativeMemory() throws IOException {
     assumeTrue(Files.isReadable(MEMORY), "no " + MEMORY);
     openAndClose(10);
     long before = anonymousBytes();

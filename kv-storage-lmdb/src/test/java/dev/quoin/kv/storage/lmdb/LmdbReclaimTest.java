@@ -16,7 +16,7 @@ class LmdbReclaimTest extends ReclaimSuite {
   }
 
   @Test
-  void compactOnAFullDiskFailsWhileASnapshotPinsThePages() {
+  void lmdbCompactionOnAFullDiskFailsUntilTheOpenSnapshotIsClosed() {
     try (Snapshot snapshot = engine.snapshot()) {
       deleteEveryOtherKey();
       assertFails(ErrorCode.NO_SPACE, engine::compact);

@@ -50,7 +50,7 @@ class LmdbSalvageTest extends SalvageSuite {
   }
 
   @Test
-  void salvageReportsADamagedPageHeaderAndLosesOnlyThatPage() throws IOException {
+  void lmdbSalvageReportsTheLossOfEntriesCausedByACorruptPageHeader() throws IOException {
     Set<Long> branches = new HashSet<>();
     for (long page = 0; page < Files.size(data); page += 4096) {
       for (int at : new int[] {0, 10, 12, 13, 16, 17, 19}) {
@@ -70,7 +70,7 @@ class LmdbSalvageTest extends SalvageSuite {
   }
 
   @Test
-  void aDamagedTransactionIdDoesNotSilentlyUndoTheLastCommit() throws IOException {
+  void corruptLmdbTransactionIdMakesOpenFailAndSalvageReportDataLoss() throws IOException {
     for (long at : new long[] {146, 4096 + 146}) {
       flip(data, at);
       assertDoesNotOpen();
@@ -81,7 +81,7 @@ class LmdbSalvageTest extends SalvageSuite {
   }
 
   @Test
-  void salvageReportsADamagedTableName() throws IOException {
+  void lmdbSalvageReportsACorruptTableNameAsDataLoss() throws IOException {
     int root;
     try (StorageFile file = Platform.system().files().open(data, OpenMode.READ)) {
       MetaPage meta = MetaPage.newest(file);
@@ -127,7 +127,7 @@ class LmdbSalvageTest extends SalvageSuite {
   }
 
   @Test
-  void salvageFailsWithoutTheDataFileAndUnlocksTheDirectory() throws IOException {
+  void lmdbSalvageFailsIfTheDataFileIsMissingAndSucceedsOnceItIsRestored() throws IOException {
     Path moved = Files.move(data, dir.resolve("moved"));
     assertFails(ErrorCode.DAMAGED, this::salvage);
     Files.move(moved, data);

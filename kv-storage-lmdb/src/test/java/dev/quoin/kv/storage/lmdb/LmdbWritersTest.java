@@ -27,7 +27,7 @@ class LmdbWritersTest {
   @TempDir Path directory;
 
   @Test
-  void concurrentSyncWritesShareCommits() throws Exception {
+  void lmdbEngineGroupsConcurrentSyncedWritesIntoFewerCommits() throws Exception {
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       Table table = engine.table("t");
       int writers = 32;
@@ -123,7 +123,7 @@ class LmdbWritersTest {
   }
 
   @Test
-  void syncIsUnsupportedWithProcessEndCrashSafety() {
+  void lmdbEngineRejectsSyncWhenConfiguredToSurviveOnlyProcessCrashes() {
     LmdbOptions options =
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {

@@ -66,7 +66,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void manualCompactionReleasesTheBackgroundCompactionsPermit() {
+  void manualCompactionDoesNotStarveQueuedBackgroundCompactionsOfOtherEngines() {
     queueRounds();
     time.run();
     assertThat(running).isEqualTo(CompactionQueue.MAX_ROUNDS);
@@ -76,7 +76,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void failedCompactionReleasesItsSlotAndIsRetried() {
+  void failedBackgroundCompactionIsRetriedAndDoesNotBlockOtherEngines() {
     queueRounds();
     disks.subList(0, disks.size() - 1).forEach(disk -> disk.fail(FileOperation.WRITE));
     time.advance(Duration.ofSeconds(10));
@@ -89,7 +89,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void stalledSchedulerDoesNotDelayCompactionOnAnotherScheduler() {
+  void stalledSchedulerDoesNotBlockCompactionOfAnEngineWithAnotherScheduler() {
     queueRounds();
     VirtualTime other = new VirtualTime(2);
     StorageEngine engine = open(other, 2_000);
@@ -99,7 +99,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void runningCompactionSchedulesNoExtraTasksAndDoesNotBlockStatistics() {
+  void engineServesStatisticsAndSchedulesNoExtraTaskWhileCompactionRuns() {
     StorageEngine engine = open(time, 2_000);
     // The engine ignores what a listener throws, so a future collects the failures.
     CompletableFuture<Void> checked =
@@ -116,7 +116,7 @@ class BackgroundCompactionTest implements StorageListener {
   }
 
   @Test
-  void compactionKeepsTheNumberOfUnmergedIndexEntriesLow() {
+  void mmapEngineKeepsTheBacklogOfIndexUpdatesBoundedDuringCompaction() {
     StorageEngine engine = open(time, 100_000);
     scan(engine);
     while (time.runNext()) {

@@ -52,7 +52,7 @@ class CompactionTest {
   }
 
   @Test
-  void compactSortsSegmentsAndRemovesGarbage() {
+  void manualCompactionSortsSegmentFilesByKeyAndReclaimsObsoleteRecords() {
     CrashableFiles files = new CrashableFiles();
     Map<Bytes, Bytes> model = new TreeMap<>();
     Random random = new Random(3);
@@ -165,7 +165,7 @@ class CompactionTest {
   }
 
   @Test
-  void scansOfUnsortedSegmentsTriggerCompaction() {
+  void repeatedScansMakeTheMmapEngineSortItsSegmentFilesByKey() {
     CrashableFiles files = new CrashableFiles();
     VirtualTime time = new VirtualTime(1);
     try (MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build())) {
@@ -298,7 +298,7 @@ class CompactionTest {
   }
 
   @Test
-  void checkpointIncludesAKeyOverwrittenWhileItWaitsForCompaction() throws Exception {
+  void checkpointThatWaitsForCompactionIncludesAWriteMadeDuringTheWait() throws Exception {
     Path copy = dir.resolve("copy");
     CompletableFuture<Void> inRound = new CompletableFuture<>();
     StorageListener listener =

@@ -92,7 +92,7 @@ class DamageTest {
   }
 
   @Test
-  void flippedBitNeverYieldsAWrongValueAfterACleanClose() throws IOException {
+  void bitFlipInACleanlyClosedStoreNeverMakesAReadReturnAWrongValue() throws IOException {
     flipBits(writeStore(true, false), BIT_STRIDE);
   }
 
@@ -102,7 +102,7 @@ class DamageTest {
   }
 
   @Test
-  void flippedBitNeverYieldsAWrongValueAfterAKill() throws IOException {
+  void bitFlipInTheFilesOfAKilledProcessNeverMakesAReadReturnAWrongValue() throws IOException {
     flipBits(writeStore(false, false), BIT_STRIDE);
   }
 
@@ -122,7 +122,7 @@ class DamageTest {
   }
 
   @Test
-  void truncatedFileNeverYieldsAWrongValue() throws IOException {
+  void truncatedStoreFileNeverMakesAReadReturnAWrongValue() throws IOException {
     for (boolean closed : new boolean[] {true, false}) {
       CrashableFiles disk = writeStore(closed, true);
       for (Path file : filesOf(disk)) {

@@ -86,7 +86,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void recoverySavesTheLastFourTruncatedLogTails() throws IOException {
+  void crashRecoveryBacksUpTheDiscardedLogTailAndKeepsTheLatestFourBackups() throws IOException {
     CrashableFiles disk = new CrashableFiles();
     for (int crash = 1; crash <= 6; crash++) {
       disk = damaged(killed(disk, 200), "value-1.", 1);
@@ -100,7 +100,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void openSucceedsWhenTheTruncatedLogTailCannotBeSaved() throws IOException {
+  void engineOpensEvenIfBackingUpTheDiscardedLogTailFails() throws IOException {
     FileStore full =
         new ForwardingFiles(damaged(killed(new CrashableFiles(), 9), "value-1.", 1)) {
           @Override
@@ -117,7 +117,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void salvageReadsPastDamageInUnsyncedWrites() throws IOException {
+  void salvageRecoversTheUnsyncedWritesThatFollowACorruptRecord() throws IOException {
     assertThat(salvaged(damaged(killed(new CrashableFiles(), 200), "value-1.", 1))).hasSize(199);
     assertThat(findings).extracting(Damage::key).containsExactly(key(1));
   }
@@ -184,7 +184,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aCheckpointOpensReadOnlyAlthoughItHasNoLog() {
+  void mmapCheckpointCanBeOpenedReadOnlyWithAllItsEntries() {
     CrashableFiles disk = killed(new CrashableFiles(), 9);
     Path copy = Path.of("/disk/copy");
     try (MmapEngine engine = EngineFixture.open(disk)) {

@@ -372,7 +372,7 @@ class FailureTest {
   }
 
   @Test
-  void batchesThatAddOnlyMetadataKeysStillHitTheIndexMemoryLimit() {
+  void indexMemoryLimitAppliesToMixedBatchesEvenIfOnlyTheirMetadataKeysAreNew() {
     MmapOptions options =
         EngineFixture.options(new CrashableFiles(), new VirtualTime(1))
             .segmentBytes(4 << 20)

@@ -86,7 +86,7 @@ class GarbageTest {
   }
 
   @Test
-  void garbageAccumulatesDuringWritesAndIsCompactedWhenIdle() {
+  void mmapEngineToleratesObsoleteRecordsUnderLoadAndReclaimsThemWhenIdle() {
     try (MmapEngine engine = open(options -> options.busyGarbageRatio(0.6))) {
       Table table = engine.table("t");
       load(engine, table);
@@ -107,7 +107,7 @@ class GarbageTest {
   }
 
   @Test
-  void higherGarbageThresholdUnderLoadMakesCompactionCopyLess() {
+  void compactionCopiesFewerBytesWhenConfiguredToTolerateMoreObsoleteData() {
     long eager = bytesCopiedDuringWrites(options -> options.busyGarbageRatio(0.12));
     long lazy = bytesCopiedDuringWrites(options -> options);
     assertThat(lazy).isPositive().isLessThan(eager / 2);
@@ -126,7 +126,7 @@ class GarbageTest {
   }
 
   @Test
-  void garbageIsCompactedDespiteOccasionalWrites() {
+  void occasionalWritesDoNotPreventIdleCompactionFromReclaimingSpace() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
       load(engine, table);
@@ -171,7 +171,7 @@ class GarbageTest {
   }
 
   @Test
-  void writeSucceedsWhenItsInlineCompactionFails() {
+  void writeSucceedsEvenIfTheCompactionThatItTriggersFails() {
     FaultyFiles faulty = new FaultyFiles(files);
     AtomicInteger failures = new AtomicInteger();
     StorageListener failing =

@@ -129,7 +129,7 @@ class HashCollisionTest {
   }
 
   @Test
-  void readsAreNeverMissingOrStaleWhileCollidingKeysAreWritten() throws Exception {
+  void getReturnsTheLatestValueWhileAnotherKeyWithTheSameHashIsWritten() throws Exception {
     List<Bytes> group = GROUPS.get(0);
     try (MmapEngine engine = open(Platform.system())) {
       Table table = engine.table("t");

@@ -57,7 +57,7 @@ class LeakDetectorTest {
   }
 
   @Test
-  void leakedCursorIsReportedOnceWithTheMethodThatOpenedIt() throws IOException {
+  void leakedCursorCausesOneWarningThatNamesTheMethodThatOpenedIt() throws IOException {
     try (MmapEngine engine = open()) {
       overwrite(engine);
       assertThat(hints).isEmpty();

@@ -71,7 +71,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void sustainedBufferedWritesUseTheMemoryMapAcrossSegments() {
+  void mmapEngineWritesThroughAMemoryMapUnderSustainedUnsyncedLoad() {
     try (MmapEngine engine = MmapEngine.open(options(disk).build())) {
       write(engine, 3000, Durability.BUFFERED);
       assertThat(mapped(engine)).isGreaterThan(2_900_000);
@@ -81,7 +81,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void smallStoresAndSyncWritesUseNeitherPreallocationNorMappedWrites() {
+  void mmapEngineUsesPlainFileWritesForSmallStoresAndSyncedWrites() {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       write(engine, 1, Durability.BUFFERED);
@@ -94,7 +94,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void syncTemporarilySwitchesFromMappedWritesToFileWrites() {
+  void mmapEngineSuspendsMemoryMappedWritesBrieflyAfterASync() {
     try (MmapEngine engine = MmapEngine.open(options(disk).build())) {
       write(engine, 300, Durability.BUFFERED);
       engine.sync();
@@ -108,7 +108,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void mappedWritesAreDisabledByTheOptionOrByAFileWithoutSupport() {
+  void memoryMappedWritesAreNotUsedWhenDisabledOrUnsupportedByTheFile() {
     FileStore wrapped =
         new ForwardingFiles(disk) {
           @Override
@@ -127,7 +127,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void fullDiskDuringPreallocationFallsBackToFileWrites() {
+  void mmapEngineFallsBackToPlainFileWritesWhenTheDiskIsTooFullToPreallocate() {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(options(files).build())) {
       write(engine, 300, Durability.BUFFERED);
@@ -146,7 +146,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void mappedWriteThatFaultsHalfwayIsRetriedAsAFileWrite() {
+  void memoryMappedWriteThatFailsHalfwayIsRetriedAsAPlainFileWrite() {
     Random random = new Random(1);
     AtomicInteger faults = new AtomicInteger();
     FileStore files =
@@ -192,7 +192,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void aPowerLossLeavesAPrefixThatIncludesEverySyncedWrite() {
+  void memoryMappedWritesSurviveAPowerLossWithoutGapsAtLeastUpToTheLastSync() {
     Random random = new Random(1);
     CrashableFiles files = disk;
     for (int round = 0; round < Integer.getInteger("quoin.power.rounds", 20); round++) {
@@ -218,7 +218,7 @@ class MappedWritesTest {
   }
 
   @Test
-  void writesContinueIfNoThreadCanStart() {
+  void mmapEngineKeepsAcceptingWritesWhenTheJvmCannotCreateThreads() {
     AtomicBoolean hasThreads = new AtomicBoolean(true);
     Scheduler scheduler =
         new Scheduler() {

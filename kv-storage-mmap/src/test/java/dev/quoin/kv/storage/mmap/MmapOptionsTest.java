@@ -22,7 +22,7 @@ class MmapOptionsTest {
   @TempDir Path dir;
 
   @Test
-  void mmapOptionsHaveTheExpectedDefaults() {
+  void mmapOptionsDefaultTo64MibSegmentsAndBackgroundCompaction() {
     MmapOptions options = MmapOptions.at(dir);
     assertThat(options.directory()).isEqualTo(dir);
     assertThat(options.segmentBytes()).isEqualTo(64 << 20);
@@ -78,7 +78,7 @@ class MmapOptionsTest {
   }
 
   @Test
-  void garbageThresholdUnderLoadIsNeverBelowTheIdleThreshold() {
+  void mmapOptionsRejectACompactionThresholdThatIsLowerUnderLoadThanWhenIdle() {
     assertThat(MmapOptions.builder(dir).garbageRatio(0.7).build().busyGarbageRatio())
         .isEqualTo(0.7);
     MmapOptions.Builder less = MmapOptions.builder(dir).garbageRatio(0.3).busyGarbageRatio(0.2);

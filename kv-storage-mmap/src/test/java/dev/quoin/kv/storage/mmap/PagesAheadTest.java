@@ -45,7 +45,7 @@ class PagesAheadTest {
       };
 
   @Test
-  void pagesArePrefetchedOnlyWhenTheLogGrowsQuickly() {
+  void mmapEnginePrefetchesPagesPastTheEndOfTheLogOnlyAtHighWriteRates() {
     try (StorageEngine engine =
         new MmapEngineFactory()
             .open(directory, time.platform().withFiles(files), StorageListener.NONE, Map.of())) {

@@ -36,7 +36,7 @@ class PowerLossTest {
   private int durable;
 
   @Test
-  void powerLossRecoversAPrefixOfTheWritesUpToAtLeastTheLastSync() throws Exception {
+  void mmapEngineRecoversWritesWithoutGapsAtLeastUpToTheLastSyncAfterAPowerLoss() throws Exception {
     long seed = Seeds.next("power loss");
     long operations = run(new CrashableFiles(), seed);
     Random random = new Random(seed);
@@ -51,7 +51,7 @@ class PowerLossTest {
   }
 
   @Test
-  void syncAfterRestartMakesTheKilledProcessWritesDurable() {
+  void syncAfterRestartPersistsUnsyncedWritesLeftByAKilledProcess() {
     long seed = Seeds.next("kill and power loss");
     CrashableFiles first = new CrashableFiles();
     Map<Bytes, Bytes> written = new TreeMap<>();

@@ -32,7 +32,7 @@ class SmallHeapTest {
   /** {@link TombstonesTest} has a short test of recovery with little memory. */
   @Test
   @Tag("campaign")
-  void deletedKeysTakeNoMemoryDuringRecovery() throws Exception {
+  void storeWithManyDeletedKeysReopensWithinASmallHeap() throws Exception {
     run("drain");
     run("reopen");
   }

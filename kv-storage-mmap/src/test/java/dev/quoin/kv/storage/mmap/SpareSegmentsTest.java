@@ -55,7 +55,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void segmentFilesAreRecycledDuringWritesAndSparesDeletedWhenIdle() throws Exception {
+  void mmapEngineReusesSegmentFilesUnderLoadAndDeletesUnusedOnesWhenIdle() throws Exception {
     try (MmapEngine engine = open()) {
       overwrite(engine, 20 * KEYS);
       assertThat(reused).isGreaterThan(100);
@@ -71,7 +71,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void snapshotIsUnaffectedBySegmentRecycling() {
+  void snapshotKeepsItsContentsWhileTheEngineReusesSegmentFiles() {
     try (MmapEngine engine = open()) {
       overwrite(engine, KEYS);
       Map<Bytes, Bytes> expected = new TreeMap<>(model);
@@ -89,7 +89,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void checkpointIsUnaffectedBySegmentRecycling() {
+  void checkpointKeepsItsContentsWhileTheEngineReusesSegmentFiles() {
     Path copy = EngineFixture.HOME.resolveSibling("copy");
     Map<Bytes, Bytes> expected;
     try (MmapEngine engine = open()) {

@@ -31,7 +31,7 @@ class TombstonesTest {
   private VirtualTime time = new VirtualTime(1);
 
   @Test
-  void queueWorkloadNextToColdDataUsesBoundedDiskSpace() {
+  void diskUsageStaysBoundedWhenShortLivedKeysAreMixedWithLongLivedOnes() {
     try (MmapEngine engine = open(true)) {
       fill(engine);
       for (int round = 0; round < 10; round++) {
@@ -68,7 +68,7 @@ class TombstonesTest {
   }
 
   @Test
-  void deletesThatFillNoSegmentStillStartACompaction() {
+  void deletesTriggerCompactionEvenIfTheyDoNotFillASegmentFile() {
     try (MmapEngine engine = open(true)) {
       for (int i = 0; i < 20; i++) {
         put(engine, i, 3_000);
@@ -83,12 +83,12 @@ class TombstonesTest {
   }
 
   @Test
-  void noDeletedKeyReturnsAfterACrash() {
+  void deletedKeysStayDeletedAfterACrash() {
     crashRepeatedly(Seeds.rounds("quoin.mmap.lives", 200), () -> {});
   }
 
   @Test
-  void recoveryWithLittleIndexMemoryFindsAllEntries() {
+  void crashRecoveryRestoresAllEntriesUnderALowIndexMemoryLimit() {
     try (MmapEngine engine = open(true)) {
       for (int i = 0; i < 1_500; i++) {
         put(engine, 10_000 + i, 1);
@@ -108,7 +108,7 @@ class TombstonesTest {
   }
 
   @Test
-  void aDamagedSegmentIsCompactedOnceItsBadEntryIsDeleted() throws IOException {
+  void compactionRemovesADamagedSegmentFileOnlyAfterItsCorruptEntryIsDeleted() throws IOException {
     try (MmapEngine engine = open(true)) {
       fill(engine);
       time.runAll();

@@ -62,7 +62,7 @@ class TreeMergeTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void treeMatchesASortedMapModelAfterRandomMerges(Kind kind) throws Exception {
+  void indexTreeMatchesATreeMapAfterRandomBatchesOfPutsAndRemovals(Kind kind) throws Exception {
     long seed = Seeds.next("tree of " + kind);
     Random random = new Random(seed);
     RecordFixture records = new RecordFixture(24 << 20);
@@ -101,7 +101,7 @@ class TreeMergeTest {
   }
 
   @Test
-  void treeUsesAboutSeventeenBytesPerKey() throws Exception {
+  void indexTreeUsesAboutSeventeenBytesOfMemoryPerKey() throws Exception {
     RecordFixture records = new RecordFixture(24 << 20);
     Random random = new Random(5);
     Node root = Leaf.EMPTY;

@@ -136,7 +136,7 @@ class UnreadableFileTest {
   }
 
   @Test
-  void snapshotFailsWhenUnmergedRecordsHaveBeenZeroed() throws IOException {
+  void takingASnapshotFailsAfterSegmentFilesAreTruncatedUnderAnOpenEngine() throws IOException {
     MmapEngine engine = MmapEngine.open(MmapOptions.at(home()));
     Table table = engine.table("t");
     for (int i = 0; i < KEYS; i++) {

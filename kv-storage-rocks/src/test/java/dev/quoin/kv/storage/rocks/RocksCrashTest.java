@@ -41,7 +41,7 @@ class RocksCrashTest {
   }
 
   @Test
-  void allTablesRecoverToTheSamePointWithAnExternalLog() throws Exception {
+  void rocksEngineWithoutItsOwnWalRecoversAllTablesToTheSameWriteAfterAKill() throws Exception {
     int flushed = killAfter("external", Durability.NONE, 3000);
     RocksOptions options = RocksOptions.builder(dir).externalLog(true).build();
     try (RocksEngine engine = RocksEngine.open(options)) {

@@ -52,7 +52,7 @@ class RocksEngineFactoryTest {
   }
 
   @Test
-  void factoryAppliesValidSettings() {
+  void rocksEngineFactoryOpensAnEngineWhoseCapabilitiesReflectTheSettings() {
     Map<String, String> settings =
         Map.of(
             "compression", "none",

@@ -114,7 +114,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void largeValuesAndBatchesRoundTrip() {
+  void rocksEngineReadsBackMultiMegabyteValuesWrittenInOneBatch() {
     Random random = new Random(1);
     Bytes value = random(random, (16 << 20) + 64);
     try (RocksEngine engine = open();
@@ -288,7 +288,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void storeWrittenWithoutCompressionOrBloomFilterOpensWithDefaults() {
+  void rocksStoreWrittenWithoutCompressionOrBloomFilterIsReadableWithDefaultOptions() {
     RocksOptions plain =
         RocksOptions.builder(dir)
             .compression(RocksOptions.Compression.NONE)
@@ -306,7 +306,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void externalLogModeAcceptsOnlyDurabilityNone() {
+  void rocksEngineWithoutItsOwnWalRejectsBufferedAndSyncedWrites() {
     try (RocksEngine engine =
         RocksEngine.open(RocksOptions.builder(dir).externalLog(true).build())) {
       assertThat(engine.capabilities()).contains(Capability.EXTERNAL_LOG);

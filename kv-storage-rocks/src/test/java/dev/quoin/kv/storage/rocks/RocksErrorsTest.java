@@ -19,7 +19,7 @@ class RocksErrorsTest {
   @TempDir Path dir;
 
   @Test
-  void openFailsWithInUseOnlyWhenTheLockIsHeld() throws Exception {
+  void rocksOpenDistinguishesAHeldLockFromAnUnusableLockFile() throws Exception {
     open().close();
     try (RocksDB held = RocksDB.open(dir.toString())) {
       assertRefused(ErrorCode.IN_USE);

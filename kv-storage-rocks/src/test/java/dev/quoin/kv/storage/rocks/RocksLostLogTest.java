@@ -78,14 +78,14 @@ class RocksLostLogTest {
   }
 
   @Test
-  void aClosedStoreOpensWithoutItsEmptyLog() throws IOException {
+  void cleanlyClosedRocksStoreOpensEvenIfItsEmptyWalFileWasDeleted() throws IOException {
     engine.close();
     Files.delete(copyStore().get(0));
     assertOpens();
   }
 
   @Test
-  void openSucceedsAfterACrashBetweenRecoveryAndTheSyncMarkerUpdate() throws IOException {
+  void rocksEngineOpensIfACrashAfterRecoveryLeftItsRecordedSyncPositionStale() throws IOException {
     put("dropped", "key", 1);
     engine.dropTable(engine.table("dropped"));
     copyStore();

@@ -99,7 +99,7 @@ class RocksTornLogTest {
   }
 
   @Test
-  void storeWithoutASyncMarkerRecoversUpToTheFirstGapInTheLog() throws IOException {
+  void rocksEngineRecoversUpToTheFirstWalGapIfTheLastSyncPositionIsUnknown() throws IOException {
     Path copy = copy();
     Files.delete(copy.resolve("quoin.synced"));
     overwrite(log(copy), 40_000, new byte[4096]);

@@ -28,7 +28,7 @@ class RocksWriteFailureTest {
   @TempDir Path dir;
 
   @Test
-  void failedWriteIsInDoubtAndRejectsLaterWritesUntilReopen() throws Exception {
+  void rocksEngineReportsAFailedWriteAsInDoubtAndRejectsWritesUntilReopened() throws Exception {
     assumeTrue(Files.isExecutable(Child.PRLIMIT), "no prlimit to set a limit with");
     List<String> coverageAgent =
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()

@@ -78,7 +78,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void failuresCompleteTheFutureExceptionally() {
+  void asyncKeyspaceReportsErrorsThroughTheFutureInsteadOfThrowing() {
     AsyncKeyspace async = users.async();
     Version first = async.put(utf8("a"), utf8("1")).join();
     async.put(utf8("a"), utf8("2")).join();

@@ -37,7 +37,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aValueMayBeEmpty() {
+  void keyspaceStoresAnEmptyValueAsAnOrdinaryEntry() {
     Version first = users.put(utf8("a"), utf8("1"));
     Version second = users.put(utf8("a"), Bytes.EMPTY);
     assertThat(second).isGreaterThan(first);
@@ -87,7 +87,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void compareAndSetRequiresTheExpectedVersion() {
+  void compareAndSetWritesOnlyIfTheKeyHasTheExpectedVersion() {
     Version first = users.put(utf8("a"), utf8("1"));
     Optional<Version> second = users.compareAndSet(utf8("a"), first, utf8("2"));
     assertThat(second.orElseThrow()).isGreaterThan(first);
@@ -97,7 +97,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aFailedConditionReportsTheActualAndExpectedState() {
+  void failedConditionalWriteNamesTheKeyAndTheConflictingVersionInItsMessage() {
     Version first = users.put(utf8("a"), utf8("1"));
     Version second = users.put(utf8("a"), utf8("2"), PutOptions.ifVersion(first));
     assertThat(
@@ -131,7 +131,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void versionsOfAKeyAreNeverReused() {
+  void keyThatIsDeletedAndPutAgainGetsAHigherVersion() {
     Version first = users.put(utf8("a"), utf8("1"));
     users.delete(utf8("a"));
     Version second = users.put(utf8("a"), utf8("1"));
@@ -150,7 +150,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aBatchHasOneVersionAndTheLastWriteOfAKeyWins() {
+  void batchGivesAllItsEntriesTheSameVersionAndKeepsTheLastWriteToEachKey() {
     users.put(utf8("c"), utf8("old"));
     Version version =
         users.batch(

@@ -39,7 +39,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void scansReadPageByPageInBothDirections() {
+  void paginatedScanReturnsAllKeysInOrderBothForwardAndInReverse() {
     fill(1000);
     List<Bytes> expected = keysFrom(100, 900);
     List<Bytes> reversed = new ArrayList<>(expected);
@@ -83,7 +83,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void scansReturnTheKeysOfPrefixOpenEndedAndSingleKeyRanges() {
+  void scanReturnsExactlyTheMatchingKeysForEachKindOfKeyRange() {
     fill(20);
     users.put(utf8("a"), utf8("1"));
     users.put(utf8("z"), utf8("1"));

@@ -46,7 +46,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void operationsEncodeAndDecodeTypedValues() {
+  void typedKeyspaceEncodesValuesOnWriteAndDecodesThemOnRead() {
     Version first = ages.put("Alice", 30L);
     assertThat(ages.get("Alice")).contains(new TypedEntry<>("Alice", 30L, first));
     assertThat(users.get(utf8("Alice")).orElseThrow().value()).isEqualTo(utf8("30"));
@@ -148,7 +148,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void theMapViewImplementsConcurrentMap() {
+  void mapViewOfAKeyspaceFollowsTheConcurrentMapContract() {
     ConcurrentMap<String, Long> map = ages.asMap();
     assertThat(map).isEmpty();
     assertThat(map.put("a", 1L)).isNull();
@@ -184,7 +184,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void typedKeyspacesSupportCountersAndExpiry() {
+  void typedKeyspaceIncrementsCountersAndSetsAndReadsExpiryTimes() {
     assumeUpdates();
     assertThat(ages.increment("Alice", 30)).isEqualTo(30);
     assertThat(ages.async().increment("Alice", 1).join()).isEqualTo(31);

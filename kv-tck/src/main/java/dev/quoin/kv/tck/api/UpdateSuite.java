@@ -140,7 +140,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void asynchronousUpdatesMatchBlockingOnes() {
+  void asyncAppendIncrementAndExpireCallsReturnTheirResults() {
     assertThat(users.async().append(A, utf8("4")).join()).isOne();
     assertThat(users.async().increment(A, 1).join()).isEqualTo(5);
     assertThat(users.async().expire(A, Expiry.after(LONG)).join()).isTrue();

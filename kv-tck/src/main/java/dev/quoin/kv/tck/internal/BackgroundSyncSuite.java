@@ -25,7 +25,7 @@ public abstract class BackgroundSyncSuite {
   protected abstract StorageEngineFactory factory();
 
   @Test
-  void bufferedWritesAreSyncedOnceAndLeaveNoTimer() {
+  void engineSyncsBufferedWritesOnceAfterTheSyncIntervalAndThenStopsItsTimer() {
     VirtualTime time = new VirtualTime(1);
     AtomicInteger syncs = new AtomicInteger();
     StorageListener listener =

@@ -83,7 +83,7 @@ public abstract class ReclaimSuite {
   }
 
   @Test
-  void replicaMayWriteIntoTheReservedDiskHeadroom() {
+  void engineMarkedAsAReplicaAcceptsWritesOnANearlyFullDisk() {
     engine.markAsReplica();
     for (int i = 0; i < 10; i++) {
       assertThat(tryWrite()).isTrue();

@@ -32,7 +32,7 @@ public abstract class SalvageSuite {
   protected abstract StorageEngineFactory factory();
 
   @Test
-  void salvageOfAnIntactStoreReturnsAllEntriesAndNoFindings() {
+  void salvagingAnUndamagedStoreRecoversAllEntriesAndReportsNoDamage() {
     assertThat(salvage()).isEqualTo(written);
     assertThat(findings).isEmpty();
   }

@@ -100,7 +100,7 @@ abstract class HistorySuite extends ReplicationSuite {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void injectingAnUndeclaredFaultFailsWithUnsupported(Fault fault) {
+  void injectingAFaultThatTheStoreDoesNotSupportFailsWithAnUnsupportedError(Fault fault) {
     if (!store.faults().contains(fault)) {
       Throwable refusal = catchThrowable(() -> faults.inject(fault, store.nodes().get(0)));
       assertThat(refusal).isInstanceOf(KvException.class);

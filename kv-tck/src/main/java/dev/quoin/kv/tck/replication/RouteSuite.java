@@ -39,7 +39,7 @@ abstract class RouteSuite extends ReplicationSuite {
   }
 
   @Test
-  void aBatchAcrossRoutingTagsFailsWithCrossShardAndWritesNothing() {
+  void batchWithKeysOfDifferentHashTagsFailsWithACrossShardErrorAndWritesNothing() {
     Keyspace keyspace = connect();
     List<Bytes> keys = List.of(key("{a}1"), key("{a}2"), key("{b}1"));
     Throwable refusal = catchThrowable(() -> keyspace.batch(batch(keys, Bytes.EMPTY)));

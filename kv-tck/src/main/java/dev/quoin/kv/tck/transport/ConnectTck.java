@@ -138,7 +138,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void listeningOnABoundPortFailsWithInUse() {
+  void listeningOnAnAlreadyBoundPortFailsWithAnInUseError() {
     KvException refusal = listenRefusal(listener.endpoint());
     assertThat(refusal.code()).isEqualTo(ErrorCode.IN_USE);
     assertThat(refusal.getMessage()).contains(String.valueOf(listener.endpoint().port()));

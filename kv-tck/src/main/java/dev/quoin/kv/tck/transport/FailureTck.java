@@ -47,7 +47,7 @@ abstract class FailureTck extends TransportSuite {
 
   /** A transport may truncate an excessively long message. */
   @Test
-  void anErrorWithAVeryLongMessageKeepsItsCodeOutcomeAndPrefix() throws Exception {
+  void veryLongErrorReachesTheClientWithItsCodeOutcomeAndStartOfMessage() throws Exception {
     String beginning = "key: 0x00ff ".repeat(10);
     KvException sent =
         new KvException(ErrorCode.NO_SPACE, Outcome.PARTIAL, beginning + "ß".repeat(100_000));
@@ -91,7 +91,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void responsesAfterTheLastOneAreDiscarded() throws Exception {
+  void responsesSentAfterACallHasEndedNeverReachTheClient() throws Exception {
     KvException failure = KvException.notApplied(ErrorCode.NOT_FOUND, "first failure");
     Response first = TestNode.echoOf(read(1));
     node.handleWith(

@@ -86,7 +86,7 @@ abstract class LeakTck extends TransportSuite {
   }
 
   @Test
-  void closedConnectionsAreReleased() throws Exception {
+  void listenerStopsCountingConnectionsOnceTheClientClosesThem() throws Exception {
     for (int round = 0; round < 5; round++) {
       List<Connection> connections = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
@@ -101,7 +101,7 @@ abstract class LeakTck extends TransportSuite {
   }
 
   @Test
-  void completedCallsAreReleased() throws Exception {
+  void connectionTracksNoInFlightCallsAfterAllCallsComplete() throws Exception {
     node.echoes();
     for (int i = 0; i < 2_000; i++) {
       call(write(i)).answer();

@@ -173,7 +173,7 @@ abstract class NetworkTck extends TransportSuite {
 
   /** The in-flight call may succeed or fail, but it must complete and the connection must close. */
   @Test
-  void aHalfClosedConnectionIsClosed() throws Exception {
+  void halfClosingAConnectionEndsItsPendingCallAndDisconnectsIt() throws Exception {
     CallProbe read = callThroughProxy(read(1));
     TestNode.Arrival arrival = node.next();
     proxy.halfClose();

@@ -104,7 +104,7 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void reportedWriteOutcomesAreAccurateWhenTheServerStops() throws Exception {
+  void clientNeverMisreportsWhetherAWriteWasAppliedWhenTheServerStops() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     listener.close();
@@ -113,7 +113,7 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void reportedWriteOutcomesAreAccurateWhenTheClientDisconnects() throws Exception {
+  void clientNeverMisreportsWhetherAWriteWasAppliedWhenItDisconnects() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     connection.close();
@@ -122,7 +122,7 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void reportedWriteOutcomesAreAccurateWhenTheServerDrains() throws Exception {
+  void clientNeverMisreportsWhetherAWriteWasAppliedDuringAGracefulShutdown() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     assertThat(listener.drain(LONG)).as("result of drain()").isTrue();
@@ -132,7 +132,7 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void reportedWriteOutcomesAreAccurateWhenCallsAreCancelled() throws Exception {
+  void clientNeverMisreportsWhetherAWriteWasAppliedWhenCallsAreCancelled() throws Exception {
     Workers writers = writers(connection, LONG, true);
     awaitHandled(1_000);
     stopped = true;
@@ -141,7 +141,7 @@ abstract class OutcomeTck extends TransportSuite {
   }
 
   @Test
-  void reportedWriteOutcomesAreAccurateWhenCallsTimeOut() throws Exception {
+  void clientNeverMisreportsWhetherAWriteWasAppliedWhenCallsTimeOut() throws Exception {
     Workers writers = writers(connection, Duration.ofMillis(2), false);
     Awaits.until("2000 writes to be sent", () -> calls.size() >= 2_000);
     stopped = true;

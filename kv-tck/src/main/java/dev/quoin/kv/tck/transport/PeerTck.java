@@ -62,7 +62,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void linksBetweenTheSameNodesAreIndependent() throws Exception {
+  void parallelLinksBetweenTwoNodesEachDeliverTheirOwnMessagesInOrder() throws Exception {
     PeerLink heartbeats = connected();
     PeerLink bulk = connected();
     var localListener = listenForPeers(local, peerOptions(), this::enqueue);
@@ -193,7 +193,7 @@ abstract class PeerTck extends PeerSuite {
   }
 
   @Test
-  void listeningOnABoundPortFailsWithInUse() {
+  void listeningForPeersOnAnAlreadyBoundPortFailsWithAnInUseError() {
     for (Endpoint taken : List.of(peerListener.endpoint(), listener.endpoint())) {
       KvException refusal =
           catchThrowableOfType(

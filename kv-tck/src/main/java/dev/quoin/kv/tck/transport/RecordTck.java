@@ -50,7 +50,7 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void keysAndNamesOfAnyLengthArriveIntact() throws Exception {
+  void keysAndKeyspaceNamesFromEmptyToVeryLongReachTheServerIntact() throws Exception {
     for (int length : new int[] {0, 1, 127, 128, 480, 16_383, 16_384, 65_535, 65_536, 70_000}) {
       byte[] key = new byte[length];
       Arrays.fill(key, (byte) 0xFF);
@@ -71,7 +71,7 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void eachRequestContextFieldArrivesWhenSetAlone() throws Exception {
+  void eachRequestContextFieldReachesTheServerWhenOtherFieldsAreUnset() throws Exception {
     long deadline = kit.clock().nanos() + LONG.toNanos();
     RequestContext none = RequestContext.until(deadline);
     String trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";

@@ -162,7 +162,7 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void theServerMayPauseBetweenStreamResponses() throws Exception {
+  void streamDeliversAllPagesWhenTheServerPausesBetweenThem() throws Exception {
     queueScans();
     CallProbe probe = newProbe();
     connection.call(within(LONG), scan(), probe).request(20);
@@ -206,14 +206,14 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void onReadyRunsWhenABlockedStreamIsCancelled() throws Exception {
+  void serverReadyCallbackRunsWhenABackpressuredStreamIsCancelled() throws Exception {
     queueScans();
     Call call = connection.call(within(LONG), scan(), newProbe());
     assertWokenBy(call::cancel);
   }
 
   @Test
-  void onReadyRunsWhenABlockedStreamLosesItsConnection() throws Exception {
+  void serverReadyCallbackRunsWhenABackpressuredStreamLosesItsConnection() throws Exception {
     queueScans();
     Connection other = connect(client, listener.endpoint());
     other.call(within(LONG), scan(), newProbe());

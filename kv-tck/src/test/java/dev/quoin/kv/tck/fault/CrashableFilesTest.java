@@ -50,7 +50,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void powerLossLeavesEachUnsyncedSectorOldOrNewInAllCombinations() throws IOException {
+  void simulatedPowerLossKeepsOrDiscardsEachUnsyncedSectorIndependently() throws IOException {
     createSyncedFile();
     StorageFile file = files.open(FILE, OpenMode.WRITE);
     file.write(filled(1024, 2), 0);
@@ -134,7 +134,7 @@ class CrashableFilesTest {
   }
 
   @Test
-  void faultyFilesLimitsSpaceInjectsFailuresAndCountsOperations() throws IOException {
+  void faultInjectingFileSystemLimitsSpaceFailsSyncsAndCountsOperations() throws IOException {
     FaultyFiles faulty = new FaultyFiles(files);
     StorageFile file = faulty.open(FILE, OpenMode.CREATE);
     faulty.limitSpace(1000);

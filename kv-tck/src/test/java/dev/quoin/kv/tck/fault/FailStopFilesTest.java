@@ -28,7 +28,7 @@ class FailStopFilesTest {
   }
 
   @Test
-  void aFailedSyncFailsAllLaterSyncsAndIsReportedOnce() throws IOException {
+  void afterOneFileSyncFailsAllLaterSyncsFailAndTheListenerIsNotifiedOnce() throws IOException {
     for (FileOperation kind : List.of(FileOperation.SYNC, FileOperation.SYNC_DIRECTORY)) {
       FailStopFiles files = new FailStopFiles(disk);
       List<IOException> reported = new ArrayList<>();
@@ -58,7 +58,7 @@ class FailStopFilesTest {
   }
 
   @Test
-  void spaceReserveShrinksInStepsOnAFullDiskAndRefillsLater() throws IOException {
+  void reservedDiskSpaceIsReleasedGraduallyOnAFullDiskAndRestoredLater() throws IOException {
     int bytes = 1 << 16;
     SpaceReserve reserve = new SpaceReserve(disk, HOME, bytes);
     assertThat(reserve.isWhole()).isTrue();

@@ -225,13 +225,13 @@ class HistoryTest {
 
   @ParameterizedTest
   @MethodSource("consistent")
-  void checkerAcceptsConsistentHistories(Case given) {
+  void consistencyCheckerAcceptsConsistentOperationHistories(Case given) {
     assertThat(given.builder.violations()).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("inconsistent")
-  void checkerReportsTheOffendingCallsOfInconsistentHistories(Case given) {
+  void consistencyCheckerReportsTheCallsThatMakeAHistoryInconsistent(Case given) {
     List<Violation> violations = given.builder.violations();
     assertThat(violations).hasSize(1);
     assertThat(violations.get(0).evidence())
@@ -240,7 +240,7 @@ class HistoryTest {
   }
 
   @Test
-  void violationMessageListsTheOffendingCallsWithTheirTimes() {
+  void consistencyViolationMessageListsTheOffendingCallsWithTheirTimes() {
     History history = new History();
     new HistoryBuilder()
         .put(1_000_000, 2_000_000, "a", 1)
@@ -262,7 +262,7 @@ class HistoryTest {
   }
 
   @Test
-  void checkerRejectsAHistoryThatPutsTheSameValueTwice() {
+  void consistencyCheckerRequiresAUniqueValueForEachPutToAKey() {
     assertThatThrownBy(() -> history().put(1, 2, "a", 1).put(3, 4, "a", 2).violations())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("key k: value a was put twice; use a unique value for each put");

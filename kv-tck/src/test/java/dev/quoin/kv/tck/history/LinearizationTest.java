@@ -63,7 +63,7 @@ class LinearizationTest {
   }
 
   @Test
-  void checkerAcceptsLongHistoriesWithInDoubtWritesWithin20Seconds() {
+  void linearizabilityCheckerAcceptsLongHistoriesWithInDoubtWritesWithin20Seconds() {
     SplittableRandom random = new SplittableRandom(Seeds.next("long histories"));
     long began = System.nanoTime();
     for (int percentInDoubt : new int[] {0, 5, 50}) {
@@ -74,7 +74,7 @@ class LinearizationTest {
   }
 
   @Test
-  void checkerFindsASingleStaleReadInALongHistory() {
+  void linearizabilityCheckerFindsASingleStaleReadInALongHistory() {
     SplittableRandom random = new SplittableRandom(Seeds.next("one stale read"));
     List<Operation> operations = new ArrayList<>(SimulatedRegister.history(random, 8, 5_000, 5));
     Read first =

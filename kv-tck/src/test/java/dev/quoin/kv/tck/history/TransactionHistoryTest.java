@@ -21,7 +21,7 @@ class TransactionHistoryTest {
   }
 
   @Test
-  void checkerAcceptsSerialTransactions() {
+  void serializabilityCheckerAcceptsTransactionsThatRunOneAfterAnother() {
     add("a", 1, 2, Map.of("x", ""), "x");
     add("b", 3, 4, Map.of("x", "a,"), "x", "y");
     add("c", 5, 6, Map.of("x", "a,b,", "y", "b,"));
@@ -29,7 +29,7 @@ class TransactionHistoryTest {
   }
 
   @Test
-  void overlappingTransactionsMaySerializeOutOfStartOrder() {
+  void serializabilityCheckerAllowsOverlappingTransactionsToCommitOutOfStartOrder() {
     add("a", 1, 9, Map.of("x", "b,"), "x");
     add("b", 2, 8, Map.of("x", ""), "x");
     add("c", 3, 7, Map.of("x", ""));
@@ -37,7 +37,7 @@ class TransactionHistoryTest {
   }
 
   @Test
-  void checkerReportsWriteSkew() {
+  void serializabilityCheckerReportsWriteSkew() {
     add("a", 1, 9, Map.of("x", "", "y", ""), "x");
     add("b", 2, 8, Map.of("x", "", "y", ""), "y");
     add("c", 10, 11, Map.of("x", "a,"));
@@ -47,7 +47,7 @@ class TransactionHistoryTest {
   }
 
   @Test
-  void checkerReportsATransactionWithAStaleRead() {
+  void serializabilityCheckerReportsATransactionWithAStaleRead() {
     add("a", 1, 2, Map.of(), "x");
     add("b", 3, 4, Map.of(), "y");
     add("c", 5, 6, Map.of("x", ""));
@@ -56,7 +56,7 @@ class TransactionHistoryTest {
   }
 
   @Test
-  void checkerReportsPartialDuplicateAndFailedButAppliedTransactions() {
+  void serializabilityCheckerReportsTransactionsAppliedPartlyTwiceOrDespiteFailing() {
     add("a", 1, 2, Map.of(), "x", "y");
     assertThat(history.violation(Map.of("x", "a,")))
         .startsWith("a transaction was applied only to [x]");

@@ -14,7 +14,7 @@ class FailureHintsTest {
   @ExtendWith(FailureHints.class)
   static final class Failing {
     @Test
-    void failsAfterDrawingFourSeeds() {
+    void fixtureTestRecordsFourRandomSeedsAndThenFailsOnPurpose() {
       for (int seed = 1; seed <= 4; seed++) {
         FailureHints.recordSeed("seed " + seed);
       }
@@ -23,7 +23,7 @@ class FailureHintsTest {
   }
 
   @Test
-  void failureOfATestListsItsLastThreeSeeds() {
+  void failedTestReportsTheLastThreeRandomSeedsItUsed() {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(request().selectors(selectClass(Failing.class)).build(), listener);

@@ -9,7 +9,7 @@ class FakeClockTest {
   private final FakeClock clock = new FakeClock();
 
   @Test
-  void advanceMovesMonotonicAndWallTime() {
+  void advancingTheFakeClockMovesBothMonotonicAndWallTime() {
     clock.advance(Duration.ofMillis(5));
     assertThat(clock.nanos()).isEqualTo(5_001_000);
     assertThat(clock.wallMillis()).isEqualTo(1_000_005);
@@ -24,14 +24,14 @@ class FakeClockTest {
   }
 
   @Test
-  void eachReadAdvancesTheClockOnceAStepIsSet() {
+  void fakeClockSetToAutoAdvanceMovesForwardOnEveryRead() {
     clock.advanceOnEachRead(Duration.ofNanos(7));
     assertThat(clock.nanos()).isEqualTo(1_007);
     assertThat(clock.nanos()).isEqualTo(1_014);
   }
 
   @Test
-  void clockWithABaseAddsItsOwnOffsetToTheBase() {
+  void fakeClockDerivedFromAnotherClockFollowsItWithItsOwnOffset() {
     FakeClock ahead = new FakeClock(clock);
     ahead.advance(Duration.ofMillis(2));
     clock.advance(Duration.ofMillis(3));

@@ -44,12 +44,12 @@ class StoreMutantsTest {
     "DENIES_WRITES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "DENIES_WRITES, Once, acknowledgedIncrementsAreAppliedExactlyOnce",
     "DIRTY_BATCHES, Routes, readsNeverSeeAPartialBatch",
-    "CROSSES_ROUTES, Routes, aBatchAcrossRoutingTagsFailsWithCrossShardAndWritesNothing",
+    "CROSSES_ROUTES, Routes, batchWithKeysOfDifferentHashTagsFailsWithACrossShardErrorAndWritesNothing",
     "FORGETS_SESSIONS, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "DIVERGES, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
     "SCANS_WITH_GAPS, Scans, scansAreOrderedAndCompleteWithAnyNodeDown",
     "FAILS_WITH_INTERNAL, Histories, concurrentClientHistoryIsConsistentUnderNodeFaults",
-    "ACCEPTS_UNDECLARED_FAULTS, Histories, injectingAnUndeclaredFaultFailsWithUnsupported",
+    "ACCEPTS_UNDECLARED_FAULTS, Histories, injectingAFaultThatTheStoreDoesNotSupportFailsWithAnUnsupportedError",
   })
   void conformanceKitDetectsEachDefectiveReplicatedStore(Defect defect, String suite, String test)
       throws Exception {

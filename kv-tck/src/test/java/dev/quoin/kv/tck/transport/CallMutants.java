@@ -110,7 +110,7 @@ final class CallMutants {
         WireMutant.onFailure(
             "a cancelled write is reported as NOT_APPLIED",
             TransportTck.Outcomes.class,
-            "reportedWriteOutcomesAreAccurateWhenCallsAreCancelled",
+            "clientNeverMisreportsWhetherAWriteWasAppliedWhenCallsAreCancelled",
             CallMutants::failAsNotApplied),
         WireMutant.connection(
             "cancelling one call cancels all calls",
@@ -149,7 +149,7 @@ final class CallMutants {
         WireMutant.responder(
             "onReady does not run on cancellation",
             streams,
-            "onReadyRunsWhenABlockedStreamIsCancelled",
+            "serverReadyCallbackRunsWhenABackpressuredStreamIsCancelled",
             inner ->
                 new Forwarding.ServerResponder(inner) {
                   @Override

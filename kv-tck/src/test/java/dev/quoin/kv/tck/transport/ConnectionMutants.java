@@ -41,7 +41,7 @@ final class ConnectionMutants {
         WireMutant.callback(
             "a response is delivered twice",
             failures,
-            "responsesAfterTheLastOneAreDiscarded",
+            "responsesSentAfterACallHasEndedNeverReachTheClient",
             inner ->
                 new Forwarding.Callback(inner) {
                   @Override
@@ -135,7 +135,7 @@ final class ConnectionMutants {
         WireMutant.server(
             "listen() falls back to another port",
             connecting,
-            "listeningOnABoundPortFailsWithInUse",
+            "listeningOnAnAlreadyBoundPortFailsWithAnInUseError",
             ConnectionMutants::onAnyPort),
         WireMutant.server(
             "connections are not limited",
@@ -186,7 +186,7 @@ final class ConnectionMutants {
         WireMutant.listener(
             "closed connections are still counted",
             leaks,
-            "closedConnectionsAreReleased",
+            "listenerStopsCountingConnectionsOnceTheClientClosesThem",
             inner ->
                 new Forwarding.ServerListener(inner) {
                   private int max;

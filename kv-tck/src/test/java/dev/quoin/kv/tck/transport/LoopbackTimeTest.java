@@ -34,7 +34,7 @@ class LoopbackTimeTest {
   }
 
   @Test
-  void aCallCompletesOnlyWhenTheVirtualSchedulerRuns() throws Exception {
+  void loopbackTransportCompletesACallOnlyWhenTheSimulatedSchedulerRuns() throws Exception {
     node.echoes();
     Connection connection = connect();
     CallProbe probe = new CallProbe();

@@ -103,13 +103,13 @@ final class MessageMutants {
         WireMutant.handler(
             "keyspace names are truncated to 255 characters",
             records,
-            "keysAndNamesOfAnyLengthArriveIntact",
+            "keysAndKeyspaceNamesFromEmptyToVeryLongReachTheServerIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withShortName(request), responder)),
         contexts(
             "an empty principal becomes null",
-            "eachRequestContextFieldArrivesWhenSetAlone",
+            "eachRequestContextFieldReachesTheServerWhenOtherFieldsAreUnset",
             context -> context(context, nullIfEmpty(context.principal()), context.hops())),
         contexts(
             "the hop count is dropped",

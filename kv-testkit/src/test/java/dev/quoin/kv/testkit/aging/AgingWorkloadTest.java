@@ -62,7 +62,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void workloadVerifierDetectsALostEntry() {
+  void soakTestDataCheckDetectsALostEntry() {
     kv.keyspace("aging-queue").deleteRange(KeyRange.all());
     assertCheckFails("is missing");
     assertThatThrownBy(() -> workload.run(steps, STEPS, STEPS + 1))
@@ -70,7 +70,7 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void workloadVerifierDetectsADeletedEntryThatReappears() {
+  void soakTestDataCheckDetectsADeletedEntryThatReappears() {
     kv.keyspace("aging-locks").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("unexpected key");
     kv.keyspace("aging-queue").put(firstKey(), Bytes.EMPTY);
@@ -78,26 +78,26 @@ final class AgingWorkloadTest {
   }
 
   @Test
-  void workloadVerifierDetectsAWrongValue() {
+  void soakTestDataCheckDetectsAWrongValue() {
     kv.keyspace("unchanging").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("wrong value");
   }
 
   @Test
-  void workloadVerifierDetectsALostExpiry() {
+  void soakTestDataCheckDetectsAnEntryThatLostItsExpiryTime() {
     kv.keyspace("aging-renewals").expire(firstKey(), Expiry.NEVER);
     assertCheckFails("does not expire");
   }
 
   @Test
-  void workloadVerifierDetectsADroppedKeyspaceThatReappears() {
+  void soakTestDataCheckDetectsADroppedKeyspaceThatReappears() {
     kv.keyspace("temporary-0").put(firstKey(), Bytes.EMPTY);
     assertCheckFails("temporary-0");
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void processProbeReportsTheStoresFilesAndMemoryMappings() throws Exception {
+  void resourceMonitorReportsDiskUsageAndMemoryMappingsOfAnOpenStore() throws Exception {
     ProcessProbe probe = new ProcessProbe(ProcessHandle.current().pid(), directory);
     Footprint open = probe.footprint();
     assertThat(open.diskBytes()).isGreaterThan(20 << 10);

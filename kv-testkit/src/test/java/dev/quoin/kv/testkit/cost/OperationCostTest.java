@@ -73,7 +73,8 @@ final class OperationCostTest {
       meter.wrap(StorageEngineFactory.class, new MmapEngineFactory());
 
   @Test
-  void embeddedOperationsMatchTheirCostBudgets(@TempDir Path directory) throws IOException {
+  void embeddedStoreOperationsMatchTheirRecordedResourceUsage(@TempDir Path directory)
+      throws IOException {
     StorageEngine engine = MmapEngine.open(MmapOptions.at(directory));
     try (Kv kv = EmbeddedKv.open(meter.wrap(StorageEngine.class, engine))) {
       check("embedded", kv, operation -> median(operation, () -> 0));
@@ -81,7 +82,8 @@ final class OperationCostTest {
   }
 
   @Test
-  void standaloneNodeOperationsMatchTheirCostBudgets(@TempDir Path directory) throws IOException {
+  void standaloneNodeOperationsMatchTheirRecordedResourceUsage(@TempDir Path directory)
+      throws IOException {
     String config =
         """
         quoin.store { engine = mmap, data = \"""%s\""" }
@@ -103,7 +105,8 @@ final class OperationCostTest {
 
   /** Simulated, because on real threads timing decides which messages and writes are combined. */
   @Test
-  void replicatedOperationsMatchTheirCostBudgets(@TempDir Path directory) throws IOException {
+  void replicatedClusterOperationsMatchTheirRecordedResourceUsage(@TempDir Path directory)
+      throws IOException {
     PhysicalLogFactory logs = meter.wrap(PhysicalLogFactory.class, new MmapLogFactory());
     try (SteadyCluster steady = new SteadyCluster(engines, logs, directory);
         Kv kv = steady.client()) {
@@ -154,7 +157,7 @@ final class OperationCostTest {
 
   /** The part of a real cluster that the simulation replaces. */
   @Test
-  void sendingAPeerMessageMatchesItsCostBudget() throws Exception {
+  void sendingAMessageBetweenNodesMatchesItsRecordedResourceUsage() throws Exception {
     AtomicLong received = new AtomicLong();
     ListenOptions options = ListenOptions.at(new Endpoint("127.0.0.1", 0)).clusterId("test");
     try (PeerTransport transport = NettyTransport.peer();

@@ -63,7 +63,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void eventualPoolSupportsPutsBatchesScansExpiryAndDeletes() {
+  void eventuallyConsistentKeyspaceReadsReflectWritesDeletesAndExpiry() {
     VirtualCluster cluster = start();
     Kv kv = cluster.client();
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
@@ -89,7 +89,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void eventualPoolRejectsOperationsThatNeedConsensus() {
+  void eventuallyConsistentKeyspaceRejectsOperationsThatNeedConsensus() {
     Kv kv = start().client();
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
     Bytes key = utf8("a");
@@ -112,7 +112,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void eventualWritesSucceedDuringAPartitionAndReplicasConverge() {
+  void eventuallyConsistentWritesSucceedDuringAPartitionAndReplicasThenConverge() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     cluster.cut("n1");
@@ -178,7 +178,7 @@ class EventualPoolTest {
 
   /** Each restart shifts a node's clock by up to four seconds. */
   @Test
-  void writesAfterARestartWinOverEarlierWritesDespiteClockShifts() {
+  void writesAfterAClusterRestartOverrideEarlierWritesDespiteClockSkew() {
     VirtualCluster cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     putAll(keyspace, "0");
@@ -194,7 +194,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void replicasOfAnEventualPoolCanBeMovedUnderContinuousWrites() {
+  void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster).begin();
@@ -221,7 +221,7 @@ class EventualPoolTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20, 40, 60})
-  void removingAnEventualReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
+  void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster);
@@ -290,7 +290,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void watchOnAnUncreatedKeyspaceWorksWhenAnEventualPoolExists() {
+  void watchOpenedBeforeItsKeyspaceExistsGetsWritesDespiteAnEventuallyConsistentPool() {
     Keyspace orders = start().client().keyspace("orders");
     try (Watch watch = orders.watch(KeyRange.all(), WatchOptions.DEFAULT)) {
       assertThat(watch.next(Duration.ofSeconds(1))).isEmpty();
@@ -336,7 +336,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void writesFromClientsWithSkewedClocksKeepTheirCallOrder() {
+  void latestWriteWinsAmongSuccessiveClientsWithSkewedClocks() {
     try (VirtualCluster cluster = start()) {
       List<Keyspace> clients =
           IntStream.range(0, 6)
@@ -351,7 +351,7 @@ class EventualPoolTest {
   }
 
   @Test
-  void eventualWritesSucceedOnOneNodeWhileRaftReadsAreUnavailable() {
+  void isolatedNodeAcceptsEventuallyConsistentWritesPromptlyWhileRaftReadsAreStuck() {
     try (VirtualCluster cluster = start()) {
       cluster.cut("n3");
       cluster.cutClients("n1", true);

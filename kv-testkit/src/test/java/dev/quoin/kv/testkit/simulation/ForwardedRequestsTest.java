@@ -115,14 +115,14 @@ class ForwardedRequestsTest {
   }
 
   @Test
-  void firstForwardedWritesSucceedWhenTheirLeaderIsPaused() {
+  void firstWritesThatANodeForwardsSucceedEvenIfTheShardLeaderIsPaused() {
     try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
     }
   }
 
   @Test
-  void forwardingNodeReopensItsExpiredSession() {
+  void nodeStillForwardsWritesToShardLeadersAfterItsSessionExpires() {
     try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
       for (long group : ClusterOperations.groups(cluster, ClusterOperations.POOL)) {
@@ -137,7 +137,7 @@ class ForwardedRequestsTest {
   }
 
   @Test
-  void forwardedWriteSucceedsIfTheCommitOutlastsItsFirstAttempt() {
+  void writeForwardedToTheLeaderSucceedsEvenIfSlowDisksDelayItsCommit() {
     try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
       Connection n1 = connect(cluster, "n1");
       awaitLeader(cluster, "n2");
@@ -216,7 +216,7 @@ class ForwardedRequestsTest {
   }
 
   @Test
-  void clientsKeepWorkingWhenOneNodesDiskIsNearlyFull() {
+  void readsAndWritesSucceedWhileTheDiskOfOneNodeIsNearlyFull() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("one full disk"))) {
       awaitReplicas(cluster);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class LogSizeTest {
   @Test
-  void logIsTruncatedAfterAFewLargeWrites() {
+  void raftLogIsTruncatedAfterAFewLargeWrites() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
       Keyspace keyspace = write(cluster, 60);
       assertThat(cluster.nodes()).allMatch(node -> logBytes(cluster, node) < 100_000);
@@ -25,7 +25,7 @@ class LogSizeTest {
   }
 
   @Test
-  void logRetainsEntriesForAStoppedNodeUpToASizeLimit() {
+  void raftLogRetainsEntriesForAStoppedNodeUpToASizeLimit() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));

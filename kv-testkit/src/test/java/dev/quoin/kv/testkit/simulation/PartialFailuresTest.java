@@ -98,7 +98,7 @@ class PartialFailuresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n3"})
-  void nodeStartedWithAWrongClockDoesNotAdvanceHybridTime(String node) {
+  void nodeStartedWithItsClockADayAheadWarnsAndDoesNotAdvanceClusterTime(String node) {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       Kv kv = cluster.client();
       transfer(kv);
@@ -112,7 +112,7 @@ class PartialFailuresTest {
   }
 
   @Test
-  void clusterKeepsWorkingAfterItsClocksAreSetBackByADay() {
+  void clusterServesRequestsAndExpiresEntriesAfterItsClocksAreSetBackADay() {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);

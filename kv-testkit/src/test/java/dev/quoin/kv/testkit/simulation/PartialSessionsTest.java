@@ -22,7 +22,7 @@ class PartialSessionsTest {
   private static final int KEYS = 60;
 
   @Test
-  void deleteRangeCountsEveryEntryIfItsSessionOpenedWhileSomeShardsWereDown() {
+  void rangeDeletionCountsEveryEntryAfterAnEarlierOneFailedDuringAShardOutage() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual().nodes(5).shards(6), 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
@@ -62,7 +62,7 @@ class PartialSessionsTest {
 
   /** The first copy may still arrive, and must not revive a session that a second copy opened. */
   @Test
-  void sessionRegistrationIsNotResentToTheNextLeader() {
+  void openSessionRequestToAPausedLeaderFailsInsteadOfBeingResentToTheNextLeader() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(1), 1)) {
       cluster.run(Duration.ofSeconds(3));
       String leader = cluster.shardMap().pools().get("default").shards().get(0).leader();

@@ -57,7 +57,7 @@ class PartitionTest {
   }
 
   @Test
-  void eventualPoolServesBothSidesOfAPartitionAndThenConverges() {
+  void eventuallyConsistentPoolServesBothSidesOfAPartitionAndThenConverges() {
     VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a partition"));
     ClusterOperations.createEventualPool(cluster);

@@ -72,7 +72,7 @@ class RepairTest {
   }
 
   @Test
-  void replicaOfADeadNodeIsKeptIfNoSpareNodeExists() {
+  void deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt() {
     try (VirtualCluster cluster = start(5, 2)) {
       call(cluster, new Request.CreatePool("five", PoolMode.RAFT, 2, "", 5));
       call(cluster, new Request.CreateKeyspace("safe", "five", RouteRule.whole()));
@@ -90,7 +90,7 @@ class RepairTest {
   }
 
   @Test
-  void fiveReplicaPoolRequiresFiveNodesAndRaftMode() {
+  void creatingAPoolWithFiveReplicasFailsWithTooFewNodesOrWithoutRaft() {
     try (VirtualCluster cluster = start(3, 1)) {
       assertThat(failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.RAFT, 1, "", 5))))
           .hasMessageContaining("add nodes");
@@ -106,7 +106,7 @@ class RepairTest {
   }
 
   @Test
-  void everyShardServesSoonAfterTheLossOfAZone() {
+  void writesSucceedWithinThreeSecondsAfterAnAvailabilityZoneIsLost() {
     try (VirtualCluster cluster = start(6, 6, RepairTest::zone)) {
       split(cluster);
       cluster.until("the cluster to settle", cluster::isSettled);
@@ -179,7 +179,7 @@ class RepairTest {
   }
 
   @Test
-  void cancelledReplicaMoveRestartsOnlyWhenMovesAreResumed() {
+  void cancelledReplicaMoveIsNotRetriedUntilAnAdministratorResumesMoves() {
     try (VirtualCluster cluster = start(4, 1)) {
       String target =
           cluster.nodes().stream()

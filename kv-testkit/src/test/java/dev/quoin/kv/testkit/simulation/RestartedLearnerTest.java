@@ -15,7 +15,7 @@ class RestartedLearnerTest {
   private static final String JOINING = "n4";
 
   @Test
-  void joiningNodeGetsItsReplicasDespiteRestartsAsALearner() {
+  void joiningNodeBecomesAReplicaDespiteRestartingWhileItIsARaftLearner() {
     long seed = Seeds.next("a learner that is restarted");
     VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual().nodes(4), LogLimits.TIGHT, 3, seed);

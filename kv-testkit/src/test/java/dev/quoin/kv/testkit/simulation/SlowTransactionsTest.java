@@ -32,7 +32,7 @@ class SlowTransactionsTest {
       new PutOperation(1, utf8("k"), utf8("v"), Condition.ALWAYS, 0);
 
   @Test
-  void transactionThatTakesOverASecondCommits() {
+  void largeTransactionCommitsEvenWhenDiskSyncsAreSlow() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(16), 1)) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
@@ -45,7 +45,7 @@ class SlowTransactionsTest {
 
   @ParameterizedTest
   @CsvSource({"false, 150, 500", "true, 2900, 3300"})
-  void transactionLockIsReleasedSoonerWithoutALiveCoordinator(
+  void abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator(
       boolean isCoordinated, long minMillis, long maxMillis) {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
       cluster.run(Duration.ofSeconds(5));
@@ -62,7 +62,7 @@ class SlowTransactionsTest {
   }
 
   @Test
-  void abandonedTransactionLockIsReleasedAfterADiskWasFull() {
+  void lockOfAnAbandonedTransactionIsReleasedOnANodeThatRecoveredFromAFullDisk() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().nodes(1), 1)) {
       cluster.node("n1").fillDisk(0);
       Command large =

@@ -188,7 +188,7 @@ class SplitTest {
   }
 
   @Test
-  void leaseKeepsItsEntriesAndLockAcrossSplits() {
+  void leaseKeepsItsEntriesAndLockAcrossShardSplits() {
     try (VirtualCluster cluster = start(3, 1)) {
       Kv kv = cluster.client();
       Keyspace keyspace = keyspace(cluster);
@@ -213,7 +213,7 @@ class SplitTest {
   }
 
   @Test
-  void transactionRetriedAfterASplitReturnsItsFirstResult() {
+  void transactionRetriedAfterAShardSplitReturnsItsOriginalResult() {
     try (VirtualCluster cluster = start(3, 1)) {
       call(cluster, new Request.CreatePool("later", PoolMode.RAFT, 1, ""));
       call(cluster, new Request.CreateKeyspace("other", "later", RouteRule.whole()));
@@ -276,7 +276,7 @@ class SplitTest {
   }
 
   @Test
-  void parentShardsOfASplitAreRemovedEvenWithoutAMajority() {
+  void oldShardsAreRemovedAfterASplitEvenIfOneHasLostItsQuorum() {
     try (VirtualCluster cluster = start(7, 2)) {
       List<String> catalog = ClusterOperations.holders(cluster, 0);
       List<String> victims =
@@ -302,7 +302,7 @@ class SplitTest {
   }
 
   @Test
-  void splitIsRejectedForAnInvalidPoolOrInsufficientDiskSpace() {
+  void shardSplitIsRejectedForAnInvalidPoolOrInsufficientDiskSpace() {
     try (VirtualCluster cluster = start(3, 2)) {
       fill(keyspace(cluster), 20);
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));

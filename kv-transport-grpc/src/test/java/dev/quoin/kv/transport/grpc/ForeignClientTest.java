@@ -103,7 +103,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void failedWriteConditionIsAResponseNotAnErrorStatus() {
+  void grpcWriteWithAFailedConditionReturnsANormalResponseInsteadOfAnError() {
     Version first = put("k", "1");
     PutResponse absent =
         client.call(PutRequest.newBuilder().setKey(utf8("k")).setIfAbsent(true).build());
@@ -178,7 +178,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void describeReportsTheEngineAndPingSucceeds() {
+  void grpcServerNamesItsStorageEngineOnDescribeAndAnswersAPing() {
     DescribeResponse described = client.call(DescribeRequest.getDefaultInstance());
     assertThat(described.getFacts(0).getName()).isEqualTo("engine");
     PingResponse pong = client.call(PingRequest.getDefaultInstance());
@@ -224,7 +224,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void scanByPageStopsAfterTheRequestedNumberOfPages() {
+  void pagedGrpcScanStopsAfterTheRequestedNumberOfPages() {
     for (int i = 0; i < 100; i++) {
       put("user:" + (100 + i), "x".repeat(100));
     }
@@ -240,7 +240,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void scanByPageRejectsAPageCountOfZero() {
+  void pagedGrpcScanRejectsAPageCountOfZero() {
     Iterator<ScanResponse> pages = client.stream(ScanByPageRequest.getDefaultInstance());
     StatusRuntimeException failure =
         catchThrowableOfType(StatusRuntimeException.class, pages::hasNext);

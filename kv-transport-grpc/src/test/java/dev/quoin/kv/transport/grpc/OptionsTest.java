@@ -32,7 +32,7 @@ final class OptionsTest {
   private static final ListenOptions ANY_PORT = ListenOptions.at(new Endpoint("127.0.0.1", 0));
 
   @Test
-  void outOfRangeOptionsAreRejected() {
+  void grpcTransportOptionsRejectOutOfRangeValues() {
     GrpcOptions defaults = GrpcOptions.defaults();
     assertThatThrownBy(() -> defaults.threads(0)).hasMessage("threads: 0 (expected: > 0)");
     assertThatThrownBy(() -> defaults.maxFrameBytes(-1)).hasMessageContaining("maxFrameBytes: -1");
@@ -42,7 +42,7 @@ final class OptionsTest {
   }
 
   @Test
-  void serverFactoryIsFoundByServiceLoaderAndValidatesSettings() {
+  void grpcServerFactoryIsFoundByServiceLoaderAndRejectsInvalidSettings() {
     ServerTransportFactory factory =
         ServiceLoader.load(ServerTransportFactory.class).stream()
             .map(ServiceLoader.Provider::get)
@@ -64,7 +64,7 @@ final class OptionsTest {
   }
 
   @Test
-  void peerFactoryIsFoundByServiceLoader() {
+  void grpcPeerTransportFactoryIsFoundByServiceLoader() {
     PeerTransportFactory found =
         ServiceLoader.load(PeerTransportFactory.class).findFirst().orElseThrow();
     assertThat(found.name()).isEqualTo("grpc");
@@ -72,7 +72,7 @@ final class OptionsTest {
   }
 
   @Test
-  void guiceModuleBindsAServerAndSingletonClientAndPeerTransports() throws Exception {
+  void guiceModuleProvidesGrpcTransportsWithClientAndPeerAsSingletons() throws Exception {
     Injector injector =
         Guice.createInjector(
             Stage.PRODUCTION, new GrpcTransportModule(GrpcOptions.defaults().threads(1)));
@@ -93,7 +93,7 @@ final class OptionsTest {
   }
 
   @Test
-  void connectFailsOnlyWhenClusterIdsConflict() throws Exception {
+  void connectingFailsOnlyWhenClientAndServerSpecifyDifferentClusterIds() throws Exception {
     try (Listener listener =
             GrpcTransport.server().listen(ANY_PORT.clusterId("one"), new StoreNode());
         Listener open = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
@@ -131,7 +131,7 @@ final class OptionsTest {
   }
 
   @Test
-  void requestContextWithOnlyADeadlineIsNotEncoded() {
+  void grpcRequestContextIsOmittedWhenItHoldsOnlyADeadline() {
     assertThat(Contexts.encode(RequestContext.until(5))).isNull();
     assertThat(Contexts.encode(RequestContext.until(5).withSession(1, 2, 0))).isNotNull();
   }

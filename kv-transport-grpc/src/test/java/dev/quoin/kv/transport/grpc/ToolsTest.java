@@ -72,7 +72,7 @@ final class ToolsTest {
   }
 
   @Test
-  void connectionWithOnlyAHealthWatchOutlivesTheHandshakeTimeout() throws Exception {
+  void grpcConnectionUsedOnlyForHealthChecksStaysOpenPastTheHandshakeTimeout() throws Exception {
     ListenOptions shortTimeouts = ANY_PORT.timeouts(Duration.ofMillis(500), Duration.ofMillis(500));
     try (Listener listener = GrpcTransport.server().listen(shortTimeouts, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {

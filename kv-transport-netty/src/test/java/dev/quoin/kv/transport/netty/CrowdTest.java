@@ -93,7 +93,7 @@ final class CrowdTest {
   }
 
   @Test
-  void silentConnectionIsClosedOnlyWhenTheListenerIsFull() throws Exception {
+  void connectionThatSendsNothingIsClosedOnlyAtTheConnectionLimit() throws Exception {
     Listener belowLimit = listen(3, Duration.ofMillis(100));
     RawPeer silent = peer(belowLimit, "");
     Thread.sleep(300);

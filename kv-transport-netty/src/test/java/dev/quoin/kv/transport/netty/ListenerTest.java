@@ -115,7 +115,7 @@ final class ListenerTest {
   }
 
   @Test
-  void peerPortRejectsAClientWithAnExplanation() throws Exception {
+  void clientConnectingToTheInterNodePortIsRejectedWithAnExplanation() throws Exception {
     var peers = closing(NettyTransport.peer());
     Listener listener = peers.listen(options(), (node, group, payload) -> {});
     assertThat(refusal(closing(NettyTransport.client()), listener.endpoint()))
@@ -197,7 +197,7 @@ final class ListenerTest {
   }
 
   @Test
-  void putGetAndDrainWorkWithNioInsteadOfEpoll() throws Exception {
+  void nettyTransportServesRequestsAndShutsDownGracefullyOnNioInsteadOfEpoll() throws Exception {
     NettyOptions nio = NettyOptions.builder().epoll(false).threads(1).build();
     Listener listener = closing(NettyTransport.server(nio).listen(options(), new StoreHandler()));
     Connection connection = connect(closing(NettyTransport.client(nio)), listener);

@@ -41,14 +41,15 @@ final class NettyServerTransportFactoryTest {
     "epoll,yes,epoll: yes (expected: false or true)",
     "thread,1,setting of transport netty: thread (expected: one of"
   })
-  void serverFactoryRejectsUnknownOrInvalidSettings(String name, String value, String message) {
+  void nettyServerFactoryRejectsUnknownOrInvalidSettings(
+      String name, String value, String message) {
     assertThatThrownBy(() -> serverFactory().create(Platform.system(), Map.of(name, value)))
         .isInstanceOf(KvException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void peerFactoryIsFoundByServiceLoader() {
+  void nettyPeerTransportFactoryIsFoundByServiceLoader() {
     PeerTransportFactory found =
         ServiceLoader.load(PeerTransportFactory.class).findFirst().orElseThrow();
     assertThat(found.name()).isEqualTo("netty");
@@ -56,7 +57,7 @@ final class NettyServerTransportFactoryTest {
   }
 
   @Test
-  void guiceModuleBindsAServerAndSingletonClientAndPeerTransports() {
+  void guiceModuleProvidesNettyTransportsWithClientAndPeerAsSingletons() {
     Injector injector = Guice.createInjector(new NettyTransportModule(NettyOptions.defaults()));
     assertThat(injector.getInstance(ServerTransport.class).name()).isEqualTo("netty");
     try (ClientTransport client = injector.getInstance(ClientTransport.class);

@@ -130,7 +130,7 @@ final class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PING\r\n", "{\"op\":\"ping\"}\n"})
-  void respAndJsonReplyTheSameOverTlsAsInPlaintext(String input) throws Exception {
+  void redisAndJsonProtocolRepliesAreTheSameOverTlsAsInPlaintext(String input) throws Exception {
     Listener listener = listen(TestCa.noClientAuth(authority.files("node")));
     String plain = send(input, listen(ListenOptions.at(new Endpoint("localhost", 0))));
     try (SSLSocket socket = socket(authority.trust(), listener)) {
@@ -192,7 +192,7 @@ final class TlsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void clientCertificateSubjectIsAvailableOnlyWithMutualTls(boolean requiresClientAuth)
+  void serverSeesTheClientCertificateSubjectOnlyWithMutualTls(boolean requiresClientAuth)
       throws Exception {
     TlsFiles files = authority.files("node");
     Tls tls = Tls.open(requiresClientAuth ? files : TestCa.noClientAuth(files));
@@ -253,7 +253,7 @@ final class TlsTest {
   }
 
   @Test
-  void mismatchOfTlsAndPlaintextIsExplainedInBothDirections() throws Exception {
+  void plaintextClientOnATlsPortAndTlsClientOnAPlaintextPortGetAClearError() throws Exception {
     Listener secure = listen(authority.files("node"));
     Listener plain = listen(ListenOptions.at(new Endpoint("localhost", 0)));
     ClientTransport plaintextClient = NettyTransport.client();
@@ -315,7 +315,7 @@ final class TlsTest {
   }
 
   @Test
-  void aCertificateAndItsKeyMayShareAFile() throws Exception {
+  void tlsServerAcceptsOnePemFileWithBothCertificateAndPrivateKey() throws Exception {
     TlsFiles separate = authority.files("node");
     String certificate = Files.readString(separate.certificate());
     String key = Files.readString(separate.key());
@@ -384,7 +384,7 @@ final class TlsTest {
 
   @ParameterizedTest
   @CsvSource({"rsa2048, true", "ecp256, true", "ecp384, true", "ed25519, false", "ed448, false"})
-  void openSslIsUsedForTheKeysThatItSupports(
+  void tlsUsesOpenSslOnlyForKeyAlgorithmsThatOpenSslSupports(
       CertificateBuilder.Algorithm algorithm, boolean isNative) throws Exception {
     assumeTrue(OpenSsl.isAvailable(), "no native TLS library for this platform");
     TestCa issuer = new TestCa(directory, "issuer", algorithm);

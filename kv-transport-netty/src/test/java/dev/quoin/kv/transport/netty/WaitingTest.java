@@ -57,7 +57,7 @@ final class WaitingTest {
   }
 
   @Test
-  void queueTimeOfANativeRequestIncludesEarlierRequestsOfTheSameRead() throws Exception {
+  void queueTimeOfAPipelinedBinaryRequestIncludesWaitingForEarlierRequests() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
       peer.send(gets(3));
@@ -66,7 +66,7 @@ final class WaitingTest {
   }
 
   @Test
-  void queueTimeOfARespCommandIncludesEarlierCommandsOfTheSameRead() throws Exception {
+  void queueTimeOfAPipelinedRedisCommandIncludesWaitingForEarlierCommands() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = new RawPeer(listener.endpoint())) {
       peer.send("GET a\r\nGET b\r\nGET c\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -75,7 +75,7 @@ final class WaitingTest {
   }
 
   @Test
-  void queueTimeIncludesThePreviousEventLoopIteration() throws Exception {
+  void requestQueueTimeIncludesTimeSpentInThePreviousEventLoopIteration() throws Exception {
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint());
         RawPeer other = RawPeer.welcomed(listener.endpoint())) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("campaign")
 class CatchUpTest {
   @Test
-  void measurementFailsAndNamesTheNodeThatExited(@TempDir Path directory) throws Exception {
+  void replicaCatchUpBenchmarkFailsAndNamesANodeThatExitedUnexpectedly(@TempDir Path directory)
+      throws Exception {
     Runner runner = new Runner(new Payload(100, 16, 1));
     List<String> settings = List.of("cluster.shards=1");
     try (LocalCluster cluster = LocalCluster.start(3, "mmap", "128m", settings, directory);

@@ -41,7 +41,7 @@ class LeadershipHandoverTest {
   }
 
   @Test
-  void leadershipIsNeverHandedToALeavingReplacedOrAbsentNode() {
+  void leadershipIsNeverTransferredToANodeThatIsLeavingOrWasReplacedOrIsOffline() {
     heartbeat("b", 1, true, 0);
     heartbeat("c", 2, false, 0);
     assertThat(

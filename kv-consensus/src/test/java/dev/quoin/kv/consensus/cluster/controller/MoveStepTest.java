@@ -45,7 +45,7 @@ class MoveStepTest {
   }
 
   @Test
-  void moveToALostNodeIsRolledBack() {
+  void replicaMoveIsRolledBackWhenItsTargetNodeIsLost() {
     assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.Abandon());
     members.add(NEW);
     assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.RemoveMember(NEW));

@@ -28,7 +28,7 @@ class FoundersTest {
   }
 
   @Test
-  void firstFoundingNodeBootstrapsTheClusterOnceAllFoundersAreEmpty() {
+  void firstFoundingNodeBootstrapsTheClusterOnceAllFoundersReportHavingNoData() {
     assertWaitsFor(next(ONE), "the founders [n2, n3]");
     assertWaitsFor(next(ONE, TWO), "the founders [n3]");
     assertWaitsFor(next(TWO, ONE, THREE), "n1 to found the cluster");
@@ -40,7 +40,7 @@ class FoundersTest {
   }
 
   @Test
-  void foundingNodeAdoptsTheBootstrapRecordOfAnyPeer() {
+  void foundingNodeJoinsTheClusterThatAnyOtherFounderReportsAsBootstrapped() {
     assertThat(next(TWO, ONE.asFounder(AGREED)).identity()).isEqualTo(TWO.asFounder(AGREED));
     assertThat(next(THREE, TWO.asFounder(AGREED), ONE).identity())
         .isEqualTo(THREE.asFounder(AGREED));

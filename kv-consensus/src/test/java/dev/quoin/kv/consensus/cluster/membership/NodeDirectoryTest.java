@@ -56,13 +56,13 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void openRejectsAnEngineDirectoryAndSuggestsAnImport() {
+  void clusterNodeRejectsAStandaloneStoreDirectoryAndSuggestsImportingIt() {
     ReferenceEngine.open(path, Platform.system(), StorageListener.NONE).close();
     assertOpenFails(ErrorCode.WRONG_ENGINE, "kv cluster create --from " + path);
   }
 
   @Test
-  void catalogFileReloadsSavedStateAndIsEmptyWhenDamaged() throws Exception {
+  void catalogFileLoadsTheSavedStateOrAnEmptyStateIfItIsCorrupt() throws Exception {
     Path file = path.resolve("catalog");
     CatalogFile copy = new CatalogFile(FILES, file);
     assertThat(copy.load()).isEqualTo(CatalogState.EMPTY);

@@ -83,7 +83,7 @@ class PeerNodesTest {
   }
 
   @Test
-  void heartbeatsTrackLivenessInBothDirectionsAfterAddPeer() {
+  void peersSeeEachOtherAsLiveThroughHeartbeatsAfterOnlyOneAddsTheOther() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     a.peerNodes.addPeer("b", b.endpoint);
@@ -126,7 +126,7 @@ class PeerNodesTest {
   }
 
   @Test
-  void unresponsivePeerIsDisconnectedUnlessItIsStillNeeded() {
+  void unresponsivePeerIsDisconnectedUnlessTheCallerMarksItAsStillNeeded() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
     b.peerNodes.addPeer("a", a.endpoint);

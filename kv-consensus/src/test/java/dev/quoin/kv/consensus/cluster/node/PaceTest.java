@@ -17,7 +17,7 @@ class PaceTest {
   }
 
   @Test
-  void nodeBecomesIdleWithoutActivityAndWakesOnceOnNewActivity() {
+  void idleNodeRunsItsWakeUpCallbackOnlyOnceWhenActivityResumes() {
     pace.onWake(() -> wakes++);
     pace.recordActivity();
     advance(2, false);

@@ -110,7 +110,7 @@ class StoreImportTest {
 
   /** The store's only keyspace has the number that other clusters give to their default one. */
   @Test
-  void importedKeyspaceCanBeDroppedButTheDefaultCannot() throws Exception {
+  void keyspaceImportedIntoAClusterCanBeDroppedButTheDefaultKeyspaceCannot() throws Exception {
     store = directory.resolve("small");
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
       kv.keyspace("users").put(utf8("a"), utf8("b"));

@@ -45,7 +45,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void attemptTimeoutGrowsAfterATimeoutButNotWhileLeaderless() {
+  void perAttemptTimeoutDoublesAfterATimeoutButNotWhileWaitingForALeader() {
     CompletableFuture<String> call = run(10_000);
     answer = new CompletableFuture<>();
     clock.advance(Duration.ofSeconds(2));
@@ -71,7 +71,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void expiredSessionIsReportedOnlyIfNoAttemptWasInDoubt() {
+  void sessionExpiryIsReportedOnlyIfNoEarlierAttemptMayHaveBeenApplied() {
     assertThat(expireAfter(Outcome.NOT_APPLIED))
         .isCompletedWithValueMatching(applied -> applied.result() instanceof Result.Refused);
     assertThat(
@@ -142,7 +142,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void callStaysInDoubtWhenLaterAttemptsAreNotApplied() {
+  void callWithOneInDoubtAttemptFailsAsInDoubtEvenIfItsRetriesAreRejected() {
     isRepeatable = true;
     answer =
         CompletableFuture.failedFuture(
@@ -180,7 +180,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void closeFailsWaitingAndLaterCalls() {
+  void closingTheRetryQueueFailsPendingAndSubsequentCalls() {
     CompletableFuture<String> call = run(1_000);
     queue.close();
     assertFailed(call, ErrorCode.UNAVAILABLE);
@@ -188,7 +188,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void pendingCallFailsWhenItsLeaderIsReplaced() {
+  void pendingCallFailsAsUnavailableWhenTheLeaderChanges() {
     AtomicBoolean isReplaced = new AtomicBoolean();
     CompletableFuture<String> call =
         queue.abandonIf(isReplaced::get, Outcome.IN_DOUBT, new CompletableFuture<>());

@@ -94,7 +94,7 @@ class GroupMemberTest {
   }
 
   @Test
-  void removeOnAFollowerAndTransferToANonMemberFail() {
+  void followerRejectsMemberRemovalAndLeaderRejectsLeadershipTransferToANonMember() {
     cluster.commit(1, "word");
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     GroupMember follower = at(leader.self().text().equals("a") ? "b" : "a");
@@ -106,7 +106,7 @@ class GroupMemberTest {
   }
 
   @Test
-  void writeDuringAReadDoesNotWaitForTheNextHeartbeat() {
+  void writeProposedDuringALinearizableReadCommitsWithoutWaitingForAHeartbeat() {
     cluster.commit(1, "before");
     cluster.run(Duration.ofMillis(10));
     SimNode leader = cluster.awaitLeader(1);
@@ -118,7 +118,7 @@ class GroupMemberTest {
   }
 
   @Test
-  void groupElectsALeaderAfterALearnersPromotionIsOverwritten() {
+  void raftGroupElectsALeaderAfterAnUncommittedLearnerPromotionIsOverwritten() {
     cluster.commit(1, "before");
     String old = cluster.awaitLeader(1).id.text();
     List<String> others = Stream.of("a", "b", "c").filter(name -> !name.equals(old)).toList();

@@ -82,7 +82,7 @@ class RaftCodecTest {
   }
 
   @Test
-  void membersViewEncodesToGoldenBytesAndBack() {
+  void raftMembershipEncodesToGoldenBytesAndBack() {
     assertThat(hex(RaftCodec::members, view())).isEqualTo("ac02" + MEMBERS);
     RaftGroupMembersView decoded = decode(RaftCodec::members, "ac02" + MEMBERS);
     assertThat(decoded.getLogIndex()).isEqualTo(300);
@@ -118,7 +118,7 @@ class RaftCodecTest {
   }
 
   @Test
-  void decodeRejectsMalformedInputAndNamesTheProblem() {
+  void raftCodecRejectsMalformedBytesWithAMessageThatNamesTheProblem() {
     assertRejected(RaftCodec::endpoint, "00", "node id");
     assertRejected(RaftCodec::endpoint, "01ff", "UTF-8");
     assertRejected(RaftCodec::endpoint, "0561", "is truncated");
@@ -142,7 +142,7 @@ class RaftCodecTest {
   }
 
   @Test
-  void encodeRejectsUnsupportedTypesAndInvalidValues() {
+  void raftCodecRefusesToEncodeUnsupportedTypesAndInvalidValues() {
     RaftEndpoint foreign = () -> "x";
     assertThatThrownBy(() -> hex(RaftCodec::endpoint, foreign))
         .hasMessageContaining("expected: NodeId");

@@ -72,7 +72,7 @@ class BarrierTest {
   }
 
   @Test
-  void followerAnswersAReadRoundDuringASync() {
+  void followerConfirmsLeadershipForAReadWithoutWaitingForItsPendingFsync() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.syncsHeld = true;
     node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
@@ -106,7 +106,7 @@ class BarrierTest {
   }
 
   @Test
-  void followerSendsAnEmptyAcknowledgementDuringASlowSync() {
+  void followerRespondsWithoutAcknowledgingNewEntriesWhileItsFsyncIsSlow() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.syncsHeld = true;
     node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
@@ -138,7 +138,7 @@ class BarrierTest {
   }
 
   @Test
-  void leaderSendsEntriesBeforeItsSyncButCommitsAfter() {
+  void leaderReplicatesAnEntryBeforeItsOwnFsyncButCommitsItOnlyAfterwards() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.elect(B);
     node.receive(appended(B, 1, 1, 1));
@@ -197,7 +197,7 @@ class BarrierTest {
   }
 
   @Test
-  void failedSyncHaltsTheLoopAndStopsAllMessages() {
+  void failedFsyncHaltsTheRaftEventLoopSoThatItSendsNoMoreMessages() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.elect(B);
     node.receive(appended(B, 1, 1, 1));
@@ -217,7 +217,7 @@ class BarrierTest {
   }
 
   @Test
-  void throwingTaskHaltsTheLoopAndDropsUnsentMessages() {
+  void taskThatThrowsHaltsTheRaftEventLoopAndDiscardsUnsentMessages() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.take(RaftMessage.class);
     node.loop.execute(
@@ -254,7 +254,7 @@ class BarrierTest {
   }
 
   @Test
-  void readIndexRequestsDuringARoundShareTheNextRound() {
+  void readsArrivingDuringALeadershipCheckAreAllConfirmedByTheNextCheck() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.elect(B);
     node.receive(appended(B, 1, 1, 1));

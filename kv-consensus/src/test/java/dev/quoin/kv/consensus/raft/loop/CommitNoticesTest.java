@@ -62,7 +62,7 @@ class CommitNoticesTest {
   }
 
   @Test
-  void commitNoticesAreDelayedAndCoalescedPerGroup() {
+  void commitIndexUpdatesToAFollowerAreDelayedAndCoalescedPerRaftGroup() {
     request(1, 5, 0);
     advance(CommitNotices.DELAY_NANOS - 1);
     RaftMessage later = request(1, 6, 0);
@@ -73,7 +73,7 @@ class CommitNoticesTest {
   }
 
   @Test
-  void urgentAppendIsSentImmediatelyAndReplacesAPendingCommitUpdate() {
+  void appendRequestForAReadIsSentImmediatelyAndReplacesADelayedCommitIndexUpdate() {
     request(1, 5, 0);
     RaftMessage read = request(1, 5, 7);
     assertThat(sent).containsExactly(read);
@@ -82,7 +82,7 @@ class CommitNoticesTest {
   }
 
   @Test
-  void laterMessageDoesNotOvertakeADelayedCommitNotice() {
+  void delayedCommitIndexUpdateIsSentBeforeALaterMessageToTheSameFollower() {
     RaftMessage notice = request(1, 5, 0);
     RaftMessage handover =
         MODELS

@@ -53,7 +53,7 @@ class LogCutTest {
   }
 
   @Test
-  void snapshotIsPostponedWhileAFollowerFetchesState() {
+  void leaderPostponesANewSnapshotWhileAFollowerIsDownloadingOne() {
     node.elect(B);
     commit(110);
     for (int i = 0; i < 5; i++) {
@@ -69,7 +69,7 @@ class LogCutTest {
   }
 
   @Test
-  void snapshotIsPostponedForABoundedNumberOfCommits() {
+  void leaderPostponesASnapshotForALaggingFollowerOnlyForALimitedNumberOfCommits() {
     node.elect(B);
     for (int i = 0; i < 12; i++) {
       waitingForState();
@@ -91,7 +91,7 @@ class LogCutTest {
   }
 
   @Test
-  void leaderCompactsForSizeOnlyOnceEveryMemberHasTheEntries() {
+  void leaderCompactsItsLogOnRequestOnlyOnceEveryFollowerHasTheEntries() {
     node.elect(B);
     commit(20);
     node.group.compactUpTo(10, List.of());
@@ -104,7 +104,7 @@ class LogCutTest {
   }
 
   @Test
-  void secondSnapshotDoesNotRestoreCompactedEntries() {
+  void takingASecondSnapshotDoesNotBringBackCompactedLogEntries() {
     for (int index = 1; index <= 20; index++) {
       node.receive(
           IsolatedReplica.append(

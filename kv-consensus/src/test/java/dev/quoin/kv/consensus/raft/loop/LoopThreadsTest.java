@@ -50,7 +50,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void tasksFromManyThreadsAllRunOnTheLoopThreads() throws Exception {
+  void tasksSubmittedFromManyThreadsAllRunOnTheRaftEventLoopThreads() throws Exception {
     List<Thread> seen = new ArrayList<>();
     CountDownLatch done = new CountDownLatch(4_000);
     try (LoopThreads driver = start()) {
@@ -104,7 +104,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void timerWakesAnIdleLoop() throws Exception {
+  void idleRaftEventLoopWakesUpWhenATimerIsDue() throws Exception {
     CountDownLatch due = new CountDownLatch(1);
     try (LoopThreads driver = start()) {
       driver.loop().schedule(due::countDown, Duration.ofMillis(300).toNanos(), false);
@@ -114,7 +114,7 @@ class LoopThreadsTest {
 
   /** The message requires a sync, which blocks until the test releases it. */
   @Test
-  void loopRunsTimersDuringABlockedSync() throws Exception {
+  void raftEventLoopRunsTimersWhileAnFsyncIsBlocked() throws Exception {
     CountDownLatch working = new CountDownLatch(1);
     CountDownLatch done = new CountDownLatch(1);
     Barrier slow =
@@ -152,7 +152,7 @@ class LoopThreadsTest {
   }
 
   @Test
-  void closeStopsBothLoopThreads() throws Exception {
+  void closingTheRaftEventLoopStopsBothOfItsThreads() throws Exception {
     LoopThreads driver = start();
     driver.close();
     driver.close();

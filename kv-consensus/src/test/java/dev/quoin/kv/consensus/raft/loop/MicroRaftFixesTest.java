@@ -174,7 +174,7 @@ class MicroRaftFixesTest {
    * receives no more messages.
    */
   @Test
-  void candidateWaitsAFullTimeoutAfterRepeatedElections() throws IOException {
+  void candidateWaitsAFullElectionTimeoutEvenAfterSeveralRapidElections() throws IOException {
     IsolatedReplica node = new IsolatedReplica(IsolatedReplica.written(A, 3));
     for (int i = 0; i < 5; i++) {
       int term = node.term() + 1;
@@ -222,7 +222,7 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void leaderCatchesUpAFollowerWithUncommittedEntriesQuickly() throws IOException {
+  void laggingFollowerThatHoldsUncommittedEntriesCatchesUpWithinTwoRoundTrips() throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 100));
     leader.elect(C);
     IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(B, 20));
@@ -237,7 +237,8 @@ class MicroRaftFixesTest {
   }
 
   @Test
-  void rejectionHintNeverMovesTheLeaderBelowTheMatchIndex() throws IOException {
+  void rejectedAppendNeverMakesTheLeaderResendEntriesTheFollowerHasAcknowledged()
+      throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 100));
     leader.elect(C);
     leader.take(RaftMessage.class);

@@ -37,7 +37,7 @@ class MicroRaftVersionTest {
   }
 
   @Test
-  void laterMicroRaftIsRejectedOnClassPathAndModulePath() throws IOException {
+  void versionCheckRejectsANewerMicroRaftLibraryOnTheClassPathOrModulePath() throws IOException {
     Path jar = jar("microraft", "0.10");
     assertThatThrownBy(() -> checkOnClassPath(jar))
         .hasMessageContainingAll("found 0.10", "microraft-0.10.jar", "io.microraft:microraft")
@@ -48,7 +48,7 @@ class MicroRaftVersionTest {
   }
 
   @Test
-  void versionOfAnApplicationThatBundlesMicroRaftIsIgnored() throws IOException {
+  void microRaftVersionCheckAcceptsAnApplicationJarThatBundlesTheLibrary() throws IOException {
     Path jar = jar("shop", "3.1");
     assertThatCode(() -> checkOnClassPath(jar)).doesNotThrowAnyException();
     assertThatCode(() -> checkOnModulePath(jar, "shop")).doesNotThrowAnyException();

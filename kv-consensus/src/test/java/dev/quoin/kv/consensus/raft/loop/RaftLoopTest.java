@@ -46,7 +46,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void tasksRunInSubmissionOrderIncludingNestedTasks() {
+  void raftEventLoopRunsTasksInSubmissionOrderIncludingNestedTasks() {
     loop.execute(
         () -> {
           ran.add("one");
@@ -62,7 +62,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void taskBacklogDoesNotStarveTimers() {
+  void raftEventLoopRunsDueTimersDespiteABacklogOfTasks() {
     loop.execute(() -> loop.schedule(() -> ran.add("timer"), 0, false));
     for (int i = 0; i < 5_000; i++) {
       loop.execute(() -> ran.add("task"));
@@ -80,7 +80,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void raftClockAndTimersRunFasterByTheTimeScale() {
+  void timeScaleOfTenMakesTheRaftClockAndTimersRunTenTimesFaster() {
     assertThatThrownBy(() -> loop(0)).hasMessageContaining("0 (expected: >= 1)");
     long began = loop.raftClock().millis();
     clock.advance(Duration.ofMillis(300));
@@ -97,7 +97,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void periodicTimersAreAlignedAndDoNotDrift() {
+  void periodicRaftTimersStartedCloseTogetherFireTogetherAndDoNotDrift() {
     clock.advance(Duration.ofMillis(40));
     loop.schedule(() -> ran.add("first"), seconds(1), true);
     loop.runTurn();
@@ -115,7 +115,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void haltedLoopRunsNoTasksOrTimers() {
+  void haltedRaftEventLoopRunsNoTasksOrTimers() {
     loop.schedule(() -> ran.add("timer"), 0, false);
     loop.runTurn();
     loop.execute(() -> ran.add("before"));
@@ -131,7 +131,7 @@ class RaftLoopTest {
 
   /** MicroRaft reports the failure to the proposer and continues, so the loop must detect it. */
   @Test
-  void failedLogWriteHaltsTheLoop() {
+  void failedLogWriteHaltsTheRaftEventLoop() {
     AtomicBoolean failed = new AtomicBoolean();
     Barrier log =
         new Barrier() {
@@ -156,7 +156,7 @@ class RaftLoopTest {
   }
 
   @Test
-  void onlyTasksFromOutsideTheLoopWakeTheDriver() {
+  void raftEventLoopSignalsAWakeUpOnlyForTasksSubmittedFromOutsideTheLoop() {
     loop.onWork(() -> ran.add("wake"));
     loop.execute(() -> loop.execute(() -> ran.add("own")));
     assertThat(ran).containsExactly("wake");

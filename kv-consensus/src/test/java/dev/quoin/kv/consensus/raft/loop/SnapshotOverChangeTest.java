@@ -75,7 +75,7 @@ class SnapshotOverChangeTest {
   }
 
   @Test
-  void matchingSnapshotKeepsAnUncommittedMembershipChange() {
+  void followerKeepsAnUncommittedMembershipChangeIfASnapshotMatchesItsLog() {
     node.receive(snapshot(2, 1));
     assertThat(node.take(AppendEntriesSuccessResponse.class))
         .extracting(AppendEntriesSuccessResponse::getLastLogIndex)

@@ -65,7 +65,7 @@ class VotersTest {
 
   /** No leader sends two uncommitted changes, and MicroRaft adopts only the first. */
   @Test
-  void followerHaltsWithoutAcknowledgingIfItsVotersDifferFromItsLog() {
+  void followerHaltsWithoutAcknowledgingIfItsActiveVoterSetDisagreesWithItsLog() {
     IsolatedReplica node =
         new IsolatedReplica(new MemoryLog(), A, List.of(A, B, C, LEARNER), 10_000);
     node.sent.clear();

@@ -29,7 +29,7 @@ class RandomFaultsTest {
   }
 
   @Test
-  void randomRunsCoverWritesReadsElectionsMovesAndSnapshots() {
+  void raftFaultSimulationExercisesEachKindOfOperationAMinimumNumberOfTimes() {
     int seeds = 10;
     Coverage total = Coverage.NONE;
     for (int seed = 0; seed < seeds; seed++) {
@@ -44,7 +44,7 @@ class RandomFaultsTest {
   }
 
   @Test
-  void sameSeedGivesTheSameRun() {
+  void raftFaultSimulationGivesTheSameResultForTheSameSeed() {
     assertThat(RandomRun.run(7)).isEqualTo(RandomRun.run(7));
   }
 }

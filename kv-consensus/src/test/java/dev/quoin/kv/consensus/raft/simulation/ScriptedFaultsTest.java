@@ -40,7 +40,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void restartedReplicaThatMissedAMoveCannotBeElectedByTheRemovedVoter() {
+  void removedVoterCannotElectARestartedReplicaThatMissedTheMembershipChange() {
     SimulatedReplica first = group.elect(B);
     group.awaitCaughtUp();
     compact(first);
@@ -65,7 +65,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void replicaIgnoresEntriesThatArriveBeforeItHasLoadedItsVoters() {
+  void restartingReplicaEndsUpWithTheCurrentVoterSetEvenIfEntriesArriveDuringStartup() {
     group.elect(A);
     addVoter(D);
     group.awaitCaughtUp();
@@ -81,7 +81,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void lateRequestDoesNotLowerTheCommitIndex() {
+  void delayedAppendRequestDoesNotLowerTheCommitIndexOfAFollower() {
     group.elect(A);
     group.awaitCaughtUp();
     group.kill(C);
@@ -177,7 +177,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void powerLossDuringAnInstallationLeavesNoConflictingEntriesAfterTheSnapshot() {
+  void powerLossDuringASnapshotInstallLeavesNoConflictingLogEntries() {
     SimulatedReplica deposed = group.elect(A);
     network.isolate(A);
     for (int i = 0; i < 30; i++) {

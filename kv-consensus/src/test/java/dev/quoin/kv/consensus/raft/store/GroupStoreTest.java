@@ -105,7 +105,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void groupWithoutInitialMembersHasNoStateToRestore() throws IOException {
+  void raftStoreRestoresNothingIfTheInitialMembersWereNeverSaved() throws IOException {
     assertThat(RestoredGroup.of(shared.log.group(7))).isNull();
     store.persistAndFlushLocalEndpoint(identity(true));
     assertThat(reopenAndRestore()).isNull();
@@ -113,7 +113,7 @@ class GroupStoreTest {
 
   /** Power is lost after a snapshot makes the replica a voter, but before it saves that flag. */
   @Test
-  void restoreTakesTheVotingStatusFromTheSnapshot() throws IOException {
+  void raftStoreRestoresALearnerAsAVoterIfItsSnapshotListsItAsOne() throws IOException {
     store.persistAndFlushLocalEndpoint(identity(false));
     store.persistAndFlushInitialGroupMembers(members(0));
     RaftGroupMembersView both =
@@ -155,7 +155,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void termVoteAndEntriesAreRestored() throws IOException {
+  void raftStoreRestoresTheTermTheVoteAndTheLogAfterReopening() throws IOException {
     begin();
     store.persistAndFlushLocalEndpoint(identity(false));
     store.persistAndFlushTerm(term(3, null));
@@ -219,7 +219,8 @@ class GroupStoreTest {
   }
 
   @Test
-  void partialSnapshotIsDiscardedByChunkDeletionOrARestart() throws IOException {
+  void incompleteSnapshotIsDiscardedWhenItsChunksAreDeletedOrTheRaftStoreReopens()
+      throws IOException {
     begin();
     store.persistSnapshotChunk(chunk(20, 2, 0, 2));
     store.deleteSnapshotChunks(20, 2);
@@ -230,7 +231,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void unappliedEntriesBelowASnapshotStayReadable() throws IOException {
+  void logEntriesCoveredByASnapshotStayReadableWhileTheyAreUnapplied() throws IOException {
     begin();
     for (long index = 1; index <= 8; index++) {
       store.persistLogEntries(List.of(entry(index, 1)));
@@ -245,7 +246,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void storeFailuresAreThrownAsIoExceptions() throws IOException {
+  void raftStoreThrowsIoExceptionOnInvalidInputOrAFailedWrite() throws IOException {
     begin();
     assertThatThrownBy(() -> store.persistSnapshotChunk(chunk(5, 1, 3, 3)))
         .isInstanceOf(IOException.class)

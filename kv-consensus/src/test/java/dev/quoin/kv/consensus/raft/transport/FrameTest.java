@@ -259,7 +259,7 @@ class FrameTest {
   }
 
   @Test
-  void frameKeepsTheJoinNumbersOfSenderAndReceiver() {
+  void raftFrameRoundTripPreservesTheFullMemberIdsOfSenderAndReceiver() {
     RaftMessage answer =
         MODELS
             .createVoteResponseBuilder()

@@ -76,7 +76,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void largeAppendUsesTheBulkLink() {
+  void largeRaftAppendIsSentOnTheConnectionReservedForBulkData() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     outbox.send(B, append(A, 1, 100_000));
     outbox.send(B, append(A, 2, 100));
@@ -88,7 +88,7 @@ class MessageRouterTest {
   }
 
   @Test
-  void appendIsTrimmedToTheByteLimitButKeepsOneEntry() {
+  void raftAppendRequestIsTrimmedToTheByteLimitButKeepsAtLeastOneEntry() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     int third = PeerOutbox.MAX_ENTRY_BYTES / 3;
     outbox.send(B, append(A, 1, third, third, third, third));

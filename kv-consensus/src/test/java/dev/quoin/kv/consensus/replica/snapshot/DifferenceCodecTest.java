@@ -38,7 +38,7 @@ class DifferenceCodecTest {
   }
 
   @Test
-  void corruptedPageIsRejectedAsDamaged() {
+  void decodingACorruptedIncrementalSnapshotPageFailsWithADamagedError() {
     byte[] page = DifferenceCodec.encode(PAGE).toByteArray();
     for (int at = 0; at < page.length; at++) {
       byte[] changed = page.clone();
@@ -51,7 +51,7 @@ class DifferenceCodecTest {
   }
 
   @Test
-  void mutatedIncrementalSnapshotMessagesDecodeOrAreRejected() {
+  void decodingFuzzedIncrementalSnapshotMessagesThrowsOnlyFormatErrors() {
     SplittableRandom random = new SplittableRandom(Seeds.next("fuzzed differences"));
     List<Bytes> valid =
         List.of(DifferenceCodec.encode(DIFFERENCE), DifferenceCodec.encode(LOCATION));

@@ -107,7 +107,7 @@ class DifferenceTest {
 
   /** Checks the results in docs/internals/replication-replica.md. */
   @Test
-  void changingAFifthOfTheKeysTransfersUnderAFifthOfTheBytes() {
+  void incrementalSnapshotOfAFifthOfTheKeysIsUnderAFifthOfTheFullSize() {
     int entries = 5_000;
     SplittableRandom random = new SplittableRandom(7);
     List<LogEntry> log = new ArrayList<>();
@@ -166,7 +166,7 @@ class DifferenceTest {
   }
 
   @Test
-  void lostPageIsRetriedAndCorruptPageFallsBackToAFullCopy() {
+  void incrementalSnapshotRetriesALostPageAndFallsBackToAFullCopyOnCorruption() {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
         SnapshotNode behind = node(TestEngine.MMAP, "b")) {
       ahead.apply(1, 60);
@@ -200,7 +200,7 @@ class DifferenceTest {
   }
 
   @Test
-  void snapshotSourceLimitsIncrementalTransfersByCountAndIdleTime() {
+  void snapshotSenderEvictsIncrementalTransfersThatAreIdleOrOverTheLimit() {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 20);
       List<CompletableFuture<Difference>> held = new ArrayList<>();

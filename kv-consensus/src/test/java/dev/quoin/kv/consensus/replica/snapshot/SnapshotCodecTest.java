@@ -53,7 +53,7 @@ class SnapshotCodecTest {
   }
 
   @Test
-  void mutatedSnapshotMessagesDecodeOrAreRejected() {
+  void decodingFuzzedSnapshotMessagesThrowsOnlyFormatErrors() {
     long seed = Seeds.next("fuzzed snapshot messages");
     SplittableRandom random = new SplittableRandom(seed);
     List<Bytes> valid =

@@ -87,7 +87,7 @@ class SnapshotTest {
   }
 
   @Test
-  void checkpointIsSharedByReceiversAndDeletedWhenIdle() throws IOException {
+  void snapshotSenderSharesOneCheckpointAmongReceiversAndDeletesItWhenIdle() throws IOException {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
         SnapshotNode one = node(TestEngine.MMAP, "b");
         SnapshotNode other = node(TestEngine.MMAP, "c")) {
@@ -114,7 +114,7 @@ class SnapshotTest {
   }
 
   @Test
-  void requestForANewerIndexReplacesTheCheckpoint() {
+  void snapshotRequestForANewerLogIndexMakesTheSenderReplaceItsCheckpoint() {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 10);
       CompletableFuture<SnapshotManifest> old = ahead.source.open(10);
@@ -255,7 +255,7 @@ class SnapshotTest {
   }
 
   @Test
-  void installRejectsUnsafeFileNamesAndOutdatedManifests() {
+  void snapshotInstallRejectsUnsafeFileNamesAndOutdatedManifests() {
     try (SnapshotNode behind = node(TestEngine.REFERENCE, "b")) {
       for (String name : List.of("../engine-1/journal", "/etc/passwd", "..", "", "a/b", ".x")) {
         SnapshotManifest manifest =
@@ -298,7 +298,7 @@ class SnapshotTest {
   /** After closing a replica, the caller may delete or reopen its directory at once. */
   @ParameterizedTest
   @ValueSource(longs = {3, 190})
-  void closedInstallWritesNoMoreFiles(long here) throws IOException {
+  void abortedSnapshotInstallWritesNoMoreFiles(long here) throws IOException {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
         SnapshotNode behind = node(TestEngine.MMAP, "b")) {
       ahead.apply(1, 200);
@@ -323,7 +323,7 @@ class SnapshotTest {
   }
 
   @Test
-  void installFailsWhenTheSourceClosesOrTheDiskFails() {
+  void snapshotInstallFailsWhenTheSenderClosesOrTheLocalDiskFails() {
     FaultyFiles faulty = new FaultyFiles(files);
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a");
         SnapshotNode behind = new SnapshotNode(TestEngine.MMAP, faulty, directory.resolve("b"))) {

@@ -17,7 +17,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 class LogMutantsTest {
   @ParameterizedTest
   @EnumSource(LogMutation.class)
-  void conformanceTestFailsOnADefectiveLogAndPassesOnTheRealOne(LogMutation mutation) {
+  void logConformanceTestFailsOnAnInjectedBugAndPassesWithoutIt(LogMutation mutation) {
     TestExecutionSummary unmutated = run(null, mutation);
     assertThat(unmutated.getFailures().stream().map(TestExecutionSummary.Failure::getException))
         .as("%s: not mutated", mutation.caughtBy)

@@ -54,7 +54,7 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void logOptionsRejectInvalidFileSizesAndSpareCounts() {
+  void mmapLogOptionsRejectInvalidFileSizesAndANegativeSpareFileCount() {
     for (int bytes : new int[] {-1, 0, 4000, 4097, Integer.MAX_VALUE}) {
       assertThatThrownBy(() -> options().withFileBytes(bytes))
           .isInstanceOf(KvException.class)
@@ -146,7 +146,7 @@ class MmapLogFilesTest {
   }
 
   @Test
-  void bufferedRecordsShareOneWriteAndAreReadableBeforeASync() {
+  void bufferedLogAppendsShareOneFileWriteAndAreReadableBeforeASync() {
     AtomicInteger writes = new AtomicInteger();
     FileStore counting =
         new ForwardingFiles(files) {

@@ -45,7 +45,7 @@ final class RangeDeletionTest {
   }
 
   @Test
-  void rangeDeletionContinuesFromTheFirstRemainingKey() {
+  void rangeDeletionLooksUpTheFirstRemainingKeyAndContinuesFromThere() {
     deleteFrom("a", 8);
     assertThat(((Request.Scan) deletion.request()).scan().range()).isEqualTo(from("a").range());
     deletion.answered(
@@ -66,7 +66,7 @@ final class RangeDeletionTest {
   }
 
   @Test
-  void rangeDeletionContinuesWithoutReadPermission() {
+  void rangeDeletionContinuesIfLookingUpTheNextKeyIsForbidden() {
     deleteFrom("a", 8);
     deletion.answered(failure(ErrorCode.FORBIDDEN));
     deleteFrom("a", 20);
@@ -74,19 +74,19 @@ final class RangeDeletionTest {
   }
 
   @Test
-  void rangeDeletionReportsPartialSuccessIfFindingTheNextKeyFails() {
+  void rangeDeletionReportsThatItWasPartlyAppliedIfLookingUpTheNextKeyFails() {
     deleteFrom("a", 8);
     assertFails(failure(ErrorCode.OVERLOADED), ErrorCode.OVERLOADED, Outcome.PARTIAL);
   }
 
   @Test
-  void rangeDeletionIsPartialWhenItsSessionExpiresMidway() {
+  void rangeDeletionReportsThatItWasPartlyAppliedIfItsSessionExpiresMidway() {
     deleteFrom("a", 1);
     assertFails(failure(ErrorCode.SESSION_EXPIRED), ErrorCode.UNAVAILABLE, Outcome.PARTIAL);
   }
 
   @Test
-  void rangeDeletionIsInDoubtAfterAnUnexpectedResponse() {
+  void rangeDeletionReportsAnUnknownOutcomeAfterAnUnexpectedResponse() {
     assertFails(Response.Done.INSTANCE, ErrorCode.INTERNAL, Outcome.IN_DOUBT);
   }
 }

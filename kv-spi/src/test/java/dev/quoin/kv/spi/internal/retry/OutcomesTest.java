@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class OutcomesTest {
   @Test
-  void outcomeOfSeveralFailedAttemptsIsTheMostSevereOne() {
+  void combinedRetryOutcomeRanksPartlyAppliedOverUnknownOverNotApplied() {
     extend(List.of());
   }
 

@@ -27,7 +27,7 @@ class ColdReadsTest {
   }
 
   @Test
-  void readsBypassReadAheadOnlyWhilePageCacheMissesAreFrequent() throws IOException {
+  void mmapReadsBypassKernelReadAheadOnlyWhilePageCacheMissesAreFrequent() throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(directory.resolve("sparse").toFile(), "rw")) {
       file.setLength(BYTES);
       MappedByteBuffer map = file.getChannel().map(FileChannel.MapMode.READ_ONLY, 0, BYTES);

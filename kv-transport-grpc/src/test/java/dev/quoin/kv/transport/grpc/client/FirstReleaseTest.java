@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** A node of the first release would apply newer requests only in part, so it must get none. */
 final class FirstReleaseTest {
   @Test
-  void clientRejectsRequestsThatANodeOfTheOldestReleaseDoesNotSupport() throws Exception {
+  void clientRejectsRequestsThatAnOlderServerDoesNotSupport() throws Exception {
     Server node =
         NettyServerBuilder.forAddress(new InetSocketAddress("localhost", 0))
             .addService(

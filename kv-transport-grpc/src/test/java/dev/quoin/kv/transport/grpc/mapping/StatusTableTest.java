@@ -43,7 +43,7 @@ final class StatusTableTest {
   }
 
   @Test
-  void unknownErrorReasonAndOutcomeDecodeAsInternalAndInDoubt() {
+  void unrecognizedGrpcErrorDetailsDecodeAsAnInternalErrorWithAnUncertainOutcome() {
     Metadata trailers = new Metadata();
     trailers.put(
         Failures.DETAILS,

@@ -48,7 +48,7 @@ final class UnsignedTest {
   }
 
   @Test
-  void scanWithMaximumUnsignedLimitsReturnsAllEntries() throws Exception {
+  void grpcScanReturnsAllEntriesWhenItsLimitsAreTheLargestUnsignedValue() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       for (int i = 0; i < 40; i++) {
@@ -91,7 +91,7 @@ final class UnsignedTest {
   }
 
   @Test
-  void sessionSequenceAboveLongMaxValueIsRejected() throws Exception {
+  void requestWithASequenceNumberAboveLongMaxValueIsRejected() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =
@@ -108,7 +108,7 @@ final class UnsignedTest {
   }
 
   @Test
-  void largestUnsignedHopCountAndEpochDoNotDecodeAsNegative() {
+  void largestUnsignedValuesInAGrpcRequestContextDoNotDecodeAsNegative() {
     RequestContext context =
         Contexts.decode(
             Context.newBuilder().setHops(MAX_UNSIGNED).setMapEpoch(MAX_UNSIGNED).build(), null, 0);
@@ -117,7 +117,7 @@ final class UnsignedTest {
   }
 
   @Test
-  void unsignedResponseFieldsAreClampedOrRejectedWhenTooLarge() {
+  void grpcDecoderClampsOversizedUnsignedCountsButRejectsAnOversizedPort() {
     assertThat(Responses.count(CountResponse.newBuilder().setCount(MAX_UNSIGNED).build()))
         .isEqualTo(new Response.Counted(Long.MAX_VALUE));
     assertThat(

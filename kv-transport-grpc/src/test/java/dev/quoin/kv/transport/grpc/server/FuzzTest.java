@@ -157,7 +157,7 @@ final class FuzzTest {
   }
 
   @Test
-  void declaredMessageLengthIsNotAllocatedUpFront() throws Exception {
+  void grpcServerDoesNotPreallocateMemoryForADeclaredMessageLength() throws Exception {
     long before = used();
     for (int i = 0; i < 50; i++) {
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port());

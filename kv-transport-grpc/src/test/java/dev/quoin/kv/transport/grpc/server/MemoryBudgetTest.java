@@ -59,7 +59,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void connectionCanReserveItsFairShareWhenTheBudgetIsExhausted() {
+  void connectionGetsItsFairShareOfMemoryEvenIfAnotherUsedTheWholeBudget() {
     MemoryBudget.Share greedy = budget.share();
     assertThat(greedy.tryReserve(LIMIT)).isTrue();
     assertThat(greedy.tryReserve(1)).isFalse();
@@ -79,7 +79,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void unreadResponsesExhaustOnlyTheirOwnConnectionsMemoryBudget() throws Exception {
+  void clientThatReadsNoResponsesHitsTheMemoryLimitWithoutAffectingOthers() throws Exception {
     // A response that fits the flow control window leaves the server even if it is never read.
     try (ForeignClient modest = new ForeignClient(listener.endpoint());
         ForeignClient greedy = ForeignClient.withWindow(listener.endpoint(), VALUE / 2)) {

@@ -104,7 +104,7 @@ final class FrameHandlerTest {
   }
 
   @Test
-  void framesReceivedWhilePausedAreDeliveredOnResume() {
+  void framesReceivedWhileReadingIsPausedAreDeliveredWhenReadingResumes() {
     paused = true;
     channel.writeInbound(threeFrames());
     ByteBuf more = Unpooled.buffer();

@@ -51,7 +51,7 @@ final class GoldenBytesTest {
   }
 
   @Test
-  void goldenFileListsExactlyTheSampleMessages() {
+  void wireFormatGoldenFileHasExactlyOneEntryPerSampleMessage() {
     assertThat(Samples.all().keySet()).containsExactlyElementsOf(GOLDEN.keySet());
   }
 }

@@ -49,7 +49,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void setGetScanAndRemoveWorkOverJsonLines() {
+  void jsonProtocolReadsBackAStoredValueUntilItIsRemoved() {
     assertThat(ask("{'Set':{'key':'user:1','value':'Alice'}}")).isEqualTo("{'Ok':null}");
     assertThat(ask("{'Get':{'key':'user:1'}}")).isEqualTo("{'Ok':'Alice'}");
     assertThat(ask("{'Scan':{'prefix':'user:'}}")).isEqualTo("{'Ok':[['user:1','Alice']]}");
@@ -60,7 +60,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void incrAppendAndExpireUpdateAnEntryInPlace() {
+  void jsonProtocolIncrementAppendAndExpireRequestsModifyTheStoredEntry() {
     assertThat(ask("{'Incr':{'key':'n'}}", "{'Incr':{'key':'n','by':-5}}", "{'Get':{'key':'n'}}"))
         .isEqualTo("{'Ok':1} {'Ok':-4} {'Ok':'-4'}");
     assertThat(ask("{'Append':{'key':'n','value':'x'}}", "{'Incr':{'key':'n'}}"))
@@ -84,7 +84,7 @@ final class JsonLinesTest {
     "'2h',7200000",
     "'7d',604800000"
   })
-  void ttlAcceptsSecondsOrANumberWithAUnit(String ttl, long millis) {
+  void jsonProtocolAcceptsATtlInSecondsOrWithATimeUnit(String ttl, long millis) {
     String written = ttl.matches("[0-9]+") ? ttl : "'" + ttl + "'";
     assertThat(ask("{'Set':{'key':'a','value':'1','ttl':" + written + "}}"))
         .isEqualTo("{'Ok':null}");
@@ -178,7 +178,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void errorsNameTheValidRequestsAndFields() {
+  void jsonErrorForAnUnknownRequestOrFieldListsTheValidNames() {
     assertThat(ask("{'Put':{}}"))
         .isEqualTo(
             "{'Err':'unknown request \\'Put\\' (expected: Set, Get, Remove, Scan, Incr, Append,"
@@ -220,7 +220,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void halfCloseCompletesARequestWithoutALineFeed() {
+  void jsonRequestWithoutALineFeedIsAnsweredWhenTheClientClosesItsOutput() {
     client.send("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}");
     assertThat(client.receive()).isEmpty();
     client.halfClose();
@@ -307,7 +307,7 @@ final class JsonLinesTest {
   }
 
   @Test
-  void jsonIsDetectedByAnOpeningBraceAndRejectionsAreEncodedAsJson() {
+  void jsonProtocolIsDetectedByAnOpeningBraceAndSendsRejectionsAsJson() {
     assertThat(protocol.recognise(Unpooled.wrappedBuffer(new byte[] {'{'}))).isEqualTo(Match.YES);
     assertThat(protocol.recognise(Unpooled.wrappedBuffer(new byte[] {'*'}))).isEqualTo(Match.NO);
     ByteBuf refusal =

@@ -133,7 +133,7 @@ final class TextSocketsTest {
   }
 
   @Test
-  void socketHalfCloseCompletesAJsonRequestWithoutALineFeed() throws Exception {
+  void jsonRequestWithoutALineFeedIsAnsweredAfterATcpHalfClose() throws Exception {
     listen(new StoreHandler(pool));
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("{\"Set\":{\"key\":\"a\",\"value\":\"1\"}}"));
