@@ -90,7 +90,7 @@ class MembershipGateTest {
   }
 
   @Test
-  void joiningNodeCanAdmitItselfIfTheClusterHasNoUsers() throws Exception {
+  void joiningNodeAcceptsTheAddNodeCommandIfAuthenticationIsDisabled() throws Exception {
     assertThat(isRejected(applicant, new Request.ListKeyspaces())).isTrue();
     Nodes.call(applicant, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
     Awaits.until(() -> ClusterNodesTest.isReady(applicant));

@@ -257,7 +257,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void everyCallOnAClosedBatchFailsWithClosed() {
+  void everyCallOnAClosedBatchFailsWithAClosedError() {
     batch.put(table, key(1), value(1));
     batch.close();
     batch.close();

@@ -28,7 +28,7 @@ abstract class ClosingRaceTck extends StorageSuite {
   }
 
   @Test
-  void callsRacingWithCloseSucceedOrFailWithClosed() {
+  void callsRacingWithCloseSucceedOrFailWithAClosedError() {
     for (int round = 0; round < Seeds.rounds(ROUNDS); round++) {
       int number = round;
       AtomicBoolean closed = new AtomicBoolean();

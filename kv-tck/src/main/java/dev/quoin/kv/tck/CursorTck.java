@@ -331,7 +331,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void aCursorOfADroppedTableCompletesOrFailsWithNotFound() {
+  void aCursorOfADroppedTableCompletesOrFailsWithANotFoundError() {
     putAll(0, 2000);
     List<Samples.Pair> expected = Samples.pairs(engine, table);
     Table dropped = table;

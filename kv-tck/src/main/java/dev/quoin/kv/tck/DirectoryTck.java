@@ -86,7 +86,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void openFailsWithWrongEngineOnAnotherEnginesDirectory() throws IOException {
+  void openFailsWithAWrongEngineErrorOnAnotherEnginesDirectory() throws IOException {
     put(1);
     engine.close();
     byte[] marker = Files.readAllBytes(markerFile());
@@ -96,7 +96,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void openFailsWithFormatTooNewWhenTheFormatIsNewer() throws IOException {
+  void openFailsWithAFormatTooNewErrorWhenTheFormatIsNewer() throws IOException {
     put(1);
     engine.close();
     byte[] marker = Files.readAllBytes(markerFile());
@@ -106,7 +106,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void openFailsWithDamagedWhenTheMarkerFileIsCorrupt() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheMarkerFileIsCorrupt() throws IOException {
     put(1);
     engine.close();
     byte[] marker = Files.readAllBytes(markerFile());

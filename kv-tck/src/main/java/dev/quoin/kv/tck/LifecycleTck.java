@@ -60,7 +60,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void metadataGettersOfAClosedEngineReturnTheSameValuesOrFailAsClosed() {
+  void metadataGettersOfAClosedEngineReturnTheSameValuesOrFailWithAClosedError() {
     var limits = engine.limits();
     var capabilities = engine.capabilities();
     engine.close();

@@ -216,7 +216,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void readingALogRecordCorruptedWhileTheLogIsOpenFailsAsDamaged() throws Exception {
+  void readingALogRecordCorruptedWhileTheLogIsOpenFailsWithACorruptionError() throws Exception {
     List<StoredRecord> records = appendAll(0, 60);
     StoredRecord damaged = records.get(20);
     damage(damaged.record());

@@ -122,7 +122,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void logCursorFailsWithNotFoundWhenItsNextRecordHasBeenTruncatedAway() {
+  void logCursorFailsWithANotFoundErrorWhenItsNextRecordHasBeenTruncatedAway() {
     appendAll(0, 400);
     try (LogCursor cursor = log.cursor(0);
         LogCursor ahead = log.cursor(log.endPosition())) {

@@ -200,7 +200,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void callsRacingWithCloseSucceedOrFailWithClosed() {
+  void callsRacingWithCloseSucceedOrFailWithAClosedError() {
     for (int round = 0; round < Seeds.rounds(10); round++) {
       List<StoredRecord> records = appendAll(0, 50);
       long position = records.get(records.size() - 1).position();

@@ -165,7 +165,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void snapshotReadsOfADroppedTableAreCompleteOrFailWithNotFound() {
+  void snapshotReadsOfADroppedTableAreCompleteOrFailWithANotFoundError() {
     putAll(0, 300);
     Table dropped = table;
     try (Snapshot snapshot = engine.snapshot()) {
@@ -183,7 +183,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void readsOfAClosedSnapshotAndItsCursorsFailWithClosed() {
+  void readsOfAClosedSnapshotAndItsCursorsFailWithAClosedError() {
     putAll(0, 1000);
     Snapshot snapshot = engine.snapshot();
     Cursor cursor = snapshot.scan(table, ScanRange.all());
@@ -232,7 +232,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void readsRacingWithSnapshotCloseSucceedOrFailWithClosed() {
+  void readsRacingWithSnapshotCloseSucceedOrFailWithAClosedError() {
     putAll(0, 1000);
     for (int round = 0; round < 10; round++) {
       Snapshot snapshot = engine.snapshot();

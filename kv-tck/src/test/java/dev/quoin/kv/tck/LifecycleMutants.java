@@ -44,17 +44,17 @@ final class LifecycleMutants {
         Mutant.opening(
             "another engine's marker file is overwritten",
             directories,
-            "openFailsWithWrongEngineOnAnotherEnginesDirectory",
+            "openFailsWithAWrongEngineErrorOnAnotherEnginesDirectory",
             LifecycleMutants::overwriteMarker),
         Mutant.opening(
             "a newer format is accepted",
             directories,
-            "openFailsWithFormatTooNewWhenTheFormatIsNewer",
+            "openFailsWithAFormatTooNewErrorWhenTheFormatIsNewer",
             LifecycleMutants::overwriteMarker),
         Mutant.opening(
             "a corrupt marker file is rewritten",
             directories,
-            "openFailsWithDamagedWhenTheMarkerFileIsCorrupt",
+            "openFailsWithACorruptionErrorWhenTheMarkerFileIsCorrupt",
             LifecycleMutants::overwriteMarker),
         Mutant.opening(
             "foreign files are deleted",
@@ -89,7 +89,7 @@ final class LifecycleMutants {
         Mutant.of(
             "a call racing with close throws IllegalStateException",
             StorageEngineTck.ClosingRace.class,
-            "callsRacingWithCloseSucceedOrFailWithClosed",
+            "callsRacingWithCloseSucceedOrFailWithAClosedError",
             WrongException::new),
         Mutant.of(
             "a checkpoint misses the last write",

@@ -115,7 +115,7 @@ class S3TargetTest {
   }
 
   @Test
-  void s3RequestsFailWithNotFoundWhenTheBucketIsMissing() {
+  void s3RequestsFailWithANotFoundErrorWhenTheBucketIsMissing() {
     try (BackupTarget missing = Targets.open("s3://missing", environment)) {
       assertFails(ErrorCode.NOT_FOUND, "create the bucket missing", () -> missing.read("f", "n"));
       assertFails(ErrorCode.NOT_FOUND, "cannot list", () -> missing.list("f"));

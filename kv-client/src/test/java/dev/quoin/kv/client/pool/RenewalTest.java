@@ -48,7 +48,7 @@ class RenewalTest {
   }
 
   @Test
-  void callFailsAfterBeingRejectedAsUnauthenticatedOnTwoConnections() {
+  void callFailsAfterBeingRejectedWithAnUnauthenticatedErrorOnTwoConnections() {
     fixture.node.behaviour = RenewalTest::reject;
     assertFailed(get(), ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED);
     assertThat(fixture.node.connects).isEqualTo(2);

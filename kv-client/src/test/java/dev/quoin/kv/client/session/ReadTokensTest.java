@@ -88,7 +88,7 @@ class ReadTokensTest {
   }
 
   @Test
-  void multiShardScanSendsTheReadTokenOfEveryShard() {
+  void multiShardScanRequestCarriesTheLastSeenLogIndexOfEveryShard() {
     nodesAnswer(seen(new Response.Counted(1), 3, 600));
     ClientFixture.ignore(cluster.keyspace().delete(cluster.key(3)));
     cluster.advanceMillis(5);

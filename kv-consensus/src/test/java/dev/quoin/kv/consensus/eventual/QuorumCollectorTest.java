@@ -48,7 +48,7 @@ class QuorumCollectorTest {
   }
 
   @Test
-  void missingQuorumFailsAsUnavailableAndNotApplied() {
+  void missingQuorumFailsWithAnUnavailableErrorAndNotApplied() {
     respond("n2#1");
     for (String id : List.of("n1#1", "n3#1", "n4#1")) {
       responses.get(id).completeExceptionally(new IllegalStateException("gone"));

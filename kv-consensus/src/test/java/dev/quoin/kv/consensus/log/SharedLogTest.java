@@ -85,7 +85,7 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   @Test
-  void raftInvariantViolationStopsTheLog() {
+  void logRejectsFurtherWritesAfterARaftInvariantIsViolated() {
     List<ThrowingCallable> violations =
         List.of(
             () -> group(1).append(5, 1, 1, Bytes.EMPTY),

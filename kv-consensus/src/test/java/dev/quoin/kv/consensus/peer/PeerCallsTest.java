@@ -68,7 +68,7 @@ class PeerCallsTest {
   }
 
   @Test
-  void callToAClosedPeerFailsAsUnavailable() {
+  void callToAClosedPeerFailsWithAnUnavailableError() {
     pair.b.serve(
         ECHO,
         (from, request) ->

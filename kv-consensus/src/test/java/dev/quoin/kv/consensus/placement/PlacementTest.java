@@ -155,7 +155,7 @@ class PlacementTest {
   }
 
   @Test
-  void replicaCountFollowsTheNodeCountBelowTheReplicationFactor() {
+  void eachNodeGetsOneReplicaIfThereAreFewerNodesThanTheReplicationFactor() {
     List<PlacedGroup> placed = Placement.place(fresh("p", 1, 4), Topology.of(nodes(3), COPIES));
     List<Move> moves = Placement.moves(placed, Topology.of(nodes(2), COPIES));
     assertThat(moves).hasSize(4);

@@ -130,7 +130,7 @@ class ReadsTest {
   }
 
   @Test
-  void readsBeyondTheWaitingLimitFailAsOverloaded() {
+  void readsBeyondTheWaitingLimitFailWithAnOverloadError() {
     List<CompletableFuture<Long>> waiting = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       waiting.add(sequential(1));

@@ -87,7 +87,7 @@ class ValueHeaderTest {
   }
 
   @Test
-  void newerValueHeaderFormatFailsWithFormatTooNew() {
+  void newerValueHeaderFormatFailsWithAFormatTooNewError() {
     byte[] head = ValueHeader.encode(5, 6, 7, 0, KEY, VALUE).toByteArray();
     head[0] = 2;
     CRC32C crc = new CRC32C();

@@ -66,7 +66,7 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void changeHistoryReadFromTheCurrentEndSeesOnlyLaterChanges() {
+  void readerStartingAtTheLatestPositionReceivesOnlyLaterChanges() {
     write(history, "a");
     Part now = readAfter(Query.ReadChanges.NOW).join();
     assertThat(now).isEqualTo(new Part(9, StoredChange.endOf(1), List.of()));

@@ -211,7 +211,7 @@ class LeaseTest {
   }
 
   @Test
-  void leaseFailsWithUnsupportedOnAStoreWithoutLeases() {
+  void leaseFailsWithAnUnsupportedErrorOnAStoreWithoutLeases() {
     assertThatThrownBy(() -> new LeaseFixture.FailingKv(fixture.kv).lease(TTL))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));

@@ -248,7 +248,7 @@ class CodecTest {
   }
 
   @Test
-  void newerCommandAndResultFormatsFailWithFormatTooNew() {
+  void newerCommandAndResultFormatsFailWithAFormatTooNewError() {
     assertThatThrownBy(() -> CommandCodec.decode(bytes("0200")))
         .hasMessage("command has format 2 (expected: <= 1)")
         .extracting(Failures::codeOf)

@@ -248,7 +248,7 @@ class KeyspaceStateMachineTest {
   }
 
   @Test
-  void commandIsRejectedAsOverloadedIfItsSessionHasTooManyUnacknowledgedResults() {
+  void commandIsRejectedWithAnOverloadErrorIfItsSessionHasTooManyUnacknowledgedResults() {
     apply(new Command.RegisterSession(5));
     List<Submission> many = new ArrayList<>();
     for (int i = 1; i <= SessionWindow.SIZE + 1; i++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchTokenTest {
   @ParameterizedTest
   @ValueSource(strings = {"abc", "AQ", "*"})
-  void malformedWatchTokenFailsWithInvalidArgument(String text) {
+  void malformedWatchTokenFailsWithAnInvalidArgumentError(String text) {
     assertThatThrownBy(() -> WatchToken.parse(text))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));

@@ -31,7 +31,7 @@ class LmdbCloseTest {
   }
 
   @Test
-  void closeDuringConcurrentCallsFailsThemWithClosedAndNeverCrashes() throws Exception {
+  void closeDuringConcurrentCallsFailsThemWithAClosedErrorAndNeverCrashes() throws Exception {
     LmdbOptions options =
         LmdbOptions.builder(directory)
             .crashSafety(CrashSafety.PROCESS_END)

@@ -51,7 +51,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenTheDataFileIsMissing() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheDataFileIsMissing() throws IOException {
     fill();
     Files.delete(data());
     assertFails(ErrorCode.DAMAGED, () -> LmdbEngine.open(LmdbOptions.at(directory)).close());
@@ -72,7 +72,8 @@ class LmdbDamageTest {
   }
 
   @Test
-  void lmdbOpenFailsAsDamagedIfTheMachineRebootedWhileWritesWereUnsynced() throws IOException {
+  void lmdbOpenFailsWithACorruptionErrorIfTheMachineRebootedWhileWritesWereUnsynced()
+      throws IOException {
     LmdbOptions options =
         LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
     LmdbEngine.open(options).close();
@@ -84,7 +85,7 @@ class LmdbDamageTest {
   }
 
   @Test
-  void lmdbRebootDetectionFailsAsUnsupportedIfTheOsProvidesNoBootId() {
+  void lmdbRebootDetectionFailsWithAnUnsupportedErrorIfTheOsProvidesNoBootId() {
     BootMarker mark =
         new BootMarker(Platform.system().files(), directory, directory.resolve("no-boot-id"));
     assertFails(ErrorCode.UNSUPPORTED, mark::set);

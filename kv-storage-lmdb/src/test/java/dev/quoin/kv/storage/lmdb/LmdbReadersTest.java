@@ -29,7 +29,7 @@ class LmdbReadersTest {
   @TempDir Path directory;
 
   @Test
-  void snapshotFailsAsOverloadedAtTheReaderLimitButGetSucceeds() {
+  void snapshotFailsWithAnOverloadErrorAtTheReaderLimitButGetSucceeds() {
     LmdbOptions options =
         LmdbOptions.builder(directory).maxReaders(8).readerWait(Duration.ofMillis(20)).build();
     try (LmdbEngine engine = LmdbEngine.open(options)) {

@@ -39,7 +39,7 @@ class RocksCloseTest {
   }
 
   @Test
-  void closeDuringConcurrentCallsFailsThemWithClosedAndNeverCrashes() throws Exception {
+  void closeDuringConcurrentCallsFailsThemWithAClosedErrorAndNeverCrashes() throws Exception {
     for (int round = 0; round < CLOSINGS; round++) {
       RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
       Snapshot shared = engine.snapshot();
@@ -59,7 +59,7 @@ class RocksCloseTest {
   }
 
   @Test
-  void dropTableDuringConcurrentCallsFailsThemWithNotFound() throws Exception {
+  void dropTableDuringConcurrentCallsFailsThemWithANotFoundError() throws Exception {
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
         Snapshot shared = engine.snapshot()) {
       for (int round = 0; round < DROPS; round++) {

@@ -98,7 +98,7 @@ class RocksDamageTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenAnSstFileIsMissing() throws IOException {
+  void openFailsWithACorruptionErrorWhenAnSstFileIsMissing() throws IOException {
     try (RocksEngine engine = open()) {
       fill(engine.table("t"), engine);
     }
@@ -107,7 +107,7 @@ class RocksDamageTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenTheManifestHasAFlippedBit() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheManifestHasAFlippedBit() throws IOException {
     try (RocksEngine engine = open()) {
       fill(engine.table("t"), engine);
     }

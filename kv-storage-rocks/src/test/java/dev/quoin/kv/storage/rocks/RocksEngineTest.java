@@ -337,7 +337,7 @@ class RocksEngineTest {
   }
 
   @Test
-  void secondOpenOfTheSameDirectoryFailsWithInUse() {
+  void secondOpenOfTheSameDirectoryFailsWithAnInUseError() {
     try (RocksEngine engine = open()) {
       assertCode(this::open, ErrorCode.IN_USE);
       assertThat(EngineDirectory.engineAt(Platform.system().files(), dir)).isEqualTo("rocks");

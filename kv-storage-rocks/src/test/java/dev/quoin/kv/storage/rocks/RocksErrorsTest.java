@@ -30,7 +30,7 @@ class RocksErrorsTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenTheCurrentFileIsMissing() throws Exception {
+  void openFailsWithACorruptionErrorWhenTheCurrentFileIsMissing() throws Exception {
     open().close();
     Files.delete(dir.resolve("CURRENT"));
     assertRefused(ErrorCode.DAMAGED);

@@ -51,7 +51,8 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void openFailsAsDamagedWhenTheOnlyWriteAheadLogIsMissing(boolean afterFlush) throws IOException {
+  void openFailsWithACorruptionErrorWhenTheOnlyWriteAheadLogIsMissing(boolean afterFlush)
+      throws IOException {
     if (afterFlush) {
       startNewLog();
     }
@@ -61,14 +62,15 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void openFailsAsDamagedWhenOneOfThreeWriteAheadLogsIsMissing(int index) throws IOException {
+  void openFailsWithACorruptionErrorWhenOneOfThreeWriteAheadLogsIsMissing(int index)
+      throws IOException {
     fillThreeLogs();
     Files.delete(copyStore().get(index));
     assertDamagedAndUnchanged();
   }
 
   @Test
-  void openFailsAsDamagedWhenTheManifestLacksTheLastFlush() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheManifestLacksTheLastFlush() throws IOException {
     Path manifest = Manifest.current(FILES, running);
     int beforeFlush = (int) Files.size(manifest);
     engine.close();
@@ -111,7 +113,8 @@ class RocksLostLogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void openFailsAsDamagedWhenOneOfThreeWriteAheadLogsIsEmptied(int index) throws IOException {
+  void openFailsWithACorruptionErrorWhenOneOfThreeWriteAheadLogsIsEmptied(int index)
+      throws IOException {
     startNewLog();
     fillThreeLogs();
     Files.write(copyStore().get(index), new byte[0]);

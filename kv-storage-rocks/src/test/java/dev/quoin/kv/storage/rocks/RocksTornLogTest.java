@@ -75,7 +75,7 @@ class RocksTornLogTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenTheSyncedPartOfTheLogIsOverwritten() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheSyncedPartOfTheLogIsOverwritten() throws IOException {
     byte[] other = "not what was written".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     for (byte[] damage : List.of(new byte[20], other)) {
       for (long at : new long[] {0, 7, 100, syncedBytes / 2, syncedBytes - damage.length}) {
@@ -88,7 +88,7 @@ class RocksTornLogTest {
   }
 
   @Test
-  void openFailsAsDamagedWhenTheSyncedPartOfTheLogIsTruncated() throws IOException {
+  void openFailsWithACorruptionErrorWhenTheSyncedPartOfTheLogIsTruncated() throws IOException {
     for (long length : new long[] {0, 100, syncedBytes - 1}) {
       Path copy = copy();
       try (FileChannel log = FileChannel.open(log(copy), StandardOpenOption.WRITE)) {
@@ -136,7 +136,7 @@ class RocksTornLogTest {
   }
 
   @Test
-  void recoveryReportsEveryTruncatedLogTailAndSavesTheLastFour() throws IOException {
+  void recoveryReportsEachDiscardedLogTailAndKeepsCopiesOfTheLatestFour() throws IOException {
     Path copy = copy();
     List<Long> cuts = new ArrayList<>();
     StorageListener listener =

@@ -22,7 +22,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void invalidKeyspaceNamesFailWithInvalidArgument() {
+  void invalidKeyspaceNamesFailWithAnInvalidArgumentError() {
     for (String name : List.of("", ".a", "-a", "a b", "é", "a".repeat(65), "a/b")) {
       assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> kv.keyspace(name)))
           .hasMessageStartingWith("keyspace: \"" + name + "\" (expected: ");
@@ -33,7 +33,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void emptyKeysFailWithInvalidArgument() {
+  void emptyKeysFailWithAnInvalidArgumentError() {
     List<ThrowingCallable> calls =
         List.of(
             () -> users.get(Bytes.EMPTY),
@@ -50,7 +50,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void oversizedKeysAndValuesFailWithTooLarge() {
+  void oversizedKeysAndValuesFailWithATooLargeError() {
     Bytes longKey = Bytes.copyOf(new byte[481]);
     Bytes longValue = Bytes.copyOf(new byte[(1 << 20) + 1]);
     users.put(utf8("there"), A);
@@ -73,7 +73,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void nonPositiveTimeoutsFailWithInvalidArgument() {
+  void nonPositiveTimeoutsFailWithAnInvalidArgumentError() {
     assertThat(users.timeout()).isPositive();
     assertThat(users.withTimeout(Duration.ofDays(1_000_000)).put(A, A)).isNotNull();
     assertThat(users.withTimeout(Duration.ofMillis(5)).timeout()).isEqualTo(Duration.ofMillis(5));
@@ -85,7 +85,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void everyCallOnAClosedStoreFailsWithClosed() {
+  void everyCallOnAClosedStoreFailsWithAClosedError() {
     users.put(A, A);
     kv.close();
     kv.close();

@@ -66,7 +66,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void connectingToAClosedPortFailsWithUnavailable() throws Exception {
+  void connectingToAClosedPortFailsWithAnUnavailableError() throws Exception {
     Endpoint gone = listener.endpoint();
     listener.close();
     KvException refusal = refusal(client.connect(gone, LONG));
@@ -75,7 +75,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void connectingToAnUnknownHostFailsWithUnavailable() throws Exception {
+  void connectingToAnUnknownHostFailsWithAnUnavailableError() throws Exception {
     Endpoint nowhere = new Endpoint("no-such-host.invalid", 7400);
     KvException refusal = refusal(client.connect(nowhere, LONG));
     assertThat(refusal.code()).isEqualTo(ErrorCode.UNAVAILABLE);

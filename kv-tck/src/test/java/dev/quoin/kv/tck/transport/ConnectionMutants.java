@@ -108,7 +108,7 @@ final class ConnectionMutants {
         WireMutant.client(
             "connect() fails with a raw IOException",
             connecting,
-            "connectingToAClosedPortFailsWithUnavailable",
+            "connectingToAClosedPortFailsWithAnUnavailableError",
             inner ->
                 new Forwarding.Client(inner) {
                   @Override

@@ -177,7 +177,7 @@ class ForwardedRequestsTest {
   }
 
   @Test
-  void requestsFailFastAsUnavailableWithoutAMajority() {
+  void requestsFailFastWithAnUnavailableErrorWithoutAMajority() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("no majority"))) {
       Connection n1 = connect(cluster, "n1");

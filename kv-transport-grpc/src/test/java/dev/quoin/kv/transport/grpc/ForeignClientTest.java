@@ -186,7 +186,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void invalidRequestFailsWithInvalidArgumentAndAnExplanation() throws Exception {
+  void invalidRequestFailsWithAnInvalidArgumentErrorAndAnExplanation() throws Exception {
     assertInvalid(
         BatchRequest.newBuilder().addWrites(BatchRequest.Write.getDefaultInstance()).build(),
         "expected put or delete");
@@ -215,7 +215,7 @@ final class ForeignClientTest {
   }
 
   @Test
-  void scanWithUnknownConsistencyFailsWithInvalidArgument() {
+  void scanWithUnknownConsistencyFailsWithAnInvalidArgumentError() {
     Iterator<ScanResponse> pages =
         client.stream(ScanRequest.newBuilder().setConsistencyValue(99).build());
     StatusRuntimeException failure =

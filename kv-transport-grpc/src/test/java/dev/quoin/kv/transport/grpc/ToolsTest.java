@@ -140,7 +140,7 @@ final class ToolsTest {
   }
 
   @Test
-  void unknownRpcMethodFailsWithUnimplemented() throws Exception {
+  void unknownRpcMethodFailsWithAnUnimplementedError() throws Exception {
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, new StoreNode());
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       StatusRuntimeException failure =

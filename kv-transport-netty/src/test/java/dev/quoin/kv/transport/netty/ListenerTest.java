@@ -73,7 +73,7 @@ final class ListenerTest {
   }
 
   @Test
-  void connectOverTheConnectionLimitFailsWithOverloaded() throws Exception {
+  void connectOverTheConnectionLimitFailsWithAnOverloadError() throws Exception {
     Listener listener = listen(options().maxConnections(2), new StoreHandler());
     ClientTransport client = closing(NettyTransport.client());
     Connection first = connect(client, listener);
@@ -212,7 +212,7 @@ final class ListenerTest {
   }
 
   @Test
-  void listenOnANonLocalAddressFailsWithInvalidArgument() {
+  void listenOnANonLocalAddressFailsWithAnInvalidArgumentError() {
     assertThatThrownBy(
             () ->
                 NettyTransport.server()

@@ -188,7 +188,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void pendingCallFailsAsUnavailableWhenTheLeaderChanges() {
+  void pendingCallFailsWithAnUnavailableErrorWhenTheLeaderChanges() {
     AtomicBoolean isReplaced = new AtomicBoolean();
     CompletableFuture<String> call =
         queue.abandonIf(isReplaced::get, Outcome.IN_DOUBT, new CompletableFuture<>());

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeIdTest {
   @Test
-  void raftMemberIdIsTheNodeIdWithANumericSuffixThatIdentifiesTheJoin() {
+  void raftMemberIdConsistsOfTheNodeIdAndANumericSuffix() {
     NodeId node = new NodeId("n1#2");
     NodeId member = node.joined(57);
     assertThat(member.text()).isEqualTo("n1#2@57");

@@ -180,7 +180,7 @@ class VotersTest {
   }
 
   @Test
-  void halfOfTheVotersDoNotConfirmARead() {
+  void exactlyHalfOfTheVotersIsNoQuorumForALinearizableRead() {
     IsolatedReplica node = leaderOfFour();
     var read = node.group.readIndex();
     node.run();

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BackoffTest {
   @ParameterizedTest
   @CsvSource({"1, 10", "2, 20", "7, 640", "8, 1000", "2147483647, 1000", "-2147483648, 1000"})
-  void backoffIsJitteredWithinTheUpperHalfOfAnExponentialLimit(int failures, long limitMillis) {
+  void retryDelayIsBetweenHalfAndAllOfAnExponentiallyGrowingCap(int failures, long limitMillis) {
     Backoff backoff =
         new Backoff(Duration.ofMillis(10), Duration.ofSeconds(1), new Random(1)::nextLong);
 
