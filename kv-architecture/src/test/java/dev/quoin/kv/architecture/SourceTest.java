@@ -34,6 +34,8 @@ final class SourceTest {
       Map.of(
           "kv-backup",
           Set.of("kv-storage-mmap"),
+          "kv-client",
+          Set.of("kv-core"),
           "kv-consensus",
           Set.of("kv-storage-mmap"),
           "kv-server",
