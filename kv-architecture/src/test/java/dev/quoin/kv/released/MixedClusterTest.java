@@ -105,7 +105,7 @@ final class MixedClusterTest {
       startOld(node);
     }
     try (KvClient kv = connect()) {
-      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isEqualTo(release.featureLevel);
+      awaitHealthyOldCluster(kv);
       Path output = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
@@ -120,8 +120,7 @@ final class MixedClusterTest {
             .isEqualTo(release.featureLevel);
         useNewerFeatures(kv);
         replaceNodes(kv, load);
-        assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
-            .isEqualTo(release.featureLevel);
+        awaitHealthyOldCluster(kv);
 
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
@@ -161,6 +160,12 @@ final class MixedClusterTest {
         oldLoad.destroyForcibly();
       }
     }
+  }
+
+  private void awaitHealthyOldCluster(KvClient kv) throws InterruptedException {
+    // Nodes of preview 1 do not report the feature level.
+    assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
+        .isEqualTo(release == Release.FIRST ? 0 : release.featureLevel);
   }
 
   /**
