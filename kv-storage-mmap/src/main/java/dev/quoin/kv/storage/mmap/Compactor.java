@@ -137,6 +137,41 @@ final class Compactor {
     }
   }
 
+  /**
+   * Runs one round in the opening thread if garbage exceeds the limit for sustained writes, because
+   * the process may end before background compaction gets that far. The round copies at most one
+   * segment's worth of live data. Never throws.
+   */
+  void compactOnOpen() {
+    if (!options.compactInBackground()) {
+      return;
+    }
+    Selector selector =
+        plan ->
+            plan.fitting(
+                plan.byGarbage(options.busyGarbageRatio(), minGarbageBytes()),
+                context.segmentBytes());
+    stepLock.lock();
+    try {
+      runRound(selector);
+    } catch (IOException | RuntimeException | Error e) {
+      listener.backgroundFailed(e);
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  /** Runs a round to its end. Returns false if there is nothing to do. Needs the step lock. */
+  private boolean runRound(Selector selector) throws IOException {
+    if (!step(selector)) {
+      return false;
+    }
+    while (round != null && step(selector)) {
+      // Finish the round.
+    }
+    return true;
+  }
+
   /** Schedules a check that deletes spare files and compacts further if writes have paused. */
   void scheduleIdleCheck() {
     idleCheck.request();
@@ -275,11 +310,8 @@ final class Compactor {
       long start = platform.clock().nanos();
       context.roller().sealAll();
       Selector selector = plan -> plan.forFullDisk(DiskRoom.DELETE_RATIO * 3 / 4);
-      if (!step(selector) && !(sealOpenSegmentIfWasteful() && step(selector))) {
+      if (!runRound(selector) && !(sealOpenSegmentIfWasteful() && runRound(selector))) {
         return false;
-      }
-      while (round != null && step(selector)) {
-        // Finish the round.
       }
       deleteSpares(0);
       listener.stalled(platform.clock().nanos() - start);

@@ -69,6 +69,7 @@ record EngineParts(
 
     // Last, and without throwing, because a failed open unmaps the segments.
     roller.start(log.lastSequence());
+    compactor.compactOnOpen();
     compactor.scheduleIdleCheck();
   }
 

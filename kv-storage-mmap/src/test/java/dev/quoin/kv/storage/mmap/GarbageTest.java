@@ -171,6 +171,25 @@ class GarbageTest {
   }
 
   @Test
+  void diskUsageStaysBoundedWhenEachProcessEndsBeforeBackgroundWorkRuns() throws IOException {
+    for (int run = 0; run < 300; run++) {
+      try (MmapEngine engine = open(options -> options)) {
+        Table table = engine.table("t");
+        for (int i = 0; i < 4; i++) {
+          if (run > 0) {
+            assertThat(engine.get(table, key(i))).isEqualTo(value(run - 1, VALUE));
+          }
+          engine.put(table, key(i), value(run, VALUE), Durability.BUFFERED);
+        }
+      }
+      assertThat(files.list(EngineFixture.HOME))
+          .as("segments after run %s", run)
+          .filteredOn(file -> file.toString().endsWith(".seg"))
+          .hasSizeBetween(1, 5);
+    }
+  }
+
+  @Test
   void writeSucceedsEvenIfTheCompactionThatItTriggersFails() {
     FaultyFiles faulty = new FaultyFiles(files);
     AtomicInteger failures = new AtomicInteger();
