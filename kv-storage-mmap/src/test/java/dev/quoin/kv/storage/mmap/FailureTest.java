@@ -250,6 +250,41 @@ class FailureTest {
   }
 
   @Test
+  void deletingKeysAtTheIndexMemoryLimitMakesRoomForNewOnes() {
+    MmapOptions options =
+        EngineFixture.options(new CrashableFiles(), new VirtualTime(1))
+            .segmentBytes(4 << 20)
+            .indexMemoryBytes(1 << 20)
+            .build();
+    try (MmapEngine engine = MmapEngine.open(options)) {
+      Table table = engine.table("t");
+      int oldest = 0;
+      int next = putUntilRejected(engine, table, 0);
+      for (int round = 0; round < 10; round++) {
+        int deleted = (next - oldest) / 20;
+        for (int i = 0; i < deleted; i++) {
+          engine.delete(table, key(oldest++), Durability.BUFFERED);
+        }
+        int before = next;
+        next = putUntilRejected(engine, table, next);
+        assertThat(next - before).as("new keys in round %s", round).isGreaterThan(deleted / 4);
+      }
+    }
+  }
+
+  /** Puts consecutive keys, and returns the number of the first that fails with NO_SPACE. */
+  private static int putUntilRejected(MmapEngine engine, Table table, int first) {
+    for (int i = first; ; i++) {
+      try {
+        engine.put(table, key(i), Bytes.EMPTY, Durability.BUFFERED);
+      } catch (KvException e) {
+        assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE);
+        return i;
+      }
+    }
+  }
+
+  @Test
   void indexMemoryLimitRejectsNewKeysButAllowsOverwritesAndDeletes() {
     AtomicLong warnings = new AtomicLong();
     StorageListener listener =

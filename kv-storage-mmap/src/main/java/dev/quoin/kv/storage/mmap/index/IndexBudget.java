@@ -19,6 +19,9 @@ public final class IndexBudget {
   /** Estimated memory per new key, including its copy during the next merge. */
   private static final int BYTES_PER_NEW_KEY = 64;
 
+  /** Estimated memory that a pending delta entry adds to the trees. */
+  private static final int BYTES_PER_PENDING_ENTRY = 24;
+
   private final long ownLimit;
   private final TableCatalog tables;
   private final Merger merger;
@@ -55,7 +58,7 @@ public final class IndexBudget {
    * lock.
    */
   public long indexBytes() {
-    long bytes = merger.latest().bytes() + delta.pending() * 24;
+    long bytes = merger.latest().bytes() + delta.pending() * BYTES_PER_PENDING_ENTRY;
     for (MmapTable table : tables.all()) {
       bytes += table.index.bytes();
     }
@@ -86,13 +89,25 @@ public final class IndexBudget {
     long own = indexBytes();
     long left = Math.max(0, ProcessMemory.limitBytes() - ProcessMemory.usedBytes() + own);
     long limit = ownLimitOnly ? ownLimit : Math.min(ownLimit, left);
-    long used = own + merger.latest().bytes();
+    long added = (long) newKeys * BYTES_PER_NEW_KEY;
+    long tolerance = essential ? limit / 8 : 0;
+    long used = peakBytes();
+    if (used + added - limit > tolerance) {
+      // Pending deletes and overwrites count as new keys until they are merged.
+      merger.tryMerge();
+      used = peakBytes();
+    }
     warn(used, limit);
-    long needed = used + (long) newKeys * BYTES_PER_NEW_KEY;
-    if (needed - limit > (essential ? limit / 8 : 0)) {
+    long needed = used + added;
+    if (needed - limit > tolerance) {
       throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used, limit));
     }
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
+  }
+
+  /** Returns the memory needed while a merge holds a second copy of the trees. */
+  private long peakBytes() {
+    return indexBytes() + merger.latest().bytes() + delta.pending() * BYTES_PER_PENDING_ENTRY;
   }
 
   /** Returns whether the index is near its limit. Needs no lock. */

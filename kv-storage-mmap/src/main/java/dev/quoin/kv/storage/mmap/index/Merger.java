@@ -109,8 +109,8 @@ public final class Merger {
     }
   }
 
-  /** Reports a failure to the listener, because the caller's own work is not affected. */
-  private void tryMerge() {
+  /** Merges now. Reports a failure to the listener, because the caller's work is not affected. */
+  void tryMerge() {
     long wanted = delta.published();
     lock.lock();
     try {
