@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides the time by which an embedded store's entries expire, and paces its {@link
  * ExpirySweeper}. Sweeps run in the background, periodically and as writes add index records.
- * Writers that outrun them must help. Does nothing until an entry has an expiry. Thread-safe.
+ * Writers that outrun them must help, and so must opening and closing, because a process may end
+ * before any background sweep. Does nothing until an entry has an expiry. Thread-safe.
  */
 final class Expiries {
   private static final System.Logger LOG = System.getLogger(Expiries.class.getName());
@@ -32,6 +33,9 @@ final class Expiries {
 
   /** How long a sweep waits for key locks before it gives up until the next period. */
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
+
+  /** How long opening or closing the store may keep starting steps. */
+  private static final Duration OPEN_OR_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /** The number of added records that call for a step, which can remove twice as many. */
   private static final int ADDED_PER_STEP = ExpirySweeper.RECORDS_PER_STEP / 2;
@@ -74,7 +78,13 @@ final class Expiries {
   /** Opens the index if the store has one. Call it once the store is fully constructed. */
   void start() {
     if (engine.tableNames().contains(StoreLayout.table(ExpiryIndex.KEYSPACE))) {
-      index = engine.isReadOnly() ? engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE)) : index();
+      if (engine.isReadOnly()) {
+        index = engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE));
+      } else {
+        index = index();
+        backlog.incrementAndGet(); // one step for the records of earlier processes
+        clearBacklog();
+      }
     }
   }
 
@@ -153,15 +163,30 @@ final class Expiries {
    * records.
    */
   void keepUp(Deadline deadline) {
-    if (backlog.get() < MAX_BACKLOG) {
-      return;
+    if (backlog.get() >= MAX_BACKLOG) {
+      sweepWhileBacklogIsAtLeast(
+          MAX_BACKLOG,
+          new Deadline(store.clock, store.clock.nanos() + deadline.remainingNanos() / 2));
     }
-    Deadline half = new Deadline(store.clock, store.clock.nanos() + deadline.remainingNanos() / 2);
+  }
+
+  /** Sweeps on the calling thread, in proportion to the records that were added. Never throws. */
+  private void clearBacklog() {
     try {
-      if (sweepLock.tryLock(half.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (backlog.get() > 0) {
+        sweepWhileBacklogIsAtLeast(1, new Deadline(store.clock, OPEN_OR_CLOSE_TIMEOUT));
+      }
+    } catch (RuntimeException | Error e) {
+      logFailure(e);
+    }
+  }
+
+  private void sweepWhileBacklogIsAtLeast(long records, Deadline deadline) {
+    try {
+      if (sweepLock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
         try {
-          while (backlog.get() >= MAX_BACKLOG && half.remainingNanos() > 0) {
-            step(half);
+          while (backlog.get() >= records && deadline.remainingNanos() > 0) {
+            step(deadline);
           }
         } finally {
           sweepLock.unlock();
@@ -170,7 +195,10 @@ final class Expiries {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (KvException e) {
-      LOG.log(System.Logger.Level.DEBUG, "a writer could not sweep; the background will retry", e);
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "could not delete expired entries; a later sweep will retry",
+          e);
     }
   }
 
@@ -207,9 +235,10 @@ final class Expiries {
     LOG.log(System.Logger.Level.WARNING, "failed to delete expired entries; will retry", failure);
   }
 
-  /** Stops the sweeps. A write in progress still completes. */
+  /** Stops the background sweeps, and does the work that they still owe. */
   void close() {
     ticks.close();
     steps.close();
+    clearBacklog();
   }
 }

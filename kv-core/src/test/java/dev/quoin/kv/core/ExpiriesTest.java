@@ -43,7 +43,11 @@ class ExpiriesTest {
   }
 
   private EmbeddedKv open() {
-    Platform platform = Platform.system().withClock(time).withScheduler(time);
+    return open(time);
+  }
+
+  private EmbeddedKv open(VirtualTime scheduler) {
+    Platform platform = Platform.system().withClock(time).withScheduler(scheduler);
     return EmbeddedKv.open(engine, EmbeddedOptions.defaults().keepEngineOpen().platform(platform));
   }
 
@@ -91,6 +95,31 @@ class ExpiriesTest {
     time.advance(Duration.ofSeconds(3));
     assertThat(recordCount(1)).isZero();
     assertThat(recordCount(ExpiryIndex.KEYSPACE)).isZero();
+  }
+
+  @Test
+  void openingAStoreDeletesExpiredEntriesWithoutBackgroundWork() {
+    kv.keyspace("users").put(utf8("a"), VALUE, HOUR);
+    kv.close();
+    time.advance(Duration.ofHours(2));
+    assertThat(recordCount(1)).isOne();
+    kv = open();
+    assertThat(recordCount(1)).isZero();
+  }
+
+  @Test
+  void expiredEntriesDoNotAccumulateWhenEachProcessEndsBeforeBackgroundWorkRuns() {
+    int perRun = ExpirySweeper.RECORDS_PER_STEP + 1_000;
+    for (int run = 0; run < 3; run++) {
+      Keyspace users = kv.keyspace("users");
+      for (int i = 0; i < perRun; i++) {
+        users.put(utf8(run + "/" + i), VALUE, HOUR);
+      }
+      kv.close();
+      assertThat(recordCount(1)).as("entries after run %s", run).isEqualTo(perRun);
+      time.advance(Duration.ofHours(2));
+      kv = open();
+    }
   }
 
   @Test
@@ -177,13 +206,14 @@ class ExpiriesTest {
 
   @Test
   void reopenedStoreRemovesExpiryIndexRecordsOfDeletedKeysAndKeepsLiveOnes() {
-    Keyspace users = kv.keyspace("users");
+    kv.close();
+    // Like a killed process, this store runs no background task and is never closed.
+    Keyspace users = open(new VirtualTime(1)).keyspace("users");
     for (int i = 0; i < 10_000; i++) {
       users.put(utf8("live" + i), VALUE, HOUR);
       users.put(utf8("stale" + i), VALUE, HOUR);
     }
     users.deleteRange(KeyRange.prefix(utf8("stale")));
-    kv.close();
     assertThat(recordCount(ExpiryIndex.KEYSPACE)).isEqualTo(20_000);
     kv = open();
     time.advance(Duration.ofSeconds(3));
