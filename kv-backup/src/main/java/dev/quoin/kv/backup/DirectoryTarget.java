@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.backup.BackupTarget;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
@@ -79,7 +79,7 @@ final class DirectoryTarget implements BackupTarget {
   public SortedMap<String, Long> list(String folder) {
     SortedMap<String, Long> found = new TreeMap<>();
     try {
-      for (Path file : SystemLitter.exclude(files.list(root.resolve(folder)))) {
+      for (Path file : IgnoredFiles.exclude(files.list(root.resolve(folder)))) {
         try {
           found.put(file.getFileName().toString(), files.size(file));
         } catch (NoSuchFileException e) {

@@ -2,7 +2,7 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class SalvageTarget implements AutoCloseable {
   private void checkEmpty() throws IOException {
     try {
       if (files.exists(target)
-          && !SystemLitter.exclude(files.list(target)).stream()
+          && !IgnoredFiles.exclude(files.list(target)).stream()
               .allMatch(file -> file.endsWith(CLAIM) || (claimed && file.endsWith(STAGE)))) {
         throw invalid("is not empty; choose a new directory");
       }

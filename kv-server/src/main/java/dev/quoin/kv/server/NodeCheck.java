@@ -8,7 +8,7 @@ import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.tls.Tls;
@@ -103,7 +103,7 @@ public final class NodeCheck {
     FileStore files = parts.platform().files();
     Path data = config.store().data();
     try {
-      return !files.exists(data) || SystemLitter.exclude(files.list(data)).isEmpty();
+      return !files.exists(data) || IgnoredFiles.exclude(files.list(data)).isEmpty();
     } catch (IOException e) {
       // checkDirectory reports this.
       return false;

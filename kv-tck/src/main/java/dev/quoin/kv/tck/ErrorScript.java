@@ -110,7 +110,7 @@ final class ErrorScript {
     if (!call.isDone()) {
       throw new AssertionError("an asynchronous batch did not complete within a minute");
     }
-    Aftermath.join(call);
+    ErrorRecoveryCheck.join(call);
   }
 
   /** Accepts the injected error from a call or a task, and a failure that it has caused. */

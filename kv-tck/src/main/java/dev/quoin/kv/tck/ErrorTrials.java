@@ -92,17 +92,17 @@ final class ErrorTrials {
     Kv kv = onNewThread(() -> kit.open(store, errors.platform()));
     boolean closesCleanly = false;
     try {
-      Aftermath aftermath =
+      ErrorRecoveryCheck recoveryCheck =
           onNewThread(
               () -> {
                 ledger.check(kv);
-                Aftermath check =
-                    new Aftermath(kv, ledger, () -> time.advance(Duration.ofSeconds(1)));
+                ErrorRecoveryCheck check =
+                    new ErrorRecoveryCheck(kv, ledger, () -> time.advance(Duration.ofSeconds(1)));
                 errors.arm(random.nextBoolean() ? OutOfMemoryError::new : StackOverflowError::new);
                 new ErrorScript(kit, kv, ledger, time, errors).run();
                 return check;
               });
-      boolean resumed = onNewThread(() -> aftermath.check(errors::fileBytes));
+      boolean resumed = onNewThread(() -> recoveryCheck.check(errors::fileBytes));
       assertThat(resumed || errors.thrown() != null).as("the store runs without errors").isTrue();
       stopped += resumed ? 0 : 1;
       if (random.nextBoolean()) {

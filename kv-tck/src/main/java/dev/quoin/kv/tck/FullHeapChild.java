@@ -61,8 +61,8 @@ final class FullHeapChild {
       ErrorPlatform files = new ErrorPlatform(Platform.system(), 0, Set.of());
       Kv kv = kit.open(directory, Platform.system().withFiles(files.platform().files()));
       ledger.check(kv);
-      Aftermath aftermath = new Aftermath(kv, ledger, () -> {});
-      Callable<Boolean> resumes = () -> aftermath.check(files::fileBytes);
+      ErrorRecoveryCheck recoveryCheck = new ErrorRecoveryCheck(kv, ledger, () -> {});
+      Callable<Boolean> resumes = () -> recoveryCheck.check(files::fileBytes);
       // Warms up every path: the JVM never retries a class whose initialization ran out of memory.
       ledger.write(0, prepare(kv)[0]);
       assertThat(ErrorTrials.onNewThread(resumes)).as("the store runs without errors").isTrue();

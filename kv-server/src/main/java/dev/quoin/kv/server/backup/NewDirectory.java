@@ -6,7 +6,7 @@ import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Image;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -34,7 +34,7 @@ public final class NewDirectory implements AutoCloseable {
     this.existed = files.exists(path);
     try {
       files.createDirectories(path);
-      List<Path> found = SystemLitter.exclude(files.list(path));
+      List<Path> found = IgnoredFiles.exclude(files.list(path));
       if (!found.isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
@@ -100,7 +100,7 @@ public final class NewDirectory implements AutoCloseable {
       return;
     }
     try {
-      for (Path file : existed ? SystemLitter.exclude(files.list(path)) : List.of(path)) {
+      for (Path file : existed ? IgnoredFiles.exclude(files.list(path)) : List.of(path)) {
         remove(files, file);
       }
     } catch (IOException e) {

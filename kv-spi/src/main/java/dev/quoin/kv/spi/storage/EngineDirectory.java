@@ -2,7 +2,7 @@ package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -234,7 +234,7 @@ public final class EngineDirectory implements AutoCloseable {
   }
 
   private static void removeUnfinished(FileStore files, Path path) throws IOException {
-    for (Path file : SystemLitter.exclude(files.list(path))) {
+    for (Path file : IgnoredFiles.exclude(files.list(path))) {
       if (!file.endsWith(LOCK) && !file.endsWith(INITIALIZING)) {
         files.delete(file);
       }
@@ -243,7 +243,7 @@ public final class EngineDirectory implements AutoCloseable {
 
   private static void rejectForeignFiles(FileStore files, Path path) throws IOException {
     List<Path> others =
-        SystemLitter.exclude(files.list(path)).stream()
+        IgnoredFiles.exclude(files.list(path)).stream()
             .filter(file -> !file.endsWith(LOCK) && !file.endsWith(INITIALIZING + ".new"))
             .toList();
     if (!others.isEmpty()) {

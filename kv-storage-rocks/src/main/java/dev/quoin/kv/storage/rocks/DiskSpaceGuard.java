@@ -128,7 +128,7 @@ final class DiskSpaceGuard {
     }
     long headroom = headroom(engine.tableFileBytes());
     if (usable < MARGIN_BYTES + headroom) {
-      engine.reclaimer().runSoon();
+      engine.reclaimer().onDiskFull();
     }
     if (keepsHeadroom && usable < headroom / 2 && engine.reclaimer().isRunning()) {
       pause(); // Tombstones must not take the space that their compaction needs.
@@ -215,7 +215,7 @@ final class DiskSpaceGuard {
 
     if (usable < needed) {
       credit = 0;
-      engine.reclaimer().runSoon();
+      engine.reclaimer().onDiskFull();
       throw noSpace(usable, needed);
     }
     engine.reclaimer().onDiskMeasured(usable, fileBytes);

@@ -409,7 +409,7 @@ public final class RocksEngine implements StorageEngine {
 
   void onSlowScan(RocksTable table) {
     if (health.isWritable()) {
-      reclaimer.sweepSoon(table);
+      reclaimer.onSlowScan(table);
     }
   }
 

@@ -22,12 +22,12 @@ import org.rocksdb.RocksDBException;
  */
 final class SpaceReclaimer {
   /** Lets deletes accumulate, because a run rewrites every file that they touch. */
-  private static final Duration RECLAIM_DELAY = Duration.ofMillis(250);
+  private static final Duration TOMBSTONE_DELAY = Duration.ofMillis(250);
 
-  private static final Duration TIDY_DELAY = Duration.ofSeconds(1);
+  private static final Duration LEFTOVER_FILES_DELAY = Duration.ofSeconds(1);
 
-  /** Minimum time between sweeps, which are futile while an old snapshot pins tombstones. */
-  private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** Minimum time between runs, which are futile while an old snapshot pins tombstones. */
+  private static final long SLOW_TABLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RocksEngine engine;
   private final RocksOptions options;
@@ -35,11 +35,11 @@ final class SpaceReclaimer {
   private final RocksTables tables;
   private final RocksMaintenance maintenance;
   private final DiskSpaceGuard space;
-  private final BackgroundTask reclaim;
-  private final BackgroundTask sweep;
+  private final BackgroundTask tombstoneTask;
+  private final BackgroundTask slowTableTask;
   private final BackgroundTask reshape;
-  private final BackgroundTask tidy;
-  private final AtomicLong nextSweepNanos;
+  private final BackgroundTask leftoverFilesTask;
+  private final AtomicLong nextSlowTableNanos;
   private volatile @Nullable RocksTable slowTable;
   private volatile boolean running;
   private volatile long capacity;
@@ -62,16 +62,16 @@ final class SpaceReclaimer {
     this.tables = tables;
     this.maintenance = maintenance;
     this.space = space;
-    this.nextSweepNanos = new AtomicLong(engine.clock().nanos());
-    this.reclaim = task(RECLAIM_DELAY, this::reclaim);
-    this.sweep = task(Duration.ZERO, this::sweep);
+    this.nextSlowTableNanos = new AtomicLong(engine.clock().nanos());
+    this.tombstoneTask = task(TOMBSTONE_DELAY, this::compactAllTombstones);
+    this.slowTableTask = task(Duration.ZERO, this::compactSlowTable);
     this.reshape = task(Duration.ZERO, this::reshape);
-    this.tidy = task(TIDY_DELAY, this::tidy);
+    this.leftoverFilesTask = task(LEFTOVER_FILES_DELAY, this::compactLeftoverFiles);
   }
 
   /** Schedules the compaction of all tombstones, because the disk is full. */
-  void runSoon() {
-    reclaim.request();
+  void onDiskFull() {
+    tombstoneTask.request();
   }
 
   /**
@@ -85,7 +85,7 @@ final class SpaceReclaimer {
     }
     if (fileBytes != lastFileBytes) {
       lastFileBytes = fileBytes;
-      tidy.request();
+      leftoverFilesTask.request();
     }
   }
 
@@ -94,20 +94,20 @@ final class SpaceReclaimer {
   }
 
   /** Schedules the compaction of a table's files that consist mostly of tombstones. */
-  void sweepSoon(RocksTable table) {
+  void onSlowScan(RocksTable table) {
     long now = engine.clock().nanos();
-    long due = nextSweepNanos.get();
-    if (now - due >= 0 && nextSweepNanos.compareAndSet(due, now + SWEEP_INTERVAL_NANOS)) {
+    long due = nextSlowTableNanos.get();
+    if (now - due >= 0 && nextSlowTableNanos.compareAndSet(due, now + SLOW_TABLE_INTERVAL_NANOS)) {
       slowTable = table;
-      sweep.request();
+      slowTableTask.request();
     }
   }
 
   void close() {
-    reclaim.close();
-    sweep.close();
+    tombstoneTask.close();
+    slowTableTask.close();
     reshape.close();
-    tidy.close();
+    leftoverFilesTask.close();
   }
 
   private BackgroundTask task(Duration delay, Work work) {
@@ -128,7 +128,7 @@ final class SpaceReclaimer {
     }
   }
 
-  private void reclaim() throws RocksDBException {
+  private void compactAllTombstones() throws RocksDBException {
     running = true;
     // One table's lack of space must not stop the others, which may free some.
     try (Closers steps = new Closers()) {
@@ -143,7 +143,7 @@ final class SpaceReclaimer {
     }
   }
 
-  private void sweep() throws RocksDBException {
+  private void compactSlowTable() throws RocksDBException {
     RocksTable table = Objects.requireNonNull(slowTable);
     tables.flushDeletes(table);
     compactFiles(table, SpaceReclaimer::isMostlyTombstones);
@@ -158,7 +158,7 @@ final class SpaceReclaimer {
    * RocksDB moves files that overlap no other to its last level as they are, so a queue would leave
    * one with every flush.
    */
-  private void tidy() throws RocksDBException {
+  private void compactLeftoverFiles() throws RocksDBException {
     int lastLevel = db.numberLevels() - 1;
     for (RocksTable table : tables.all()) {
       compactFiles(table, file -> file.level() == lastLevel && isMostlyTombstones(file));

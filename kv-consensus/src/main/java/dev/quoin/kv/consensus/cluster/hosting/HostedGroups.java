@@ -10,7 +10,7 @@ import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ public final class HostedGroups implements AutoCloseable {
     try {
       files.createDirectories(parts.directory());
       ReplicaDirectory.removeLeftovers(files, parts.directory());
-      for (Path home : SystemLitter.exclude(files.list(parts.directory()))) {
+      for (Path home : IgnoredFiles.exclude(files.list(parts.directory()))) {
         if (logged.stream().noneMatch(group -> home.endsWith(group.toString()))) {
           ReplicaDirectory.open(files, home).destroy();
         }

@@ -6,7 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -124,7 +124,7 @@ public final class NodeDirectory implements AutoCloseable {
   private void removeUnfinished() throws IOException {
     if (files.exists(groups())) {
       ReplicaDirectory.removeLeftovers(files, groups());
-      for (Path home : SystemLitter.exclude(files.list(groups()))) {
+      for (Path home : IgnoredFiles.exclude(files.list(groups()))) {
         ReplicaDirectory.open(files, home).destroy();
       }
     }

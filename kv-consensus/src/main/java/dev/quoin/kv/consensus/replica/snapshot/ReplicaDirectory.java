@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.core.entry.MetaRecord;
-import dev.quoin.kv.spi.internal.SystemLitter;
+import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
@@ -140,7 +140,7 @@ public final class ReplicaDirectory {
 
   /** Removes the partly deleted replica directories in {@code directory}. */
   public static void removeLeftovers(FileStore files, Path directory) throws IOException {
-    for (Path home : SystemLitter.exclude(files.list(directory))) {
+    for (Path home : IgnoredFiles.exclude(files.list(directory))) {
       if (home.getFileName().toString().endsWith(DELETED_SUFFIX)) {
         removeDeleted(files, home);
       }
@@ -150,7 +150,7 @@ public final class ReplicaDirectory {
   private static void removeDeleted(FileStore files, Path home) throws IOException {
     for (Path path : files.list(home)) {
       if (path.getFileName().toString().startsWith(CURRENT.toUtf8())
-          || SystemLitter.matches(path)) {
+          || IgnoredFiles.matches(path)) {
         files.delete(path);
       } else {
         remove(files, path);

@@ -13,6 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The intact and the damaged parts of one segment. After damage, the survey resumes at the next
  * record that has valid checksums.
+ *
+ * <p>A survey has two states. The constructor reads the file, after which only {@link #hasWrites},
+ * {@link #hasEndRecord}, {@link #isWithinManifest}, {@link #tables} and {@link #firstSequence} are
+ * final. The file alone cannot show where its records should end, so the caller then declares that:
+ * with {@link #endAt} if the manifest has the length, with {@link #endAsFull} if the log continued
+ * in another segment, or with {@link #endAsTail} if the log ends here. Only then are the end, the
+ * flaws and the records valid.
  */
 public final class SegmentSurvey {
   private static final int CONTROL = RecordFormat.WATERMARK | RecordFormat.END;

@@ -9,7 +9,7 @@ import java.util.Set;
  * The entries that file systems, file managers and version control leave in a directory that its
  * owner regards as empty.
  */
-public final class SystemLitter {
+public final class IgnoredFiles {
   private static final Set<String> NAMES =
       Set.of(
           "lost+found",
@@ -32,7 +32,7 @@ public final class SystemLitter {
           ".keep",
           ".gitignore");
 
-  private SystemLitter() {}
+  private IgnoredFiles() {}
 
   /** Returns a directory listing without such entries. */
   public static List<Path> exclude(List<Path> entries) {

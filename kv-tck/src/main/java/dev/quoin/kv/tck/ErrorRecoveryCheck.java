@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * Checks a store after an {@link Error}: it must either resume all of its work, or reject writes
  * with a {@link KvException} until it is reopened. Create an instance before the error.
  */
-final class Aftermath {
+final class ErrorRecoveryCheck {
   private static final Bytes PROBE = utf8("probe");
   private static final Bytes GARBAGE = Bytes.copyOf(new byte[8 << 10]);
   private static final int GARBAGE_WRITES = 64;
@@ -36,7 +36,7 @@ final class Aftermath {
   private WatchMirror mirror;
 
   /** {@code passTime} advances a fake clock, or does nothing with a real one. */
-  Aftermath(Kv kv, BatchLedger ledger, Runnable passTime) {
+  ErrorRecoveryCheck(Kv kv, BatchLedger ledger, Runnable passTime) {
     this.kv = kv;
     this.keyspace = kv.keyspace(BatchLedger.KEYSPACE);
     this.ledger = ledger;
