@@ -50,8 +50,8 @@ public final class HintPrinter implements StorageListener {
             + failure.getMessage());
   }
 
-  /** Omits repetitions, because a failed task is retried every second. */
-  private void warn(String message) {
+  /** Prints a warning. Omits repetitions, because a failed task is retried every second. */
+  public void warn(String message) {
     if (!message.equals(lastWarning.getAndSet(message))) {
       terminal.err().println("kv: warning: " + message);
     }

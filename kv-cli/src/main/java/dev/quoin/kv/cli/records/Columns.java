@@ -5,31 +5,38 @@ import dev.quoin.kv.cli.command.UsageException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The number of columns in a table, and the indexes of the key and value. Others must be empty. */
-record Columns(int count, int key, int value) {
-  static final Columns DEFAULT = new Columns(2, 0, 1);
+/**
+ * The number of columns in a table, and the indexes of the key, the value and the other named
+ * columns, which are ignored. Unnamed columns must be empty.
+ */
+record Columns(int count, int key, int value, Set<Integer> ignored) {
+  static final Columns DEFAULT = new Columns(2, 0, 1, Set.of());
 
   private static final int MAX_NAME_BYTES = 32;
   private static final Set<String> COMMON_NAMES =
       Set.of("key", "keys", "value", "values", "id", "name");
 
-  /** Returns the columns of a row that names only "key" and "value", or null for any other row. */
+  /** Returns the columns of a row that names "key" and "value" once each, or else null. */
   static @Nullable Columns ofHeader(List<Bytes> row) {
     int key = -1;
     int value = -1;
+    Set<Integer> ignored = new TreeSet<>();
     for (int i = 0; i < row.size(); i++) {
       String name = name(row.get(i));
       if (key < 0 && name.equals("key")) {
         key = i;
       } else if (value < 0 && name.equals("value")) {
         value = i;
-      } else if (!name.isEmpty()) {
+      } else if (name.equals("key") || name.equals("value")) {
         return null;
+      } else if (!name.isEmpty()) {
+        ignored.add(i);
       }
     }
-    return key < 0 || value < 0 ? null : new Columns(row.size(), key, value);
+    return key < 0 || value < 0 ? null : new Columns(row.size(), key, value, ignored);
   }
 
   /** Returns whether both fields of a record are common column names. */
@@ -55,9 +62,9 @@ record Columns(int count, int key, int value) {
               .formatted(row.size(), count));
     }
     for (int i = 0; i < count; i++) {
-      if (i != key && i != value && !row.get(i).isEmpty()) {
+      if (i != key && i != value && !row.get(i).isEmpty() && !ignored.contains(i)) {
         throw new UsageException(
-            "column " + (i + 1) + " has data but is neither the key nor the value; remove it");
+            "column " + (i + 1) + " has data but no name; name it in the header or remove it");
       }
     }
     if (row.get(key).isEmpty()) {

@@ -129,7 +129,7 @@ public final class DumpCommand extends StoreCommand {
   private long copy(
       OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
-    RecordWriter writer = new RecordWriter(out, chosen);
+    RecordWriter writer = new RecordWriter(out, chosen, RecordFormat.isNamedCsv(file));
     DumpReader dumped =
         new DumpReader(
             keyspace,

@@ -125,9 +125,14 @@ public final class LoadCommand extends StoreCommand {
       throws IOException {
     long bytes = checkpoint == null ? 0 : Files.size(file);
     Progress progress = new Progress(terminal(), "acknowledged", bytes);
-    new RecordLoader(reader, target, checkpoint, progress, before).run();
+    HintPrinter printer = new HintPrinter(terminal());
+    try {
+      new RecordLoader(reader, target, checkpoint, progress, before).run();
+    } finally {
+      reader.skipped().forEach(printer::warn);
+    }
     if (!reader.warning().isEmpty()) {
-      new HintPrinter(terminal()).hint(reader.warning());
+      printer.hint(reader.warning());
     }
   }
 }

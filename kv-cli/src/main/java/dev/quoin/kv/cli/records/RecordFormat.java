@@ -20,12 +20,28 @@ enum RecordFormat {
 
   /**
    * Detects the format of a file to load. A {@code .csv} file whose first non-empty line contains a
-   * tab is read as TSV, because {@code kv dump} writes TSV to files with that extension.
+   * tab is read as TSV, because {@code kv dump} writes TSV to files with that extension. The
+   * exception is a file with a tab-separated header, unless it starts with an empty line.
    */
   static RecordFormat ofExisting(Path file) throws IOException {
-    if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".csv") || !Files.isRegularFile(file)) {
+    if (!isNamedCsv(file) || !Files.isRegularFile(file)) {
       return of(file);
     }
+    return startsWithTsv(file) && !hasTabSeparatedHeader(file) ? TSV : CSV;
+  }
+
+  static boolean isNamedCsv(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".csv");
+  }
+
+  private static boolean hasTabSeparatedHeader(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] head = CsvPreamble.readHead(TextInput.utf8(in));
+      return CsvPreamble.of(head).separator() == '\t' && head[0] != '\n';
+    }
+  }
+
+  private static boolean startsWithTsv(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       LineReader lines = new LineReader(TextInput.utf8(in));
       int length = lines.next();
@@ -33,9 +49,7 @@ enum RecordFormat {
         length = lines.next();
       }
       String first = new String(lines.line(), 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
-      return first.contains("\t") && !CsvRecords.SEPARATOR_LINE.matcher(first).matches()
-          ? TSV
-          : CSV;
+      return first.contains("\t") && !CsvRecords.SEPARATOR_LINE.matcher(first).matches();
     }
   }
 

@@ -6,8 +6,10 @@ import dev.quoin.kv.cli.command.TextInput;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads records from a file and tracks its position, so that an interrupted load can resume. */
@@ -15,12 +17,22 @@ final class RecordReader {
   private final LineReader lines;
   private final RecordFormat format;
   private final LineEndings ends = new LineEndings();
-  private final CsvRecords csv = new CsvRecords();
+  private final CsvRecords csv;
   private String warning = "";
 
   /** Creates a reader for input in UTF-8, or in UTF-16 with a byte-order mark. */
   RecordReader(InputStream in, RecordFormat format) throws IOException {
-    this.lines = new LineReader(TextInput.utf8(in));
+    InputStream text = TextInput.utf8(in);
+    CsvPreamble preamble = CsvPreamble.NONE;
+    if (format == RecordFormat.CSV) {
+      byte[] head = CsvPreamble.readHead(text);
+      preamble = CsvPreamble.of(head);
+      PushbackInputStream whole = new PushbackInputStream(text, CsvPreamble.MAX_HEAD_BYTES);
+      whole.unread(head);
+      text = whole;
+    }
+    this.lines = new LineReader(text);
+    this.csv = new CsvRecords(preamble);
     this.format = format;
   }
 
@@ -38,6 +50,11 @@ final class RecordReader {
    */
   String warning() {
     return warning;
+  }
+
+  /** Returns a warning for each row and column of a CSV file that is not loaded. */
+  List<String> skipped() {
+    return csv.skipped();
   }
 
   /** Returns the checksum of the bytes before {@link #offset}. */

@@ -15,14 +15,21 @@ import org.jspecify.annotations.Nullable;
 final class RecordWriter {
   private final OutputStream out;
   private final @Nullable JsonGenerator json;
+  private final boolean isNamedCsv;
   private boolean begun;
   private boolean carriageReturnMarked;
 
   RecordWriter(OutputStream out, RecordFormat format) throws IOException {
+    this(out, format, false);
+  }
+
+  /** Creates a writer. In a file that is named {@code .csv}, the reader looks for a header. */
+  RecordWriter(OutputStream out, RecordFormat format, boolean isNamedCsv) throws IOException {
     if (format == RecordFormat.CSV) {
       throw new UsageException("--format: csv (expected: tsv or json; CSV can only be loaded)");
     }
     this.out = out;
+    this.isNamedCsv = isNamedCsv;
     this.json = format == RecordFormat.JSON ? JsonOutput.generator(out) : null;
   }
 
@@ -57,14 +64,19 @@ final class RecordWriter {
   }
 
   /**
-   * Writes an empty line before a first key that would be mistaken for a byte-order mark, and
-   * before the first value that ends in a carriage return (see {@link LineEndings}).
+   * Writes an empty line before a first record that would be mistaken for a byte-order mark, a
+   * title or a header, and before the first value that ends in a carriage return (see {@link
+   * LineEndings}).
    */
   private void writeMarker(Bytes key, Bytes value) throws IOException {
     boolean looksLikeBom = !begun && TextInput.bomLength(key.toByteArray()) > 0;
+    boolean looksLikePreamble =
+        !begun
+            && isNamedCsv
+            && CsvPreamble.mayStartWith(key.concat(Bytes.utf8("\t")).concat(value));
     boolean endsInCarriageReturn =
         !carriageReturnMarked && !value.isEmpty() && value.byteAt(value.length() - 1) == '\r';
-    if (looksLikeBom || endsInCarriageReturn) {
+    if (looksLikeBom || looksLikePreamble || endsInCarriageReturn) {
       out.write('\n');
     }
     begun = true;

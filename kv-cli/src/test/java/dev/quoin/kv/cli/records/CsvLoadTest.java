@@ -1,0 +1,139 @@
+package dev.quoin.kv.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Loads CSV files with titles, tabs and further columns. */
+class CsvLoadTest {
+  @TempDir Path directory;
+  private final CommandLineFixture kv = new CommandLineFixture();
+
+  private Path data() {
+    return directory.resolve("store");
+  }
+
+  private Answer load(String text, Object... options) throws IOException {
+    Path file = Files.writeString(directory.resolve("prices.csv"), text);
+    return kv.run("load", file, "--data", data(), options);
+  }
+
+  private String entries() {
+    return kv.succeed("scan", "--data", data()).out();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Prices\nkey,value\ntea,3\n",
+        "Prices,\r\n,\r\nKey,Value\r\ntea,3\r\n",
+        "\"Prices,\nnet\",\nvalue,key\n3,tea",
+        "Prices, net;\n;\nkey;value\ntea;3\n",
+        ",Prices,\n,key,value\n,tea,3\n",
+        "Prices\n\"key\", \"value\"\ntea, 3\n",
+        "sep=|\nPrices|\nkey|value\ntea|3\n",
+        "Prices\nkey\tvalue\ntea\t3\n",
+        "Prices\t\n\t\nkey\tvalue\ntea\t3\n"
+      })
+  void titleAboveTheHeaderIsSkippedWithAWarning(String text) throws IOException {
+    assertThat(load(text).err()).containsPattern("warning: skipped line \\d, \"Prices");
+    assertThat(entries()).isEqualTo("tea\t3\n");
+  }
+
+  @Test
+  void everyTitleIsNamedWhenReadingStandardInput() {
+    kv.withInput("Prices,\n\nMarch,\nkey,value\ntea,3\n");
+    assertThat(kv.succeed("load", "-", "--format", "csv", "--data", data()).err())
+        .contains("line 1, \"Prices\"", "line 3, \"March\"");
+    assertThat(entries()).isEqualTo("tea\t3\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key,value,origin\ntea,3,India\n",
+        "origin;value;key\nIndia;3;tea\n",
+        "key, value, origin\r\ntea, 3, India\r\n",
+        "key\torigin\tvalue\ntea\t\t3\n"
+      })
+  void furtherNamedColumnIsIgnoredWithAWarning(String text) throws IOException {
+    assertThat(load(text).err()).containsPattern("warning: ignored column \\d, \"origin\"");
+    assertThat(entries()).isEqualTo("tea\t3\n");
+  }
+
+  @Test
+  void tabSeparatedHeaderIsSkippedWithAWarningInUtf16() throws IOException {
+    Path file = directory.resolve("prices.csv");
+    Files.writeString(file, "Key\tValue\r\ntea\t\"3,5\"\r\n", UTF_16);
+    assertThat(kv.succeed("load", file, "--data", data()).err())
+        .contains("skipped line 1, a tab-separated header");
+    assertThat(entries()).isEqualTo("tea\t3,5\n");
+  }
+
+  @Test
+  void formatTsvLoadsAHeaderAsAnEntry() throws IOException {
+    load("key\tvalue\ntea\t3\n", "--format", "tsv");
+    assertThat(entries()).isEqualTo("key\tvalue\ntea\t3\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a,\nb,\nc,3\n",
+        "a,1\nkey,value\nz,3\n",
+        "a,\nb,2\nkey,value\n",
+        "a\t1\nkey\tvalue\nz\t\"3\n",
+        "a,\"text\nkey;value\n\"\nb,2\nc,3\n",
+        "a,id;key;value\nb,2\nc,3\n",
+        "key,value\na,\nkey,value\nz,3\n"
+      })
+  void recordsThatResembleATitleOrAHeaderAreLoaded(String text) throws IOException {
+    assertThat(load(text).err()).contains("acknowledged 3").doesNotContain("warning");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key,value,value\ntea,3,4\n",
+        "key,value,origin\ntea,3,5,India\n",
+        "key,value,origin,\ntea,3,5,India\n",
+        "key,value,origin\n,,India\n",
+        "coffee,4,Peru\nkey,value,origin\ntea,3,India\n",
+        "coffee,4\nkey;value\ntea;3\n"
+      })
+  void ambiguousFileIsRejected(String text) throws IOException {
+    assertThat(load(text).code()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key\tvalue\nz\t1\n", "a\t\nkey\tvalue\n"})
+  void dumpToACsvFileKeepsEntriesThatResembleAHeader(String records) {
+    Path source = directory.resolve("source");
+    Path file = directory.resolve("dump.csv");
+    kv.withInput(records).succeed("load", "-", "--data", source);
+    kv.succeed("dump", file, "--data", source);
+    kv.succeed("load", file, "--data", data());
+    assertThat(entries()).isEqualTo(records);
+  }
+
+  @Test
+  void resumedLoadSkipsTheSameTitleAndColumn() throws IOException {
+    StringBuilder text = new StringBuilder("Prices;;\norigin;value;key\n");
+    for (int i = 0; i < 20_000; i++) {
+      text.append("India;").append(i).append(";tea-").append(i).append('\n');
+    }
+    assertThat(load(text + "broken\n").err()).contains("line 20003");
+    assertThat(load(text.toString()).err())
+        .contains("resuming after record", "acknowledged 20000", "\"Prices\"", "\"origin\"");
+    assertThat(entries()).hasLineCount(20_000).contains("tea-19999\t19999\n");
+  }
+}
