@@ -82,7 +82,7 @@ public final class KeyspaceCommand {
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
-      store.allowReadOnly();
+      store.useReadOnly();
     }
 
     @Override

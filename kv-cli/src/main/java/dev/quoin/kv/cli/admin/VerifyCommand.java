@@ -31,6 +31,7 @@ import picocli.CommandLine.Command;
 public final class VerifyCommand extends KeyspaceOptionsCommand {
   VerifyCommand(Terminal terminal) {
     super(terminal);
+    store.useReadOnly();
   }
 
   @Override

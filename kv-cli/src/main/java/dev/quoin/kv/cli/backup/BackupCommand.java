@@ -1,5 +1,6 @@
 package dev.quoin.kv.cli.backup;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.BackupInfo;
 import dev.quoin.kv.backup.Backups;
@@ -15,7 +16,9 @@ import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +60,9 @@ public final class BackupCommand {
             + " written."
       })
   static final class Create extends StoreAdminCommand {
+    /** The key under which the first backup records the identity of an embedded store. */
+    private static final Bytes IDENTITY = Bytes.utf8("identity");
+
     @Option(
         names = "--to",
         paramLabel = "LOCATION",
@@ -80,7 +86,33 @@ public final class BackupCommand {
 
     Create(Terminal terminal) {
       super(terminal);
+      store.useReadOnly();
+    }
+
+    /**
+     * Opens a local store for writing if it has no identity yet. Unless the first backup records
+     * one, the location rejects later backups as those of another store.
+     */
+    @Override
+    protected OpenStore openStore(Duration timeout) {
+      OpenStore opened = super.openStore(timeout);
+      boolean usable = false;
+      try {
+        StorageEngine engine = opened.engine();
+        usable =
+            engine == null
+                || !engine.isReadOnly()
+                || engine.get(engine.table(MetaRecord.TABLE), IDENTITY) != null;
+      } finally {
+        if (!usable) {
+          opened.close();
+        }
+      }
+      if (usable) {
+        return opened;
+      }
       store.allowReadOnly();
+      return super.openStore(timeout);
     }
 
     @Override

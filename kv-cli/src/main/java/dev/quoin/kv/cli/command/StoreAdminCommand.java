@@ -15,9 +15,13 @@ public abstract class StoreAdminCommand extends AdminCommand {
   @Override
   protected final void run(Duration timeout) throws IOException {
     store.check();
-    try (OpenStore opened = store.open(terminal(), true, timeout)) {
+    try (OpenStore opened = openStore(timeout)) {
       run(opened);
     }
+  }
+
+  protected OpenStore openStore(Duration timeout) {
+    return store.open(terminal(), true, timeout);
   }
 
   protected abstract void run(OpenStore opened) throws IOException;

@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.Salvage;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +29,9 @@ public final class StoreOptions {
 
   /** Client batching that matches a load's concurrency of four chunks of 512 records. */
   private static final BatcherOptions LOAD = new BatcherOptions(512, 256 << 10, 4, Duration.ZERO);
+
+  /** The engines that are known to accept the setting {@code read-only}. */
+  private static final Set<String> READ_ONLY_ENGINES = Set.of("lmdb", "mmap", "rocks");
 
   @Mixin NodeOptions nodes = new NodeOptions();
 
@@ -61,10 +64,18 @@ public final class StoreOptions {
   public Map<String, String> settings = Map.of();
 
   private boolean mayBeReadOnly;
+  private boolean onlyReads;
 
-  /** Opens a local store read-only if its files cannot be written, as on a read-only mount. */
+  /** Opens a local store read-only, so that none of its files changes. */
+  public void useReadOnly() {
+    mayBeReadOnly = true;
+    onlyReads = true;
+  }
+
+  /** Opens a local store read-only only if its files cannot be written, as on a read-only mount. */
   public void allowReadOnly() {
     mayBeReadOnly = true;
+    onlyReads = false;
   }
 
   /** Rejects conflicting options. */
@@ -91,7 +102,7 @@ public final class StoreOptions {
     if (shared != null) {
       return shared;
     }
-    return data == null ? new OpenStore(nodes.client(), null) : open(terminal, data, mustExist);
+    return data == null ? OpenStore.of(nodes.client()) : open(terminal, data, mustExist);
   }
 
   /** Opens the store. The timeout applies to each request to a node. */
@@ -100,9 +111,7 @@ public final class StoreOptions {
     if (shared != null) {
       return shared;
     }
-    return data == null
-        ? new OpenStore(nodes.client(timeout), null)
-        : open(terminal, data, mustExist);
+    return data == null ? OpenStore.of(nodes.client(timeout)) : open(terminal, data, mustExist);
   }
 
   /**
@@ -120,7 +129,7 @@ public final class StoreOptions {
     try (KvClient probe = nodes.client()) {
       probe.ping();
     }
-    return new OpenStore(nodes.builder().batching(LOAD).build(), null);
+    return OpenStore.of(nodes.builder().batching(LOAD).build());
   }
 
   /** Returns the enclosing shell's store, or null outside a shell or if options select a store. */
@@ -187,6 +196,11 @@ public final class StoreOptions {
         engine != null ? engine : found != null ? found : StoreOpener.DEFAULT_ENGINE, directory);
   }
 
+  private boolean isReadOnly(Path directory, String engineName) {
+    return (onlyReads && READ_ONLY_ENGINES.contains(engineName))
+        || (mayBeReadOnly && !isWritable(directory));
+  }
+
   private static boolean isWritable(Path directory) {
     Path lock = directory.resolve(EngineDirectory.LOCK);
     return Files.isWritable(directory) && (Files.isWritable(lock) || !Files.exists(lock));
@@ -195,14 +209,22 @@ public final class StoreOptions {
   private OpenStore open(Terminal terminal, Path directory, boolean mustExist) {
     String found = engineIn(Platform.system().files(), directory);
     Map<String, String> effective = new HashMap<>(settings);
-    if (mayBeReadOnly && found != null && !isWritable(directory)) {
+    boolean readOnly = found != null && isReadOnly(directory, found);
+    if (readOnly) {
       effective.putIfAbsent("read-only", "true");
     }
     StorageEngineFactory factory = select(directory, found, mustExist);
     StoreOpener opener =
         new StoreOpener(name -> name.equals("quoin.durability") ? durability : null);
-    EmbeddedKv kv = opener.embed(directory, factory, effective, new HintPrinter(terminal)).kv();
-    return new OpenStore(kv, kv);
+    try {
+      return OpenStore.of(opener.embed(directory, factory, effective, new HintPrinter(terminal)));
+    } catch (KvException e) {
+      if (readOnly && e.code() == ErrorCode.UNSUPPORTED) {
+        throw new Failures.WithAdvice(
+            e, "if the store's creation was interrupted, 'kv put' or 'kv load' completes it");
+      }
+      throw e;
+    }
   }
 
   private static String missing(FileStore files, Path directory) {

@@ -21,7 +21,7 @@ public final class CountCommand extends StoreCommand {
 
   CountCommand(Terminal terminal) {
     super(terminal);
-    store.allowReadOnly();
+    store.useReadOnly();
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class GetCommand extends StoreCommand {
 
   GetCommand(Terminal terminal) {
     super(terminal);
-    store.allowReadOnly();
+    store.useReadOnly();
   }
 
   @Override

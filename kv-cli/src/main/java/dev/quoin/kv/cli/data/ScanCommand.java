@@ -29,7 +29,7 @@ public final class ScanCommand extends StoreCommand {
 
   ScanCommand(Terminal terminal) {
     super(terminal);
-    store.allowReadOnly();
+    store.useReadOnly();
   }
 
   @Override

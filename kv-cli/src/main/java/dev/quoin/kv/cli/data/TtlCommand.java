@@ -42,7 +42,7 @@ public final class TtlCommand extends StoreCommand {
   @Override
   protected void check() {
     if (expiry == null) {
-      store.allowReadOnly();
+      store.useReadOnly();
     }
   }
 

@@ -56,7 +56,7 @@ public final class DumpCommand extends StoreCommand {
 
   DumpCommand(Terminal terminal) {
     super(terminal);
-    store.allowReadOnly();
+    store.useReadOnly();
   }
 
   @Override

@@ -57,6 +57,7 @@ public final class RoleCommand {
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
+      store.useReadOnly();
     }
 
     @Override

@@ -75,6 +75,7 @@ public final class UserCommand {
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
+      store.useReadOnly();
     }
 
     @Override
