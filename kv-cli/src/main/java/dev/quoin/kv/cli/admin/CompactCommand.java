@@ -2,10 +2,13 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.NodeAdminCommand;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +21,10 @@ import picocli.CommandLine.Option;
     name = "compact",
     description = {
       "Reclaim the disk space of deleted and overwritten entries now.",
-      "Compacts one node at a time, and waits until it is done. The nodes keep serving."
+      "Compacts one node at a time, and waits until it is done. The nodes keep serving.",
+      "With --data, compacts a local store that no other process has open."
     })
-public final class CompactCommand extends NodeAdminCommand {
+public final class CompactCommand extends StoreAdminCommand {
   @Option(
       names = "--node",
       paramLabel = "NAME",
@@ -32,7 +36,21 @@ public final class CompactCommand extends NodeAdminCommand {
   }
 
   @Override
-  protected void run(KvClient client) throws IOException {
+  protected void run(OpenStore opened) throws IOException {
+    StorageEngine engine = opened.engine();
+    if (engine == null) {
+      compactNodes((KvClient) opened.kv());
+      return;
+    }
+    if (node != null) {
+      throw new UsageException("--node requires a cluster; omit it to compact a local store");
+    }
+    engine.compact();
+    // The field lists the names of nodes, and a local store has none.
+    printer().result("OK", Map.of("compacted", ""));
+  }
+
+  private void compactNodes(KvClient client) throws IOException {
     Map<String, String> own = client.describe();
     boolean isCluster = own.containsKey("epoch");
     List<String> names =
