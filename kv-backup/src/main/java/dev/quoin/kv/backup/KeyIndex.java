@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a slice with the checksums of their entries, in key order. The next backup compares
- * against this index instead of reading old values; restores do not need it. Not thread-safe.
+ * against this index instead of reading old values. A restore uses it to skip deleted keys, but
+ * also works without it. Not thread-safe.
  *
  * <p>Each part of a layer's index is deflated and holds two byte strings. The first has, per key,
  * the length of the prefix shared with the previous key, the remaining bytes, and a deletion flag.
@@ -62,6 +63,15 @@ final class KeyIndex {
       }
     }
     return null;
+  }
+
+  /** Returns whether the newest layer that has a key deletes it. Keys must be passed in order. */
+  boolean isRemoved(Bytes key) {
+    while (!layers.isEmpty() && layers.element().key.compareTo(key) < 0) {
+      advance(layers.remove());
+    }
+    LayerReader newest = layers.peek();
+    return newest != null && newest.isRemoved && newest.key.equals(key);
   }
 
   private void advance(LayerReader layer) {

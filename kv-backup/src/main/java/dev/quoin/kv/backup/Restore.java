@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A restorable image of a store at one moment, consisting of a backup and the archived changes from
@@ -183,16 +184,15 @@ public final class Restore implements Image {
   private void replay(Set<Integer> keyspaces, Consumer<Row> sink) {
     for (Manifest.Slice slice : base.slices()) {
       if (keyspaces.contains(slice.keyspace())) {
-        slice
-            .layers()
-            .forEach(
-                layer ->
-                    replay(
-                        Repository.DATA,
-                        layer.rows(),
-                        "entries of " + base.describe(slice),
-                        row -> true,
-                        sink));
+        List<Manifest.Layer> layers = slice.layers();
+        for (int i = 0; i < layers.size(); i++) {
+          replay(
+              Repository.DATA,
+              layers.get(i).rows(),
+              "entries of " + base.describe(slice),
+              new NotDeletedLater(layers.subList(i + 1, layers.size())),
+              sink);
+        }
       }
     }
     Predicate<Row> wanted = row -> keyspaces.contains(row.keyspace());
@@ -225,6 +225,39 @@ public final class Restore implements Image {
   private <T> Optional<T> read(Supplier<T> file, String content) {
     return Repository.unlessDamaged(
         file, problem -> damage.accept(problem + "; it holds " + content));
+  }
+
+  /**
+   * Rejects the rows of a layer whose keys later layers delete. The target would otherwise hold old
+   * and new keys at once, which the store never did.
+   */
+  private final class NotDeletedLater implements Predicate<Row> {
+    private final List<Manifest.Layer> laterLayers;
+    private @Nullable KeyIndex index;
+    private boolean unreadable;
+
+    NotDeletedLater(List<Manifest.Layer> laterLayers) {
+      this.laterLayers = laterLayers;
+    }
+
+    @Override
+    public boolean test(Row row) {
+      if (unreadable) {
+        return true;
+      }
+      try {
+        if (index == null) {
+          index = new KeyIndex(repository, laterLayers);
+        }
+        return !index.isRemoved(row.key());
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.DAMAGED && e.code() != ErrorCode.IO_ERROR) {
+          throw e;
+        }
+        unreadable = true; // the rows of the later layers still delete the keys
+        return true;
+      }
+    }
   }
 
   /** Writes rows concurrently through the keyspace API, never two for the same key at once. */

@@ -12,14 +12,19 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -122,6 +127,66 @@ final class BackupTest extends BackupFixture {
         assertThat(copy.keyspace(name).expiry(key(2))).isEqualTo(users.expiry(key(2)));
       }
     }
+  }
+
+  @Test
+  void restoreKeepsNoExpiryRecordsOfReplacedEntries() {
+    for (int i = 0; i < 2_000; i++) {
+      users.put(key(i), utf8("old"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
+    }
+    backUp();
+    users.put(key(0), utf8("renewed"), PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
+    users.put(key(1), utf8("rewritten"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
+    for (int i = 2; i < 2_000; i++) {
+      users.put(key(i), utf8("permanent"));
+    }
+    backUp();
+
+    List<Bytes> expiring = new ArrayList<>();
+    try (StorageEngine engine = engine()) {
+      backups.latest().into(engine);
+      try (Cursor records =
+          engine.scan(engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE)), ScanRange.all())) {
+        while (records.next()) {
+          expiring.add(ExpiryIndex.place(records.key(), Bytes.EMPTY).key());
+        }
+      }
+    }
+    assertThat(expiring).containsExactly(key(1), key(0));
+  }
+
+  @Test
+  void restoreSkipsEntriesThatALaterBackupDeletesUnlessTheKeyIndexIsDamaged() throws IOException {
+    fill(users, 3);
+    backUp();
+    users.delete(key(0));
+    users.delete(key(1));
+    backUp();
+    users.put(key(1), utf8("back"));
+    backUp();
+    assertThat(replayedPuts()).containsExactly(key(1), key(2), key(1));
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+
+    for (Path file : files(Repository.DATA)) {
+      if (file.toString().endsWith(".keys")) {
+        flip(file);
+      }
+    }
+    assertThat(replayedPuts()).containsExactly(key(0), key(1), key(2), key(1));
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  private List<Bytes> replayedPuts() {
+    List<Bytes> keys = new ArrayList<>();
+    backups
+        .latest()
+        .replay(
+            row -> {
+              if (row.stored() != null) {
+                keys.add(row.key());
+              }
+            });
+    return keys;
   }
 
   @ParameterizedTest

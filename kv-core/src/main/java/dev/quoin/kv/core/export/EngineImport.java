@@ -9,14 +9,18 @@ import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Writes rows into an engine that is not otherwise in use. The caller syncs. Not thread-safe. */
 public final class EngineImport {
   private static final long BATCH_BYTES = 1 << 20;
+
+  /** An engine may reserve memory for every key of a batch before it accepts the batch. */
+  private static final int BATCH_ROWS = 1024;
 
   /**
    * The minimum gap between restored and new versions. Clients may hold versions that the old store
@@ -28,7 +32,11 @@ public final class EngineImport {
   private final StorageEngine engine;
   private final long skipped;
   private final Map<Integer, Table> tables = new HashMap<>();
-  private final List<Row> pending = new ArrayList<>();
+  private final Set<Integer> keyspacesWithExpiries = new HashSet<>();
+
+  /** One row per key, so that the engine holds the entry that each row replaces. */
+  private final Map<ExpiryIndex.Place, Row> pending = new LinkedHashMap<>();
+
   private long pendingBytes;
   private long lastIndex;
 
@@ -39,9 +47,9 @@ public final class EngineImport {
 
   /** Buffers a row, which is written no later than the next {@link #flush}. */
   public void add(Row row) {
-    pending.add(row);
+    pending.put(new ExpiryIndex.Place(row.keyspace(), row.key()), row);
     pendingBytes += row.bytes();
-    if (pendingBytes >= BATCH_BYTES) {
+    if (pendingBytes >= BATCH_BYTES || pending.size() >= BATCH_ROWS) {
       flush();
     }
   }
@@ -51,7 +59,8 @@ public final class EngineImport {
       return;
     }
     try (WriteBatch batch = engine.newBatch()) {
-      pending.forEach(row -> write(row, batch));
+      batch.markAsRestored();
+      pending.values().forEach(row -> write(row, batch));
       engine.write(batch, StoreLayout.unlogged(engine));
     }
     pending.clear();
@@ -60,6 +69,9 @@ public final class EngineImport {
 
   private void write(Row row, WriteBatch batch) {
     Table table = table(row.keyspace());
+    if (keyspacesWithExpiries.contains(row.keyspace())) {
+      deleteReplacedExpiry(table, row, batch);
+    }
     Bytes stored = row.stored();
     if (stored == null) {
       batch.delete(table, row.key());
@@ -69,12 +81,26 @@ public final class EngineImport {
     lastIndex = Math.max(lastIndex, header.index());
     batch.put(table, row.key(), stored);
     if (header.expiresAtMillis() != ValueHeader.NEVER) {
-      long written = HybridLogicalClock.millis(header.timestamp());
-      Bytes record = ExpiryIndex.key(row.keyspace(), row.key(), header.expiresAtMillis(), written);
+      keyspacesWithExpiries.add(row.keyspace());
+      Bytes record = expiryRecord(row, header);
       Bytes value = ExpiryIndex.value(row.key());
       Bytes head = header.expiringAt(ValueHeader.NEVER).encode(record, value);
       batch.put(table(ExpiryIndex.KEYSPACE), record, head, value);
     }
+  }
+
+  /** Nothing else removes stale expiry records during an import, so they would accumulate. */
+  private void deleteReplacedExpiry(Table table, Row row, WriteBatch batch) {
+    Bytes replaced = engine.get(table, row.key());
+    if (replaced != null && ValueHeader.expiresAtMillis(replaced) != ValueHeader.NEVER) {
+      ValueHeader header = ValueHeader.decode(table.name(), row.key(), replaced);
+      batch.delete(table(ExpiryIndex.KEYSPACE), expiryRecord(row, header));
+    }
+  }
+
+  private static Bytes expiryRecord(Row row, ValueHeader header) {
+    long written = HybridLogicalClock.millis(header.timestamp());
+    return ExpiryIndex.key(row.keyspace(), row.key(), header.expiresAtMillis(), written);
   }
 
   private Table table(int keyspace) {

@@ -26,6 +26,13 @@ public interface WriteBatch extends AutoCloseable {
   /** Adds a delete, which has no effect if the key is absent. */
   void delete(Table table, Bytes key);
 
+  /**
+   * Declares, until the batch is cleared, that its entries come from a backup or a salvage. An
+   * engine that limits the memory for its keys should then allow a margin, because the same keys
+   * may take slightly more memory than they did in the original store.
+   */
+  default void markAsRestored() {}
+
   /** Returns the number of writes in this batch. */
   int count();
 

@@ -46,6 +46,12 @@ final class MmapBatch implements WriteBatch {
     payload += more;
   }
 
+  @Override
+  public void markAsRestored() {
+    checkOpen();
+    records.markAsRestored();
+  }
+
   RecordBuffer records() {
     checkOpen();
     return records;

@@ -31,6 +31,7 @@ final class RecordBuffer {
   private boolean[] presumed = new boolean[1];
   private boolean presumes;
   private boolean hasTombstones;
+  private boolean restored;
   private int count;
   private int end;
 
@@ -191,15 +192,20 @@ final class RecordBuffer {
   /** Returns whether every record may use the disk space reserve; see {@link SpaceGuard}. */
   boolean isEssential() {
     for (int i = 0; i < count; i++) {
-      if (!isEssential(i)) {
+      if (!isTombstone(i) && !tables[i].isEssential()) {
         return false;
       }
     }
     return true;
   }
 
+  /** Returns whether record {@code i} may take the index slightly beyond its memory limit. */
   boolean isEssential(int i) {
-    return isTombstone(i) || tables[i].isEssential();
+    return restored || isTombstone(i) || tables[i].isEssential();
+  }
+
+  void markAsRestored() {
+    restored = true;
   }
 
   long hash(int i) {
@@ -216,5 +222,6 @@ final class RecordBuffer {
     count = 0;
     end = 0;
     hasTombstones = false;
+    restored = false;
   }
 }

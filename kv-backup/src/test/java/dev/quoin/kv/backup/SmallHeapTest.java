@@ -1,0 +1,86 @@
+package dev.quoin.kv.backup;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.internal.TestJvm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills a store to its memory limit in a JVM with a heap of 32 MiB, and recovers it there. */
+class SmallHeapTest {
+  @TempDir Path directory;
+
+  @Test
+  void backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt() throws Exception {
+    run("restore");
+  }
+
+  private void run(String scenario) throws Exception {
+    new TestJvm(List.of("-Xmx32m", "-XX:+UseSerialGC"), SmallHeapTest.class, scenario, directory)
+        .run(0);
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    Path home = Path.of(arguments[1]);
+    switch (arguments[0]) {
+      case "restore" -> restore(home);
+      default -> throw new IllegalArgumentException(arguments[0]);
+    }
+  }
+
+  private static void restore(Path home) {
+    int keys;
+    try (Kv kv = open(home.resolve("store"))) {
+      keys = fill(kv);
+      Backup.of(kv).to(home.resolve("backups"));
+    }
+    try (Backups backups = Backups.open(home.resolve("backups"));
+        MmapEngine engine = MmapEngine.open(MmapOptions.at(home.resolve("restored")))) {
+      backups.latest().into(engine);
+    }
+    assertHolds(home.resolve("restored"), keys);
+  }
+
+  private static Kv open(Path store) {
+    return EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)));
+  }
+
+  /** Returns the number of keys that fit. */
+  private static int fill(Kv kv) {
+    Keyspace users = kv.keyspace("users");
+    for (int i = 0; ; i++) {
+      try {
+        users.put(key(i), Bytes.EMPTY);
+      } catch (KvException e) {
+        assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE);
+        assertThat(i).isGreaterThan(200_000);
+        return i;
+      }
+    }
+  }
+
+  private static void assertHolds(Path store, int keys) {
+    try (Kv kv = open(store)) {
+      Keyspace users = kv.keyspace("users");
+      for (int i = 0; i < keys; i++) {
+        assertThat(users.get(key(i))).isPresent();
+      }
+    }
+  }
+
+  private static Bytes key(int i) {
+    return utf8("user-" + (10_000_000 + i));
+  }
+}
