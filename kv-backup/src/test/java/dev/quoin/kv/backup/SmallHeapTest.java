@@ -9,10 +9,14 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.Salvage;
+import dev.quoin.kv.core.VerifyListener;
 import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +31,11 @@ class SmallHeapTest {
     run("restore");
   }
 
+  @Test
+  void fullStoreIsSalvagedWithTheHeapThatWroteIt() throws Exception {
+    run("salvage");
+  }
+
   private void run(String scenario) throws Exception {
     new TestJvm(List.of("-Xmx32m", "-XX:+UseSerialGC"), SmallHeapTest.class, scenario, directory)
         .run(0);
@@ -36,6 +45,7 @@ class SmallHeapTest {
     Path home = Path.of(arguments[1]);
     switch (arguments[0]) {
       case "restore" -> restore(home);
+      case "salvage" -> salvage(home);
       default -> throw new IllegalArgumentException(arguments[0]);
     }
   }
@@ -51,6 +61,21 @@ class SmallHeapTest {
       backups.latest().into(engine);
     }
     assertHolds(home.resolve("restored"), keys);
+  }
+
+  private static void salvage(Path home) throws IOException {
+    Path store = home.resolve("store");
+    int keys;
+    try (Kv kv = open(store)) {
+      keys = fill(kv);
+    }
+    Salvage salvage = Salvage.of(new MmapEngineFactory(), store);
+    salvage.to(home.resolve("from-index"), VerifyListener.NONE);
+    assertHolds(home.resolve("from-index"), keys);
+
+    Files.delete(store.resolve("INDEX")); // as after a crash
+    salvage.to(home.resolve("from-log"), VerifyListener.NONE);
+    assertHolds(home.resolve("from-log"), keys);
   }
 
   private static Kv open(Path store) {

@@ -180,11 +180,15 @@ final class EngineOpener {
     ManifestFile manifest = ManifestFile.of(files, reserve, path, survey.manifest());
     TableCatalog tables = new TableCatalog(segments, manifest);
     Delta delta = new Delta();
-    Runnable reportStale =
+    Consumer<View> reportStale =
         SalvagedIndex.load(files, path, survey, segments, tables, delta, findings);
     View view = new View(0, Map.of(), segments.array());
     Tail none = new Tail(null, 0, 0, List.of(), List.of());
-    return new MmapEngine(assemble(reserve, manifest, tables, delta, view, none), reportStale);
+    EngineParts parts = assemble(reserve, manifest, tables, delta, view, none);
+    // The new store's budget has room for a second copy of its trees, which its merges hardly use
+    // because salvage writes in key order. These trees take that room, and must not count twice.
+    parts.budget().close();
+    return new MmapEngine(parts, () -> reportStale.accept(parts.merger().current()));
   }
 
   private void openSegments(Manifest manifest) throws IOException {

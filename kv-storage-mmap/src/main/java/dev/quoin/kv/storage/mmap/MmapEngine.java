@@ -248,6 +248,10 @@ public final class MmapEngine implements StorageEngine {
     try {
       MmapTable own = tables.checked(table);
       Limits.ALL.checkKey(key);
+      if (reportStale != null) {
+        throw KvException.notApplied(
+            ErrorCode.DAMAGED, "an engine opened for salvage has no hash index; scan the table");
+      }
       return reader.get(own, key);
     } catch (InternalError e) {
       throw unreadable(e);

@@ -154,24 +154,28 @@ final class ReplaySalvage {
     }
   }
 
-  void reportStale() {
+  void reportStale(View view) {
     if (staleBefore == 0 && staleBeforeByShape.isEmpty()) {
       return;
     }
-    for (long address : index.addresses()) {
-      Segment segment = survey.at(address).segment;
-      int offset = Address.offset(address);
-      KeyShape shape = KeyShape.of(segment.shapeAt(offset));
-      MmapTable table = tables.byId(shape.table());
-      if (table != null
-          && segment.sequenceAt(offset)
-              < Math.max(staleBefore, staleBeforeByShape.getOrDefault(shape, 0L))) {
-        findings.accept(
-            Damage.stale(
-                table.name(),
-                UnsafeBytes.wrap(segment.keyAt(offset)),
-                "a lost write may have replaced or deleted this entry"));
+    for (MmapTable table : tables.all()) {
+      TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
+      walk.seek(null, 0, 0);
+      for (long address = walk.next(); address != 0; address = walk.next()) {
+        reportIfStale(table, survey.at(address).segment, Address.offset(address));
       }
+    }
+  }
+
+  private void reportIfStale(MmapTable table, Segment segment, int offset) {
+    KeyShape shape = KeyShape.of(segment.shapeAt(offset));
+    if (segment.sequenceAt(offset)
+        < Math.max(staleBefore, staleBeforeByShape.getOrDefault(shape, 0L))) {
+      findings.accept(
+          Damage.stale(
+              table.name(),
+              UnsafeBytes.wrap(segment.keyAt(offset)),
+              "a lost write may have replaced or deleted this entry"));
     }
   }
 }

@@ -18,11 +18,13 @@ public final class SalvagedIndex {
   private SalvagedIndex() {}
 
   /**
-   * Appends the intact entries to {@code delta}, and reports what each damaged record means.
+   * Appends the intact entries to {@code delta}, and reports what each damaged record means. Leaves
+   * the hash indexes empty: salvage only scans, and needs their memory for the new store.
    *
-   * @return a task that reports the stale entries, which are too many for a caller to buffer
+   * @return a task that reports the stale entries of the merged view, which are too many for a
+   *     caller to buffer
    */
-  public static Runnable load(
+  public static Consumer<View> load(
       FileStore files,
       Path directory,
       StoreSurvey survey,
@@ -44,7 +46,7 @@ public final class SalvagedIndex {
               return Leaf.EMPTY;
             });
     RecoveredIndex index = new RecoveredIndex(tables, segments, survey.manifest().seed());
-    Runnable reportStale = () -> {};
+    Consumer<View> reportStale = view -> {};
     // Writes beyond the lengths in the manifest would be newer than the index file.
     if (saved != null && survey.segments().stream().allMatch(SegmentSurvey::isWithinManifest)) {
       new SavedIndexSalvage(survey).report(leaves, findings);
@@ -57,7 +59,9 @@ public final class SalvagedIndex {
     }
     leaves.clear();
     MapFaults.surface();
-    for (long address : index.addresses()) {
+    long[] addresses = index.addresses();
+    tables.all().forEach(table -> table.index.clear());
+    for (long address : addresses) {
       if (survey.flawAt(address) == null) {
         delta.append(address);
       }
