@@ -53,8 +53,8 @@ public enum ErrorCode {
   /** Concurrent writes conflicted with every attempt of a transaction until its time limit. */
   CONFLICT(22, true),
   /**
-   * A watch cannot continue, because the store no longer retains the changes after its position.
-   * Start a new watch, then scan the range again.
+   * A watch cannot continue, because the store no longer retains the changes after its position, or
+   * because its token belongs to another store. Start a new watch, then scan the range again.
    */
   HISTORY_GONE(23, false);
 

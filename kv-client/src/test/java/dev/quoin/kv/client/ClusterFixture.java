@@ -38,6 +38,7 @@ public final class ClusterFixture {
   public final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
   public final KvClientBuilder builder =
       KvClient.builder().transport(transport).endpoints("n1:7400").platform(time.platform());
+  public String id = "cluster-7";
   public long epoch = 7;
 
   /** The hybrid time of the pool if it is eventual, or else 0. */
@@ -102,7 +103,7 @@ public final class ClusterFixture {
             .mapToObj(group -> new ShardMap.Shard(group, members, leaders.get((long) group)))
             .toList();
     return new ShardMap(
-        "cluster-7",
+        id,
         epoch,
         nodes,
         Map.of("default", new ShardMap.Pool("default", shards, poolTime)),

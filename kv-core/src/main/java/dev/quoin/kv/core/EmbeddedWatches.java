@@ -33,13 +33,14 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     long group = store.feed.group();
     long from = token.positions().index(group);
     if (!token.equals(WatchToken.NOW)) {
-      token.check(request.keyspace(), keyspace);
       if (from == 0) {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
-            "the watch token predates a restart of the store, whose change history is kept only in"
-                + " memory; start a new watch, then scan the range again");
+            "the watch token belongs to another store, or predates a restart of this one, whose"
+                + " change history is kept only in memory; start a new watch, then scan the range"
+                + " again");
       }
+      token.check(request.keyspace(), keyspace);
     }
     Query.ReadChanges query =
         new Query.ReadChanges(

@@ -129,6 +129,7 @@ public final class SharedWatches implements Interceptor {
         }
       }
       return token.keyspace() == from.keyspace()
+          && token.positions().history() == from.positions().history()
           && token.positions().seen().size() == positions.size();
     }
 

@@ -13,8 +13,10 @@ import dev.quoin.kv.client.session.ReadTokens;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ public final class Router implements Interceptor {
     this.nodes = nodes;
     this.tokens = tokens;
     this.maps = new ShardMaps(nodes, transportName, platform, this);
+    tokens.onOtherHistory(() -> maps.refresh(null));
   }
 
   @Override
@@ -134,17 +137,36 @@ public final class Router implements Interceptor {
     if (keyspace == null || maps.isStandalone()) {
       return node.call(context, request, reply);
     }
-    RoutingTable table = maps.table();
+    RoutingTable table = tableForSending();
     if (table == null) {
       maps.refresh(null);
     }
     boolean isUnknownKeyspace = table != null && !table.has(keyspace);
     return node.call(
-        context.withRoute(0, tokens.of(request)),
+        forwarded(context, request, table),
         request,
         isUnknownKeyspace
             ? reply.onResponse(response -> refreshAndAnswer(response, reply))
             : reply);
+  }
+
+  /** Returns the latest table, after moving the read tokens to its cluster. */
+  private @Nullable RoutingTable tableForSending() {
+    RoutingTable table = maps.table();
+    if (table != null) {
+      tokens.follow(table.history());
+    }
+    return table;
+  }
+
+  /** Returns the context of a call that its node forwards instead of redirecting it. */
+  private RequestContext forwarded(
+      RequestContext context, Request request, @Nullable RoutingTable table) {
+    Collection<Long> groups =
+        table != null && request.consistency() == Consistency.SEQUENTIAL
+            ? table.groupsOf(request.keyspace())
+            : List.of();
+    return context.withRoute(0, tokens.of(request, groups));
   }
 
   /** Refreshes the map, which must be stale, if a call to a keyspace missing from it succeeds. */
@@ -164,6 +186,7 @@ public final class Router implements Interceptor {
     private @Nullable Node target;
     private int redirects;
     private boolean isForwarded;
+    private long history;
 
     Routed(ReplicaGroup group, RequestContext context, Request request, Reply reply) {
       this.group = group;
@@ -184,14 +207,15 @@ public final class Router implements Interceptor {
     private void send(Node node) {
       target = node;
       int stage = nextStage();
-      RoutingTable table = maps.table();
+      RoutingTable table = tableForSending();
+      history = table == null ? ReadToken.NO_HISTORY : table.history();
       // A node that is not the right target gets epoch 0, and forwards the call instead of
       // redirecting it. It may know of a split, so only its response identifies the group that
       // served the call.
       isForwarded = table == null || !isTarget(node, table);
       RequestContext routed =
           table == null || isForwarded
-              ? context.withRoute(0, tokens.of(request))
+              ? forwarded(context, request, table)
               : context.withRoute(
                   table.epoch(), tokens.of(request, group.number, table.groups().keySet()));
       attach(stage, node.call(routed, request, this));
@@ -217,7 +241,7 @@ public final class Router implements Interceptor {
         return;
       }
       if (!isForwarded && response instanceof Response.Written written) {
-        tokens.advance(group.number, written.version().index());
+        tokens.advance(history, group.number, written.version().index());
       }
       reply.answered(response);
     }

@@ -6,8 +6,10 @@ import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A shard map indexed to find the group of a request. Immutable, except for the groups. */
 final class RoutingTable {
   private final String clusterId;
+  private final long history;
   private final long epoch;
   private final Map<String, Node> nodes;
   private final Map<Long, ReplicaGroup> groups = new HashMap<>();
@@ -54,6 +57,7 @@ final class RoutingTable {
    */
   RoutingTable(ShardMap map, Map<String, Node> nodes, LongFunction<ReplicaGroup> group) {
     this.clusterId = map.clusterId();
+    this.history = ReadToken.historyOf(clusterId);
     this.epoch = map.epoch();
     this.nodes = Map.copyOf(nodes);
     Map<String, List<ReplicaGroup>> pools = new HashMap<>();
@@ -85,6 +89,19 @@ final class RoutingTable {
   /** Returns whether {@code map} is an older map of the same cluster. */
   boolean isNewerThan(ShardMap map) {
     return clusterId.equals(map.clusterId()) && epoch > map.epoch();
+  }
+
+  /** Returns the number by which read tokens name the cluster. */
+  long history() {
+    return history;
+  }
+
+  /** Returns the groups that may hold a keyspace. */
+  Collection<Long> groupsOf(@Nullable String keyspace) {
+    Route route = keyspace == null ? null : keyspaces.get(keyspace);
+    return route == null
+        ? groups.keySet()
+        : route.shards().stream().map(group -> group.number).toList();
   }
 
   long epoch() {

@@ -62,7 +62,11 @@ class SharedWatchesTest {
   }
 
   private CompletableFuture<List<Long>> poll(long position, KeyRange range, int waitMillis) {
-    Bytes token = new WatchToken(1, new ReadToken(Map.of(GROUP, position))).encode();
+    return poll(new ReadToken(Map.of(GROUP, position)), range, waitMillis);
+  }
+
+  private CompletableFuture<List<Long>> poll(ReadToken positions, KeyRange range, int waitMillis) {
+    Bytes token = new WatchToken(1, positions).encode();
     RequestContext context = RequestContext.until(time.nanos() + (waitMillis + 1_000L) * 1_000_000);
     return new CallFuture<>(
             answer ->
@@ -136,6 +140,15 @@ class SharedWatchesTest {
     second.cancel(true);
     assertThat(cancelled).isOne();
     assertThat(poll(10)).isNotDone();
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void watchWithTheTokenOfAnotherClusterSendsItsOwnRequest() {
+    for (long history = 5; history <= 6; history++) {
+      ReadToken positions = new ReadToken(Map.of(GROUP, 10L)).withHistory(history);
+      assertThat(poll(positions, KeyRange.all(), 5_000)).isNotDone();
+    }
     assertThat(sent).hasSize(2);
   }
 }

@@ -18,6 +18,7 @@ import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,8 +48,35 @@ class ReadTokensTest {
     return new Response.Seen(response, new ReadToken(Map.of(group, index)).encode());
   }
 
+  private static Response seen(String clusterId, Response response, long group, long index) {
+    ReadToken token = new ReadToken(Map.of(group, index));
+    return new Response.Seen(response, token.withHistory(ReadToken.historyOf(clusterId)).encode());
+  }
+
+  private long sentHistory() {
+    return ReadToken.decode(Objects.requireNonNull(last.context.readToken())).history();
+  }
+
+  /** Returns the positions in the last request's token. */
   private Map<Long, Long> sentToken() {
-    return ReadToken.decode(Objects.requireNonNull(last.context.readToken())).seen();
+    Map<Long, Long> positions =
+        new HashMap<>(ReadToken.decode(Objects.requireNonNull(last.context.readToken())).seen());
+    positions.remove(ReadToken.HISTORY_GROUP);
+    return positions;
+  }
+
+  private void put(long group, long index) {
+    nodesAnswer(new Response.Written(new Version(index, 0)));
+    CompletableFuture<?> write = cluster.keyspace().put(cluster.key(group), VALUE);
+    cluster.advanceMillis(5);
+    assertAnswered(write);
+  }
+
+  private void read(long group, ReadOptions options, String clusterId, long index) {
+    nodesAnswer(seen(clusterId, Response.Found.NOTHING, group, index));
+    CompletableFuture<?> read = cluster.keyspace().get(cluster.key(group), options);
+    cluster.advanceMillis(200);
+    assertAnswered(read);
   }
 
   private void read(long group) {
@@ -126,9 +154,56 @@ class ReadTokensTest {
   @Test
   void readTokenIncludesNewShardsThatTheCachedShardMapDoesNotListYet() {
     ReadTokens known = new ReadTokens();
-    List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(group, 10 * group));
+    known.follow(5);
+    List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(5, group, 10 * group));
     Request read = new Request.Get("k", Bytes.utf8("a"), ReadOptions.of(Consistency.SEQUENTIAL));
     assertThat(ReadToken.decode(known.of(read, 2, Set.of(1L, 2L, 3L))).seen())
-        .isEqualTo(Map.of(2L, 20L, 7L, 70L));
+        .isEqualTo(Map.of(ReadToken.HISTORY_GROUP, 5L, 2L, 20L, 7L, 70L));
+  }
+
+  @Test
+  void clientOfAReplacedClusterReadsEachShardLinearizablyOnceAndThenUsesNewPositions() {
+    long old = ReadToken.historyOf(cluster.id);
+    put(2, 500);
+    cluster.id = "second";
+    cluster.epoch = 1;
+    cluster.publish();
+    put(3, 9);
+
+    read(2, SEQUENTIAL, "second", 7);
+    assertThat(sentHistory()).as("a put alone does not reveal the new cluster").isEqualTo(old);
+
+    read(3, ReadOptions.of(Consistency.EVENTUAL), "second", 4);
+    read(3, SEQUENTIAL, "second", 9);
+    assertThat(sentHistory())
+        .as("position 4 does not cover the put")
+        .isEqualTo(ReadTokens.UNKNOWN_HISTORY);
+    read(3, SEQUENTIAL, "second", 9);
+    assertThat(sentHistory()).isEqualTo(ReadToken.historyOf("second"));
+    assertThat(sentToken()).isEqualTo(Map.of(3L, 9L));
+
+    read(2, SEQUENTIAL, "second", 7);
+    assertThat(sentHistory()).isEqualTo(ReadTokens.UNKNOWN_HISTORY);
+    read(2, SEQUENTIAL, "second", 7);
+    assertThat(sentToken()).isEqualTo(Map.of(2L, 7L));
+  }
+
+  @Test
+  void writeThatWasRoutedByTheMapOfAnotherClusterLeavesNoPosition() {
+    ReadTokens known = new ReadTokens();
+    known.follow(5);
+    known.advance(4, 2, 500);
+    Request read = new Request.Get("k", Bytes.utf8("a"), SEQUENTIAL);
+    assertThat(ReadToken.decode(known.of(read, List.of(2L))))
+        .isEqualTo(ReadToken.NOTHING.withHistory(ReadTokens.UNKNOWN_HISTORY));
+  }
+
+  @Test
+  void mergedTokensOfTwoHistoriesNameNeither() {
+    Bytes one = new ReadToken(Map.of(1L, 500L)).withHistory(5).encode();
+    Bytes other = new ReadToken(Map.of(1L, 3L)).withHistory(6).encode();
+    assertThat(ReadToken.decode(Objects.requireNonNull(ReadTokens.join(one, other))).history())
+        .isEqualTo(ReadTokens.UNKNOWN_HISTORY);
+    assertThat(ReadTokens.join(one, one)).isEqualTo(one);
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.session.SessionWindow;
@@ -12,14 +13,36 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 /**
  * A request's context, the shard map that this node had when the request arrived, and the log
  * positions that the caller has already seen. Immutable.
+ *
+ * @param seen has no positions if the caller's token belongs to another cluster's history
  */
 public record RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
   public static RoutingContext of(RequestContext context, ShardMap map) {
+    ReadToken seen =
+        context.readToken() == null ? ReadToken.NOTHING : ReadToken.decode(context.readToken());
     return new RoutingContext(
-        context,
-        map,
-        context.readToken() == null ? ReadToken.NOTHING : ReadToken.decode(context.readToken()));
+        context, map, isForeign(seen, map) ? seen.only(ReadToken.HISTORY_GROUP) : seen);
+  }
+
+  private static boolean isForeign(ReadToken token, ShardMap map) {
+    return token.history() != ReadToken.NO_HISTORY
+        && token.history() != ReadToken.historyOf(map.clusterId());
+  }
+
+  /** Returns the number by which tokens name this cluster. */
+  public long history() {
+    return ReadToken.historyOf(map.clusterId());
+  }
+
+  /**
+   * Returns the level at which to execute a read. A token of another history does not say what the
+   * caller has seen in this one, so only a linearizable read is sure to include it.
+   */
+  public Consistency effective(Consistency requested) {
+    return requested == Consistency.SEQUENTIAL && isForeign(seen, map)
+        ? Consistency.LINEARIZABLE
+        : requested;
   }
 
   public RoutingContext withSequence(long sequence) {
@@ -67,6 +90,7 @@ public record RoutingContext(RequestContext context, ShardMap map, ReadToken see
   public Response envelope(Answer answer) {
     return context.readToken() == null || answer.response() instanceof Response.Moved
         ? answer.response()
-        : new Response.Seen(answer.response(), seen.merge(answer.seen()).encode());
+        : new Response.Seen(
+            answer.response(), seen.merge(answer.seen()).withHistory(history()).encode());
   }
 }

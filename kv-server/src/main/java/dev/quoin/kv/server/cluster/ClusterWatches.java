@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -52,6 +53,27 @@ final class ClusterWatches {
   }
 
   CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch request) {
+    ReadToken positions = WatchToken.decode(request.token()).positions();
+    long history = routing.history();
+    if (positions.isForeignTo(history)) {
+      throw historyGone(
+          "the watch token belongs to another cluster, such as the one that this cluster replaces");
+    }
+    CompletableFuture<Answer> answer = catchUpAndPoll(routing, request);
+    return positions.history() == history
+        ? answer
+        : answer.thenApply(polled -> naming(history, (Response.Changes) polled.response()));
+  }
+
+  /** Adds the history as the first part, so that the token of every change includes it. */
+  private static Answer naming(long history, Response.Changes changes) {
+    List<Part> parts = new ArrayList<>();
+    parts.add(new Part(ReadToken.HISTORY_GROUP, history, List.of()));
+    parts.addAll(changes.parts());
+    return Answer.of(new Response.Changes(changes.keyspace(), parts));
+  }
+
+  private CompletableFuture<Answer> catchUpAndPoll(RoutingContext routing, Request.Watch request) {
     return shards.cutovers().isBehind(WatchToken.decode(request.token()).positions())
         ? barrier
             .pass(routing.deadlineNanos())
@@ -69,6 +91,10 @@ final class ClusterWatches {
     int number = keyspace == null ? WatchToken.NO_KEYSPACE : keyspace.number();
     WatchToken token = WatchToken.decode(request.token());
     boolean isInitial = token.equals(WatchToken.NOW);
+    if (shards.cutovers().namesUnknownGroup(token.positions())) {
+      // The catalog has caught up, so this token is from a standalone node or a larger cluster.
+      throw historyGone("the watch token belongs to another store");
+    }
     if (!isInitial) {
       token.check(request.keyspace(), number);
     }
@@ -220,11 +246,11 @@ final class ClusterWatches {
         .thenCompose(
             now -> {
               if (now.map().keyspaces().containsKey(request.keyspace())) {
-                return watch(now, request.within((endNanos - clock.nanos()) * 2));
+                return catchUpAndPoll(now, request.within((endNanos - clock.nanos()) * 2));
               } else if (endNanos - clock.nanos() > 0) {
                 return awaitKeyspace(now, request, endNanos);
               }
-              return watch(now, from(WatchToken.NOW, request))
+              return catchUpAndPoll(now, from(WatchToken.NOW, request))
                   .thenCompose(
                       reached ->
                           unknown

@@ -62,6 +62,12 @@ record Cutovers(Cluster cluster) {
         .anyMatch(group -> group > state.lastGroup() || state.lineage().isFilling(group));
   }
 
+  /** Returns whether a token names a group that this node's catalog has never had. */
+  boolean namesUnknownGroup(ReadToken token) {
+    long last = cluster.catalog().lastGroup();
+    return token.seen().keySet().stream().anyMatch(group -> group > last);
+  }
+
   /**
    * Returns whether a group is a recent child that a client's read token does not name. A client of
    * an earlier release may have recorded its writes to that child under the parent.

@@ -214,7 +214,7 @@ final class Shards {
               routing.seen().index(location.group())));
     }
     List<CompletableFuture<ReadResult>> results =
-        cluster.read(parts, consistency, routing.deadlineNanos());
+        cluster.read(parts, routing.effective(consistency), routing.deadlineNanos());
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {
@@ -236,7 +236,7 @@ final class Shards {
     return shard
         .read(
             query,
-            mayMissWrites ? Consistency.LINEARIZABLE : consistency,
+            mayMissWrites ? Consistency.LINEARIZABLE : routing.effective(consistency),
             routing.seen().index(shard.group()),
             routing.deadlineNanos())
         .thenApply(

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -267,6 +268,29 @@ class ClusterRequestsTest {
   }
 
   @Test
+  void sequentialReadWithTheTokenOfAnotherClusterIsLinearizableAndReturnsAValidToken() {
+    FakeShard shard = fixture.shardOf("default", "a");
+    fixture.call(ClusterFixture.put("default", "a", "1"));
+    ReadOptions sequential = ReadOptions.of(Consistency.SEQUENTIAL);
+    Request get = new Request.Get("default", utf8("a"), sequential);
+    Bytes foreign =
+        new ReadToken(Map.of(shard.group(), 500L, 99L, 7L))
+            .withHistory(ReadToken.historyOf("other"))
+            .encode();
+    Response.Seen seen = (Response.Seen) fixture.call(ClusterFixture.context(foreign, 0, 0), get);
+    assertThat(ReadToken.decode(seen.token()))
+        .isEqualTo(
+            new ReadToken(Map.of(shard.group(), 1L)).withHistory(ReadToken.historyOf("test")));
+    fixture.call(ClusterFixture.context(seen.token(), 0, 0), get);
+    List<Bytes> keys = Stream.of("a", "b", "c", "d", "e").map(Bytes::utf8).toList();
+    fixture.call(
+        ClusterFixture.context(foreign, 0, 0), new Request.GetAll("default", keys, sequential));
+    assertThat(shard.reads)
+        .extracting(read -> read.consistency() + " " + read.seen())
+        .startsWith("LINEARIZABLE 0", "SEQUENTIAL 1", "LINEARIZABLE 0");
+  }
+
+  @Test
   void responseToARequestWithAReadTokenCarriesATokenWithTheLatestLogIndex() {
     long group = fixture.shardOf("default", "a").group();
     Bytes token = new ReadToken(Map.of(group, 1L, 99L, 7L)).encode();
@@ -276,7 +300,9 @@ class ClusterRequestsTest {
     Request delete = new Request.Delete("default", utf8("a"), DeleteOptions.ALWAYS);
     Response.Seen seen = (Response.Seen) fixture.call(context, delete);
     assertThat(seen.response()).isEqualTo(new Response.Counted(1));
-    assertThat(ReadToken.decode(seen.token()).seen()).isEqualTo(Map.of(group, 3L, 99L, 7L));
+    assertThat(ReadToken.decode(seen.token()).seen())
+        .isEqualTo(
+            Map.of(ReadToken.HISTORY_GROUP, ReadToken.historyOf("test"), group, 3L, 99L, 7L));
     Response.Seen count =
         (Response.Seen) fixture.call(context, new Request.Count("default", KeyRange.all()));
     assertThat(ReadToken.decode(count.token()).index(group)).isEqualTo(3);

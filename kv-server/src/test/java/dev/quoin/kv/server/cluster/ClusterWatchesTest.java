@@ -14,10 +14,13 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.spi.watch.ToldChanges;
 import dev.quoin.kv.spi.watch.WatchToken;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,5 +125,31 @@ class ClusterWatchesTest {
     Bytes other = new WatchToken(token.keyspace(), ReadToken.NOTHING.with(77, 5)).encode();
     assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, watch("default", other)).code())
         .isEqualTo(ErrorCode.HISTORY_GONE);
+  }
+
+  @Test
+  void watchWithTheTokenOfAnotherHistoryFailsWhateverItsKeyspace() {
+    assertThat(token.positions().history()).isEqualTo(ReadToken.historyOf("test"));
+    ReadToken positions = token.positions().withHistory(ReadToken.historyOf("other"));
+    Bytes other = new WatchToken(token.keyspace(), positions).encode();
+    for (String keyspace : List.of("default", "tag", "missing")) {
+      assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, watch(keyspace, other)).code())
+          .isEqualTo(ErrorCode.HISTORY_GONE);
+    }
+  }
+
+  @Test
+  void watchWithATokenOfAnEarlierReleaseContinuesAndItsChangesNameTheHistory() {
+    Map<Long, Long> positions = new HashMap<>(token.positions().seen());
+    positions.remove(ReadToken.HISTORY_GROUP);
+    token = new WatchToken(token.keyspace(), new ReadToken(positions));
+    RecordingCaller reported = poll();
+    shards().forEach(shard -> pendingRead(shard).complete(part(shard, 101)));
+    assertThat(ToldChanges.of(token, (Response.Changes) reported.response))
+        .isNotEmpty()
+        .allSatisfy(
+            change ->
+                assertThat(WatchToken.parse(change.token()).positions().history())
+                    .isEqualTo(ReadToken.historyOf("test")));
   }
 }

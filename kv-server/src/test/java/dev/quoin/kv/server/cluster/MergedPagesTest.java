@@ -120,7 +120,9 @@ class MergedPagesTest {
     assertThat(pages).hasSize(2);
     Response.Seen last = (Response.Seen) pages.get(1);
     assertThat(((Response.Page) last.response()).more()).isTrue();
-    assertThat(ReadToken.decode(last.token()).seen()).hasSize(FakeCluster.SHARDS);
+    assertThat(ReadToken.decode(last.token()).seen())
+        .hasSize(FakeCluster.SHARDS + 1)
+        .containsKey(ReadToken.HISTORY_GROUP);
   }
 
   @Test

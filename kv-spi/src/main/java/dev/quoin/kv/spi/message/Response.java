@@ -114,7 +114,8 @@ public sealed interface Response {
    * @param keyspace the number of the keyspace, which is never reused; 0 if the keyspace does not
    *     exist
    * @param parts one part for each group whose position has changed, or for every group at the
-   *     start of a watch
+   *     start of a watch. If the request's token names no history, a cluster adds a first part for
+   *     {@link dev.quoin.kv.spi.routing.ReadToken#HISTORY_GROUP}, whose position names it.
    */
   record Changes(int keyspace, List<Part> parts) implements Response {
     /** Copies the list. */

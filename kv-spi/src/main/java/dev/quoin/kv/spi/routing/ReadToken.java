@@ -12,11 +12,21 @@ import java.util.TreeMap;
  * after applying its log up to that position, which gives the session read-your-writes and
  * monotonic reads. Immutable. Clients treat the token as opaque bytes.
  *
+ * <p>Every cluster numbers its groups and log entries from the start, so a token also names its
+ * {@linkplain #history history}. That number takes the place of the index of group 0, the catalog,
+ * which holds no keys. Earlier releases therefore pass it on, and otherwise ignore it.
+ *
  * @param seen the highest log index observed, for each replica group
  */
 public record ReadToken(Map<Long, Long> seen) {
   /** The token of a session that has not observed anything yet. */
   public static final ReadToken NOTHING = new ReadToken(Map.of());
+
+  /** The group whose index is the token's history. */
+  public static final long HISTORY_GROUP = 0;
+
+  /** The history of a token that names none, such as one from a node of an earlier release. */
+  public static final long NO_HISTORY = 0;
 
   private static final int FORMAT = 1;
 
@@ -38,6 +48,32 @@ public record ReadToken(Map<Long, Long> seen) {
   /** Returns the log index that a replica of the group must have applied, or 0 if there is none. */
   public long index(long group) {
     return seen.getOrDefault(group, 0L);
+  }
+
+  /** Returns the history of the cluster with the given ID, a positive number of up to 48 bits. */
+  public static long historyOf(String clusterId) {
+    return Math.max(1, KeyHash.of(Bytes.utf8(clusterId)) >>> 16);
+  }
+
+  /** Returns the history that the positions belong to, or {@link #NO_HISTORY}. */
+  public long history() {
+    return index(HISTORY_GROUP);
+  }
+
+  /** Returns whether this token names a history other than the given one. */
+  public boolean isForeignTo(long history) {
+    long named = history();
+    return named != NO_HISTORY && named != history;
+  }
+
+  /** Returns this token's positions under the given history, which must be positive. */
+  public ReadToken withHistory(long history) {
+    if (history == history()) {
+      return this;
+    }
+    Map<Long, Long> named = new TreeMap<>(seen);
+    named.put(HISTORY_GROUP, history);
+    return new ReadToken(named);
   }
 
   /** Returns this token advanced to {@code index} in one group. An index never decreases. */

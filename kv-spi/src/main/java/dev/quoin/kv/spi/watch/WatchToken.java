@@ -15,7 +15,8 @@ import java.util.TreeMap;
  * The position of a watch in the change history. Immutable. Clients see it as an opaque string.
  *
  * @param keyspace the number of the keyspace, or {@link #NO_KEYSPACE}
- * @param positions the last history position that was read, for each replica group
+ * @param positions the last history position that was read, for each replica group. A cluster names
+ *     itself in {@link ReadToken#history}, and an embedded store by a random group number.
  */
 public record WatchToken(int keyspace, ReadToken positions) {
   /** The keyspace number in a token for a keyspace that does not exist yet. */

@@ -71,4 +71,16 @@ class ReadTokenTest {
         SAMPLE.encode(),
         input -> ReadToken.decode(input).encode());
   }
+
+  @Test
+  void historyIsTheSameInEveryReleaseAndSurvivesEncoding() {
+    long history = ReadToken.historyOf("");
+    assertThat(history).as("the first 48 bits of XXH64").isEqualTo(0xEF46DB3751D8L);
+    ReadToken token = ReadToken.decode(ReadToken.NOTHING.with(3, 9).withHistory(history).encode());
+    assertThat(token.index(3)).isEqualTo(9);
+    assertThat(token.isForeignTo(history)).isFalse();
+    assertThat(token.isForeignTo(ReadToken.historyOf("other"))).isTrue();
+    assertThat(token.withHistory(1).history()).isEqualTo(1);
+    assertThat(ReadToken.NOTHING.with(3, 9).isForeignTo(history)).isFalse();
+  }
 }
