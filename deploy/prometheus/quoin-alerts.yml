@@ -128,6 +128,26 @@ groups:
           description: >-
             The node rejects all tokens and is not ready. Its log says why it cannot fetch
             quoin.security.tokens.jwks.url. Do not restart other nodes, which would lose their keys.
+      - alert: QuoinCertificateExpiring
+        expr: quoin_server_certificate_expiry_timestamp_seconds - time() < 14 * 86400 > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Certificate {{ $labels.subject }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            Replace it in the file of {{ $labels.setting }}. The node reloads the file without a
+            restart. If your certificates are renewed later than 14 days before their end, lower the
+            threshold of this rule.
+      - alert: QuoinCertificateExpired
+        expr: quoin_server_certificate_expiry_timestamp_seconds <= time()
+        labels:
+          severity: critical
+        annotations:
+          summary: "Certificate {{ $labels.subject }} of {{ $labels.instance }} has expired"
+          description: >-
+            Open connections continue, but new ones fail, so do not restart any node. Replace the
+            certificate in the file of {{ $labels.setting }}; see entry 9 of the runbook.
       - alert: QuoinNodeNotReady
         expr: quoin_server_ready == 0
         for: 5m

@@ -93,7 +93,12 @@ final class Rules {
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
-            "dev.quoin.kv", "dev.quoin.kv.spi..", "java..", "javax.net.ssl..", "org.jspecify..")
+            "dev.quoin.kv",
+            "dev.quoin.kv.spi..",
+            "java..",
+            "javax.net.ssl..",
+            "javax.security.auth.x500",
+            "org.jspecify..")
         .allowEmptyShould(true);
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,11 +89,14 @@ public record UpgradeStatus(
     return new UpgradeStatus(
         nodes,
         level(newest, CLUSTER_LEVEL),
-        stopObstacles(groups, facts),
+        Stream.concat(stopObstacles(groups, facts).stream(), unusableCertificates(facts)).toList(),
         finishObstacles(nodes, facts, registered));
   }
 
-  /** Returns whether every group keeps an up-to-date majority if any one node stops. */
+  /**
+   * Returns whether every group keeps an up-to-date majority if any one node stops, and the nodes'
+   * certificates would let that node return.
+   */
   public boolean canStop() {
     return stopObstacles.isEmpty();
   }
@@ -141,6 +145,14 @@ public record UpgradeStatus(
         .filter(node -> node.getValue().isEmpty())
         .map(node -> "node " + node.getKey() + " does not answer")
         .toList();
+  }
+
+  /** Open connections outlast a certificate, so the cluster looks healthy until a node restarts. */
+  private static Stream<String> unusableCertificates(Map<String, Map<String, String>> facts) {
+    return facts.values().stream()
+        .flatMap(node -> node.entrySet().stream())
+        .filter(fact -> fact.getKey().startsWith(ClusterStatus.UNUSABLE_CERTIFICATE_FACT))
+        .map(Map.Entry::getValue);
   }
 
   private static List<String> stopObstacles(

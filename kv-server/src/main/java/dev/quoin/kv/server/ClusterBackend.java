@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The backend of a node that is a member of a cluster. */
 final class ClusterBackend implements NodeBackend {
@@ -53,8 +54,14 @@ final class ClusterBackend implements NodeBackend {
   }
 
   static ClusterBackend open(
-      NodeConfig config, ClusterConfig clusterConfig, NodeParts parts, Closers closers) {
-    PeerTransport peers = peers(clusterConfig, parts);
+      NodeConfig config,
+      ClusterConfig clusterConfig,
+      NodeParts parts,
+      NodeCertificates certificates,
+      Closers closers) {
+    Tls tls = tls(clusterConfig, parts);
+    certificates.add("quoin.cluster.peer.tls", "ca", tls);
+    PeerTransport peers = peers(clusterConfig, parts, tls);
     // The cluster closes the transport too, but only if it has started.
     closers.add(peers::close);
     Cluster cluster =
@@ -63,17 +70,20 @@ final class ClusterBackend implements NodeBackend {
     return new ClusterBackend(config, clusterConfig, parts.platform(), cluster);
   }
 
-  private static PeerTransport peers(ClusterConfig clusterConfig, NodeParts parts) {
+  private static @Nullable Tls tls(ClusterConfig clusterConfig, NodeParts parts) {
+    return clusterConfig.tls() == null ? null : Tls.open(clusterConfig.tls(), parts.platform());
+  }
+
+  private static PeerTransport peers(
+      ClusterConfig clusterConfig, NodeParts parts, @Nullable Tls tls) {
     PeerTransportFactory factory = parts.peerTransport(clusterConfig.peerTransport());
-    return clusterConfig.tls() == null
-        ? factory.create(parts.platform())
-        : factory.create(parts.platform(), Tls.open(clusterConfig.tls(), parts.platform()));
+    return tls == null ? factory.create(parts.platform()) : factory.create(parts.platform(), tls);
   }
 
   /** Implements {@link Node#createFrom}. */
   static List<String> create(
       NodeConfig config, ClusterConfig clusterConfig, NodeParts parts, Path store) {
-    try (PeerTransport unused = peers(clusterConfig, parts)) {
+    try (PeerTransport unused = peers(clusterConfig, parts, tls(clusterConfig, parts))) {
       return ClusterNode.create(
           options(config, clusterConfig), parts(config, parts, unused), store);
     }

@@ -148,11 +148,17 @@ public final class Node implements AutoCloseable {
         new NodeEvents(config.name(), telemetry.requests(), parts.dispatchListeners());
     List<ListenerTransport> transports =
         config.listeners().stream().map(each -> ListenerTransport.of(each, parts)).toList();
+    NodeCertificates certificates = new NodeCertificates(config.name(), platform.clock());
+    for (ListenerTransport each : transports) {
+      certificates.add("quoin.listeners." + each.config().name() + ".tls", "client-ca", each.tls());
+    }
     NodeBackend backend =
         config.cluster() == null
             ? StandaloneBackend.open(config, parts, events, closers)
-            : ClusterBackend.open(config, config.cluster(), parts, closers);
+            : ClusterBackend.open(config, config.cluster(), parts, certificates, closers);
     NodeFacts facts = new NodeFacts(config, backend::facts, platform.clock());
+    facts.add(certificates::facts);
+    telemetry.watch(certificates);
     BackupConfig backup = config.backup();
     if (backup != null) {
       NodeStorage storage =
@@ -197,6 +203,7 @@ public final class Node implements AutoCloseable {
       AccessControl control = AccessControl.start(handler, config.security(), platform, events);
       closers.add(control::close);
       facts.add(() -> warnings(config.name(), control));
+      certificates.add("quoin.security.tokens.jwks", "ca", control.tokenKeysTls());
       lacksTokenKeys = control::lacksTokenKeys;
       handler = control;
     }

@@ -12,6 +12,7 @@ import dev.quoin.kv.server.overview.RequestTotals;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.tls.LoadedCertificate;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +56,8 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   private final OpenEngines engines;
   private final @Nullable ClusterMetrics replication;
   private final Closers closers = new Closers();
+  private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
   private volatile boolean isEnabled;
-  private volatile Runnable beforeScrape = () -> {};
 
   PrometheusTelemetry(NodeConfig config, OpenEngines engines) {
     this.engines = engines;
@@ -108,7 +110,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     if (cluster != null && replication != null) {
       replication.watch(cluster);
       ReplicaGauges replicas = new ReplicaGauges(registry);
-      beforeScrape = () -> replicas.set(cluster.replicas());
+      beforeScrape.add(() -> replicas.set(cluster.replicas()));
     }
     closers.add(bindProcessMetrics(registry, config.store().data())::close);
   }
@@ -136,6 +138,28 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     closers.add(gauges::remove);
   }
 
+  @Override
+  public void watch(NodeCertificates certificates) {
+    MultiGauge expiry =
+        MultiGauge.builder("quoin.server.certificate.expiry.timestamp.seconds")
+            .description("Time at which a certificate that the node uses expires")
+            .tag("node", config.name())
+            .register(registry);
+    beforeScrape.add(
+        () ->
+            expiry.register(
+                certificates.all().stream().map(PrometheusTelemetry::expiry).toList(), true));
+  }
+
+  private static MultiGauge.Row<Number> expiry(NodeCertificates.Used used) {
+    LoadedCertificate loaded = used.loaded();
+    return MultiGauge.Row.of(
+        Tags.of("setting", used.setting())
+            .and("subject", loaded.subject())
+            .and("serial", loaded.certificate().getSerialNumber().toString(16)),
+        loaded.validUntil().getEpochSecond());
+  }
+
   private static double seconds(@Nullable Instant moment) {
     return moment == null ? 0 : moment.toEpochMilli() / 1000.0;
   }
@@ -143,7 +167,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   @Override
   public String text() {
     isEnabled = true;
-    beforeScrape.run();
+    beforeScrape.forEach(Runnable::run);
     return registry.scrape();
   }
 

@@ -64,6 +64,9 @@ interface Telemetry extends RequestCounts, AutoCloseable {
   /** Registers the gauges of scheduled backups. */
   default void watch(NodeBackups backups) {}
 
+  /** Registers the gauges of the certificates' expiry. */
+  default void watch(NodeCertificates certificates) {}
+
   /** Returns all metrics in the Prometheus text format. */
   String text();
 

@@ -50,6 +50,8 @@ class PrometheusTest {
       METRIC.matcher(Files.readString(file)).results().forEach(found -> names.add(found.group()));
     }
     assertThat(names).contains("quoin_server_requests_seconds_bucket", "quoin_raft_leaderless");
+    // Only a node with TLS has this one; see NodeCertificatesTest.
+    assertThat(names.remove("quoin_server_certificate_expiry_timestamp_seconds")).isTrue();
     return names;
   }
 
@@ -92,6 +94,34 @@ class PrometheusTest {
     long rules = Pattern.compile("- alert:").matcher(Files.readString(RULES)).results().count();
     assertThat(promtool("", "check", "config", config.toString()))
         .contains("SUCCESS: " + rules + " rules found");
+  }
+
+  @Test
+  @Tag("campaign")
+  void certificateAlertsFireTwoWeeksBeforeTheExpiryAndAfterIt() throws Exception {
+    Files.copy(RULES, directory.resolve("rules.yml"));
+    Path file = directory.resolve("alerts.yml");
+    Files.writeString(
+        file,
+        """
+        rule_files: [rules.yml]
+        tests:
+          - interval: 1m
+            input_series:
+              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="expired"}
+                values: 60x10
+              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="13 days"}
+                values: 1123200x10
+              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="15 days"}
+                values: 1296000x10
+            promql_expr_test:
+              - expr: count by (alertname, subject) (ALERTS{alertstate="firing"})
+                eval_time: 10m
+                exp_samples:
+                  - {labels: '{alertname="QuoinCertificateExpired", subject="expired"}', value: 1}
+                  - {labels: '{alertname="QuoinCertificateExpiring", subject="13 days"}', value: 1}
+        """);
+    assertThat(promtool("", "test", "rules", file.toString())).contains("SUCCESS");
   }
 
   @Test

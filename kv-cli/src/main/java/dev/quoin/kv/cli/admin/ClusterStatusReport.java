@@ -59,6 +59,9 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
         .zones()
         .forEach((node, zone) -> byZone.computeIfAbsent(zone, name -> new ArrayList<>()).add(node));
     byZone.forEach((zone, nodes) -> lines.add("zone " + zone + ": " + String.join(", ", nodes)));
+    reports
+        .certificatesValidUntil()
+        .forEach((node, end) -> lines.add("certificates of " + node + ": valid until " + end));
     lines.addAll(reports.advice());
     if (!lines.isEmpty() || !reports.warnings().isEmpty()) {
       terminal.out().println();
@@ -225,6 +228,10 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       json.writeStringField("state", reports.state(node.name()));
       if (reports.zones().containsKey(node.name())) {
         json.writeStringField("zone", reports.zones().get(node.name()));
+      }
+      String validUntil = reports.certificatesValidUntil().get(node.name());
+      if (validUntil != null) {
+        json.writeStringField("certificatesValidUntil", validUntil);
       }
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {

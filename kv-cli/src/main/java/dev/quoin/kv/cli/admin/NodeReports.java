@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param notes each node's view of the eventual pools, and the status of backups and splits
  * @param advice sentences that inform or advise the operator
  * @param zones the zone of each node that has one
+ * @param certificatesValidUntil the earliest expiry among the certificates of each node with TLS
  */
 record NodeReports(
     Map<String, String> states,
@@ -26,7 +27,8 @@ record NodeReports(
     Set<String> warnings,
     Map<String, String> notes,
     Set<String> advice,
-    Map<String, String> zones) {
+    Map<String, String> zones,
+    Map<String, String> certificatesValidUntil) {
   static final String JOINING = "joining";
 
   /** Collects the reports of all nodes that were reachable according to {@code status}. */
@@ -38,6 +40,7 @@ record NodeReports(
             new LinkedHashSet<>(),
             new LinkedHashMap<>(),
             new LinkedHashSet<>(),
+            new TreeMap<>(),
             new TreeMap<>());
     for (String node : status.map().nodes().keySet()) {
       if (!status.silent().contains(node)) {
@@ -57,6 +60,8 @@ record NodeReports(
       addPairs(value, states);
     } else if (name.equals(ClusterStatus.ZONES_FACT)) {
       addPairs(value, zones);
+    } else if (name.equals(ClusterStatus.CERTIFICATES_VALID_UNTIL_FACT)) {
+      certificatesValidUntil.put(node, value);
     } else if (name.startsWith(ClusterStatus.NOTE_FACT)) {
       advice.add(value);
     } else if (name.startsWith(ClusterStatus.SPLIT_FACT)) {

@@ -10,13 +10,16 @@ import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -60,20 +63,47 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
       throw new UsageException("--wait: " + waitSeconds + " (expected: >= 0)");
     }
     UpgradeStatus status = await(client);
+    List<String> warnings = certificateWarnings(client.admin(), status);
     if (format == OutputFormat.JSON) {
-      json(status);
+      json(status, warnings);
     } else {
-      text(status);
+      text(status, warnings);
     }
     if (!isSafe(status)) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
           step == Step.STOP
-              ? "stopping a node is not safe until every group has three up-to-date replicas; start"
-                  + " any node that is down, then check again with --wait"
+              ? "stopping a node is not safe until every group has three up-to-date replicas"
+                  + " and every node has valid certificates; start any node that is down, replace"
+                  + " any certificate listed, then check again with --wait"
               : "the upgrade cannot be finished until all nodes run the new release;"
                   + " upgrade or start the remaining nodes, then check again with --wait");
     }
+  }
+
+  /** Returns the problems with certificates that do not prevent a restart yet. */
+  private static List<String> certificateWarnings(ClusterAdmin admin, UpgradeStatus status) {
+    List<String> warnings = new ArrayList<>();
+    for (UpgradeStatus.Member node : status.nodes()) {
+      if (node.release() == null) {
+        continue;
+      }
+      try {
+        admin
+            .describe(node.name())
+            .forEach(
+                (name, value) -> {
+                  if (name.startsWith(ClusterStatus.CERTIFICATE_FACT)
+                      && !status.stopObstacles().contains(value)) {
+                    warnings.add(value);
+                  }
+                });
+      } catch (KvException e) {
+        warnings.add(
+            "cannot check the certificates of node %s: %s".formatted(node.name(), e.getMessage()));
+      }
+    }
+    return warnings;
   }
 
   private boolean isSafe(UpgradeStatus status) {
@@ -103,7 +133,7 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
     }
   }
 
-  private void text(UpgradeStatus status) throws IOException {
+  private void text(UpgradeStatus status, List<String> warnings) throws IOException {
     RowPrinter rows =
         new RowPrinter(OutputFormat.TABLE, terminal(), "node", "release", "feature level");
     for (UpgradeStatus.Member node : status.nodes()) {
@@ -122,6 +152,10 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
         "ready to finish:       "
             + verdict(status.finishObstacles())
             + (status.canFinish() && status.isFinished() ? " (already finished)" : ""));
+    for (String warning : warnings) {
+      terminal().alarm(warning);
+      out.println();
+    }
   }
 
   private static String level(int level) {
@@ -132,7 +166,7 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
     return obstacles.isEmpty() ? "yes" : "no: " + String.join("; ", obstacles);
   }
 
-  private void json(UpgradeStatus status) throws IOException {
+  private void json(UpgradeStatus status, List<String> warnings) throws IOException {
     JsonGenerator json = JsonOutput.generator(terminal().out());
     json.writeStartObject();
     json.writeArrayFieldStart("nodes");
@@ -150,6 +184,7 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
     json.writeBooleanField("finished", status.isFinished());
     array(json, "stopObstacles", status.stopObstacles());
     array(json, "finishObstacles", status.finishObstacles());
+    array(json, "warnings", warnings);
     json.writeEndObject();
     json.flush();
     terminal().out().write('\n');

@@ -34,6 +34,7 @@ class ClusterStatusTest {
           new TreeSet<>(),
           new TreeMap<>(),
           new TreeSet<>(),
+          new TreeMap<>(),
           new TreeMap<>());
 
   private static ShardMap map() {

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsClusterTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 
+  private final FakeClock clock = new FakeClock(Platform.system().clock());
   @TempDir private Path directory;
 
   private Node node(String name, String transport, int port, Path certs) {
@@ -40,7 +47,9 @@ class TlsClusterTest {
         }
         """
             .formatted(name, directory, port, port + 1, port + 2, transport, certs);
-    return TestNodes.start(text);
+    return Node.start(
+        NodeConfig.parse(text, "test", Map.of()),
+        TestNodes.parts(Platform.system().withClock(clock)));
   }
 
   @ParameterizedTest
@@ -62,6 +71,41 @@ class TlsClusterTest {
       }
       nodes.add(node("n3", transport, port, certs));
       Awaits.until("the cluster to form", () -> canWrite(nodes.get(0), "20"));
+    } finally {
+      nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  @Test
+  void statusAndUpgradeCheckAnnounceTheEndOfThePeerCertificate() {
+    Path certs = directory.resolve("certs");
+    KV.succeed("certs", "create", "--dir", certs, "--days", 3);
+    int port = FreePorts.next(3);
+    List<Node> nodes = new ArrayList<>();
+    try {
+      for (String name : List.of("n1", "n2", "n3")) {
+        nodes.add(node(name, "netty", port, certs));
+      }
+      String endpoints = "--endpoints=" + nodes.get(0).endpoints().get("main");
+      String expiring = "certificate \"CN=node\" of node n2 expires at";
+      assertThat(KV.succeed("upgrade", "check", endpoints, "--wait", 60).out()).contains(expiring);
+      assertThat(KV.succeed("upgrade", "check", endpoints, "--wait", 60, "-w", "json").out())
+          .contains("\"warnings\":[\"certificate");
+      assertThat(KV.succeed("status", endpoints).out())
+          .contains(expiring, "certificates of n3: valid until");
+      assertThat(KV.succeed("status", endpoints, "-w", "json").out())
+          .contains("\"certificatesValidUntil\"");
+
+      clock.shiftWallTime(Duration.ofDays(4));
+      CommandLineFixture.Answer check = KV.run("upgrade", "check", endpoints);
+      assertThat(check.code()).isOne();
+      assertThat(check.out())
+          .containsPattern("safe to stop a node: +no: .*of node n2 expired at")
+          .contains("quoin.cluster.peer.tls.certificate");
+
+      KV.succeed("certs", "create", "--dir", certs, "--force");
+      KV.succeed("upgrade", "check", endpoints, "--wait", 60);
+      assertThat(KV.succeed("status", endpoints).out()).doesNotContain("expire");
     } finally {
       nodes.parallelStream().forEach(Node::close);
     }

@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
@@ -363,6 +364,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   /** Returns whether the token keys come from a URL and no fetch has succeeded yet. */
   public boolean lacksTokenKeys() {
     return tokens != null && !tokens.isLoaded();
+  }
+
+  /** Returns the CAs that verify the server of the token keys, or null if none are configured. */
+  public @Nullable Tls tokenKeysTls() {
+    return tokens == null ? null : tokens.tls();
   }
 
   /** Returns how many lines of the audit log could not be written since the start. */

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.tls.Tls;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -54,6 +55,11 @@ final class FetchedKeys implements KeySource {
   @Override
   public boolean isLoaded() {
     return isLoaded;
+  }
+
+  @Override
+  public @Nullable Tls tls() {
+    return client.tls();
   }
 
   @Override

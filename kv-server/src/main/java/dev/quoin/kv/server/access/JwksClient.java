@@ -47,6 +47,10 @@ final class JwksClient {
     var unused = request();
   }
 
+  @Nullable Tls tls() {
+    return tls;
+  }
+
   /** Blocks for up to the timeout. The message of a failure says what to check. */
   TokenKeys fetch() throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();

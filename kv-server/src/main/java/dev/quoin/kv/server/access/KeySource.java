@@ -1,6 +1,8 @@
 package dev.quoin.kv.server.access;
 
+import dev.quoin.kv.spi.tls.Tls;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current keys that verify tokens. Implementations are thread-safe, except that {@link
@@ -13,6 +15,11 @@ interface KeySource {
   /** Returns whether keys have been loaded at least once, even if the set was empty. */
   default boolean isLoaded() {
     return true;
+  }
+
+  /** Returns the CAs that verify the server of the keys, or null if none are configured. */
+  default @Nullable Tls tls() {
+    return null;
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.tls.Tls;
 import java.nio.file.Path;
 import java.security.Key;
 import java.util.List;
@@ -73,6 +74,11 @@ final class Tokens {
   /** See {@link KeySource#isLoaded}. */
   boolean isLoaded() {
     return source.isLoaded();
+  }
+
+  /** See {@link KeySource#tls}. */
+  @Nullable Tls tls() {
+    return source.tls();
   }
 
   /** See {@link KeySource#refresh}. */

@@ -53,6 +53,15 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
    */
   public static final String UNFILLED_FACT = WARNING_FACT + "unfilled_";
 
+  /** The prefix of the warnings about a node's certificates, such as one that expires soon. */
+  public static final String CERTIFICATE_FACT = WARNING_FACT + "certificate_";
+
+  /** The prefix of those certificate warnings that make it unsafe to restart a node. */
+  public static final String UNUSABLE_CERTIFICATE_FACT = CERTIFICATE_FACT + "unusable_";
+
+  /** The fact with the earliest expiry among a node's certificates, in ISO 8601. */
+  public static final String CERTIFICATES_VALID_UNTIL_FACT = "certificates_valid_until";
+
   /** The fact that lists the zones of the nodes, as {@code n1=a,n2=b}. */
   public static final String ZONES_FACT = "zones";
 

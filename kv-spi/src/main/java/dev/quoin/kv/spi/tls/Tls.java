@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -62,9 +63,9 @@ public final class Tls {
   }
 
   /**
-   * Checks that the local certificate, if there is one, is currently valid.
+   * Checks that the local certificate, if there is one, and its issuers are currently valid.
    *
-   * @throws KvException {@code INVALID_ARGUMENT} if it has expired or is not valid yet
+   * @throws KvException {@code INVALID_ARGUMENT} if one has expired or is not valid yet
    */
   public void checkValidity() {
     if (files != null) {
@@ -130,6 +131,20 @@ public final class Tls {
   /** Returns the contents of the files for new connections, or null if this has no files. */
   public @Nullable TlsMaterial material() {
     return files == null ? null : files.material();
+  }
+
+  /**
+   * Returns the certificates for new connections: the local chain, then the trusted CAs. A CA
+   * certificate is left out if its file also has a later one with the same subject and key. The
+   * list is empty if this has no files.
+   */
+  public List<LoadedCertificate> certificates() {
+    return files == null ? List.of() : files.material().certificates();
+  }
+
+  /** Returns whether the latest reload failed, so that the files could not be opened again. */
+  public boolean hasInvalidFiles() {
+    return files != null && files.hasInvalidFiles();
   }
 
   /** Returns whether a CA is configured, so that the peer must present a certificate it issued. */

@@ -10,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -64,7 +63,8 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
           Stream.concat(Stream.of(chain), Stream.of(trusted))
               .map(X509Certificate::getPublicKey)
               .toList();
-      return new TlsMaterial(context, keys, trust, publicKeys);
+      return new TlsMaterial(
+          context, keys, trust, publicKeys, LoadedCertificate.of(List.of(chain), List.of(trusted)));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this Java runtime does not support TLS 1.3", e);
     }
@@ -72,14 +72,6 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
 
   private static X509Certificate[] certificates(@Nullable Path file, Bytes content) {
     return file == null ? new X509Certificate[0] : Pem.certificates(file, content.toByteArray());
-  }
-
-  /** Returns when the local certificate expires, or null if there is no certificate. */
-  @Nullable Instant expiresAt(TlsFiles names) {
-    Path file = names.certificate();
-    return file == null
-        ? null
-        : Pem.certificates(file, certificate.toByteArray())[0].getNotAfter().toInstant();
   }
 
   private @Nullable KeyManagerFactory keyManagers(TlsFiles names, X509Certificate[] chain)

@@ -18,12 +18,15 @@ public final class TlsMaterial {
   private final @Nullable KeyManagerFactory keyManagers;
   private final @Nullable TrustManagerFactory trustManagers;
   private final List<PublicKey> publicKeys;
+  private final List<LoadedCertificate> certificates;
 
   TlsMaterial(
       SSLContext context,
       @Nullable KeyManagerFactory keyManagers,
       @Nullable TrustManagerFactory trustManagers,
-      List<PublicKey> publicKeys) {
+      List<PublicKey> publicKeys,
+      List<LoadedCertificate> certificates) {
+    this.certificates = certificates;
     this.context = context;
     this.keyManagers = keyManagers;
     this.trustManagers = trustManagers;
@@ -32,6 +35,10 @@ public final class TlsMaterial {
 
   SSLContext context() {
     return context;
+  }
+
+  List<LoadedCertificate> certificates() {
+    return certificates;
   }
 
   /** Returns the local certificate and key, or null if there are none. */

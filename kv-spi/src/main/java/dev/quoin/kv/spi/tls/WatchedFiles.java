@@ -8,7 +8,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class WatchedFiles {
   private static final Logger LOG = System.getLogger(Tls.class.getName());
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
   private final TlsFiles files;
   private final Platform platform;
   private volatile TlsMaterial material;
+  private volatile @Nullable String lastError;
 
   // Accessed only by the reload task, which never runs concurrently with itself.
   private TlsContent content;
-  private @Nullable String lastError;
-  private @Nullable Instant expiresAt;
   private long warnedMillis;
 
   private WatchedFiles(TlsFiles files, Platform platform) {
@@ -35,7 +32,6 @@ final class WatchedFiles {
     this.platform = platform;
     this.content = TlsContent.read(files, platform.files());
     this.material = content.parse(files);
-    this.expiresAt = content.expiresAt(files);
     warnIfExpiring();
   }
 
@@ -51,6 +47,10 @@ final class WatchedFiles {
 
   TlsMaterial material() {
     return material;
+  }
+
+  boolean hasInvalidFiles() {
+    return lastError != null;
   }
 
   /** Schedules reloads until the instance is garbage collected, so that it needs no closing. */
@@ -72,7 +72,6 @@ final class WatchedFiles {
       if (!found.equals(content)) {
         material = found.parse(files);
         content = found;
-        expiresAt = found.expiresAt(files);
         LOG.log(
             Level.INFO,
             "reloaded the certificates, which now apply to new connections: {0}",
@@ -92,36 +91,39 @@ final class WatchedFiles {
     }
   }
 
-  /** Logs a daily warning if the local certificate expires soon, as peers will then reject it. */
+  /** Logs a daily warning if the local chain expires soon, as peers will then reject it. */
   private void warnIfExpiring() {
     long now = platform.clock().wallMillis();
-    if (expiresAt != null
-        && expiresAt.toEpochMilli() - now < EXPIRY_WARNING_PERIOD.toMillis()
-        && now - warnedMillis > WARNING_INTERVAL.toMillis()) {
-      warnedMillis = now;
-      LOG.log(
-          Level.WARNING,
-          "the certificate in {0} is valid until {1}; replace the file, no restart is needed",
-          files.certificate(),
-          expiresAt);
+    if (now - warnedMillis <= WARNING_INTERVAL.toMillis()) {
+      return;
+    }
+    for (LoadedCertificate each : material.certificates()) {
+      if (each.isInLocalChain() && each.needsRenewalAt(Instant.ofEpochMilli(now))) {
+        warnedMillis = now;
+        LOG.log(
+            Level.WARNING,
+            "the certificate in {0} is valid until {1} (subject: {2}); replace the file, no restart is needed",
+            fileOf(each),
+            each.validUntil(),
+            each.subject());
+      }
     }
   }
 
   void checkValidity() {
-    Path file = files.certificate();
-    if (file == null) {
-      return;
-    }
     Instant now = Instant.ofEpochMilli(platform.clock().wallMillis());
-    X509Certificate local =
-        Pem.certificates(
-            file, TlsContent.read(files, platform.files()).certificate().toByteArray())[0];
-    if (now.isAfter(local.getNotAfter().toInstant())
-        || now.isBefore(local.getNotBefore().toInstant())) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "the certificate in %s is not valid now, only from %s to %s; replace it"
-              .formatted(file, local.getNotBefore().toInstant(), local.getNotAfter().toInstant()));
+    for (LoadedCertificate each :
+        TlsContent.read(files, platform.files()).parse(files).certificates()) {
+      if (each.isInLocalChain() && !each.isValidAt(now)) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "the certificate in %s is not valid now, only from %s to %s (subject: %s); replace it"
+                .formatted(fileOf(each), each.validFrom(), each.validUntil(), each.subject()));
+      }
     }
+  }
+
+  private @Nullable Path fileOf(LoadedCertificate certificate) {
+    return certificate.isAuthority() ? files.authority() : files.certificate();
   }
 }

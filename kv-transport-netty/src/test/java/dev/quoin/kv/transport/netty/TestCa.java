@@ -25,7 +25,7 @@ final class TestCa {
     this.directory = directory;
     this.name = name;
     this.root =
-        valid(Duration.ofDays(1))
+        valid(Duration.ofDays(365))
             .subject("CN=" + name)
             .setIsCertificateAuthority(true)
             .buildSelfSigned();

@@ -1,0 +1,103 @@
+package dev.quoin.kv.server;
+
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.tls.LoadedCertificate;
+import dev.quoin.kv.spi.tls.Tls;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the validity of all certificates that a node currently uses. Thread-safe. */
+final class NodeCertificates {
+  /** A certificate must outlast a restart by this much for the node to be sure to reconnect. */
+  private static final Duration RESTART_TIME = Duration.ofMinutes(10);
+
+  /**
+   * A certificate and the setting that names its file. Reports show the setting, because their
+   * readers need not be allowed to know the node's paths.
+   */
+  record Used(String setting, LoadedCertificate loaded) {}
+
+  private record Source(String block, String caSetting, Tls tls) {
+    Used used(LoadedCertificate loaded) {
+      return new Used(block + "." + (loaded.isAuthority() ? caSetting : "certificate"), loaded);
+    }
+  }
+
+  private final String node;
+  private final Clock clock;
+  private final List<Source> sources = new CopyOnWriteArrayList<>();
+
+  NodeCertificates(String node, Clock clock) {
+    this.node = node;
+    this.clock = clock;
+  }
+
+  /** Adds the files of a block of settings, unless it has no TLS. */
+  void add(String block, String caSetting, @Nullable Tls tls) {
+    if (tls != null) {
+      sources.add(new Source(block, caSetting, tls));
+    }
+  }
+
+  List<Used> all() {
+    return sources.stream()
+        .flatMap(source -> source.tls().certificates().stream().map(source::used))
+        .toList();
+  }
+
+  /** Returns the earliest expiry and the warnings, for the {@code Describe} response. */
+  Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    List<Used> all = all();
+    all.stream()
+        .map(used -> used.loaded().validUntil())
+        .min(Comparator.naturalOrder())
+        .ifPresent(end -> facts.put(ClusterStatus.CERTIFICATES_VALID_UNTIL_FACT, end.toString()));
+    Instant now = Instant.ofEpochMilli(clock.wallMillis());
+    for (Used used : all) {
+      LoadedCertificate loaded = used.loaded();
+      if (loaded.needsRenewalAt(now) || !loaded.isValidAt(now)) {
+        boolean survivesRestart = loaded.isValidAt(now) && loaded.isValidAt(now.plus(RESTART_TIME));
+        warn(facts, loaded.isInLocalChain() && !survivesRestart, describe(used, now));
+      }
+    }
+    for (Source source : sources) {
+      if (source.tls().hasInvalidFiles()) {
+        warn(
+            facts,
+            true,
+            "node %s cannot reload the certificates of %s, and would not start with them; see its log"
+                .formatted(node, source.block()));
+      }
+    }
+    return facts;
+  }
+
+  private static void warn(Map<String, String> facts, boolean preventsRestart, String warning) {
+    String prefix =
+        preventsRestart ? ClusterStatus.UNUSABLE_CERTIFICATE_FACT : ClusterStatus.CERTIFICATE_FACT;
+    facts.put(prefix + facts.size(), warning);
+  }
+
+  private String describe(Used used, Instant now) {
+    LoadedCertificate loaded = used.loaded();
+    String state =
+        now.isBefore(loaded.validFrom())
+            ? "is not valid before " + loaded.validFrom()
+            : (loaded.isValidAt(now) ? "expires at " : "expired at ") + loaded.validUntil();
+    return "certificate \"%s\" of node %s %s; %s it in the file of %s"
+        .formatted(
+            loaded.subject(),
+            node,
+            state,
+            loaded.isInLocalChain() ? "replace" : "replace or remove",
+            used.setting());
+  }
+}
