@@ -9,17 +9,21 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Watch;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -95,6 +99,46 @@ final class MixedClusterTest {
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
+      }
+    }
+  }
+
+  @Test
+  void oldAndNewClientsAndNodesAcceptTokensWithAndWithoutAHistory() throws Exception {
+    assumeTrue(release != Release.FIRST, "only for releases with watches");
+    for (int node = 1; node < NODES; node++) {
+      startOld(node);
+    }
+    startCurrent(0);
+    long history;
+    WatchToken token;
+    try (KvClient kv = connect()) {
+      kv.keyspace("default").put(utf8("first"), utf8("1"));
+      await(kv, UpgradeStatus::canStop);
+      history = ReadToken.historyOf(kv.admin().map().clusterId());
+      try (Watch watch = kv.keyspace("default").watch(KeyRange.all())) {
+        token = WatchToken.parse(watch.token());
+      }
+    }
+    Path file = directory.resolve("token");
+    Path output = directory.resolve("client.log");
+    for (boolean isNamed : new boolean[] {false, true}) {
+      for (boolean isOld : new boolean[] {false, true}) {
+        Map<Long, Long> positions = new HashMap<>(token.positions().seen());
+        positions.compute(
+            ReadToken.HISTORY_GROUP, (group, named) -> isNamed ? Long.valueOf(history) : null);
+        Files.writeString(file, new WatchToken(token.keyspace(), new ReadToken(positions)).text());
+        String[] arguments = {endpoints(), isNamed + "-" + isOld + "-", file.toString()};
+        if (isOld) {
+          Process client = release.run(TokenClient.class, output, arguments);
+          assertThat(client.waitFor(60, TimeUnit.SECONDS)).isTrue();
+          assertThat(client.exitValue()).as(Files.readString(output)).isZero();
+        } else {
+          TokenClient.main(arguments);
+        }
+        token = WatchToken.parse(Files.readString(file));
+        assertThat(token.positions().history())
+            .isIn(isNamed ? List.of(history) : List.of(history, ReadToken.NO_HISTORY));
       }
     }
   }
