@@ -5,15 +5,18 @@ import java.time.Duration;
 /**
  * Options for the circuit breaker that the client keeps for each node. Immutable.
  *
- * <p>Failed connection attempts, unanswered pings and calls that end with {@code UNAVAILABLE} or
- * {@code DEADLINE_EXCEEDED} count as failures. Calls that end with {@code OVERLOADED} or are
- * cancelled are not counted. Any other response counts as a success, even an error.
+ * <p>The breaker judges the node, not its calls. A call, ping or connection attempt that ends with
+ * {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} counts as a failure only if the node is silent:
+ * the client has no connection to it, or receives nothing for a quarter of {@link
+ * PoolOptions#pingTimeout} after a ping. Responses count as successes, and no error that the node
+ * reports counts as a failure.
  *
- * @param window the number of recent calls over which the failure rate is computed; 50 by default
- * @param minimumCalls the number of calls needed before the breaker can open; 10 by default
+ * @param window the number of recent results over which the failure rate is computed; 50 by default
+ * @param minimumCalls the number of results needed before the breaker can open; 10 by default
  * @param failurePercent the failure rate, in percent, at which the breaker opens; 50 by default
- * @param openFor how long the breaker stays open before it permits probe calls; 500 ms by default
- * @param probes the number of probe calls that decide whether the breaker closes; 2 by default
+ * @param openFor how long the breaker stays open before it probes the node; 500 ms by default
+ * @param probes the number of responses, to pings or calls, that close a half-open breaker, and the
+ *     number of calls that it allows at a time; 2 by default
  */
 public record BreakerOptions(
     int window, int minimumCalls, int failurePercent, Duration openFor, int probes) {

@@ -4,8 +4,8 @@ package dev.quoin.kv.client;
 public enum BreakerState {
   /** The node is healthy, and calls are sent to it. */
   CLOSED,
-  /** The node failed too often recently, and calls to it are rejected immediately. */
+  /** The node has stopped responding, and calls to it are rejected immediately. */
   OPEN,
-  /** A few probe calls are sent to find out whether the node has recovered. */
+  /** Pings and a few calls are sent to find out whether the node has recovered. */
   HALF_OPEN
 }

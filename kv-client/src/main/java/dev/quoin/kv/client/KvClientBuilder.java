@@ -237,7 +237,7 @@ public final class KvClientBuilder {
     Nodes nodes =
         new Nodes(
             endpoints,
-            (endpoint, isAnyAvailable) ->
+            (endpoint, hasAlternative) ->
                 new Node(
                     endpoint,
                     effective,
@@ -247,7 +247,8 @@ public final class KvClientBuilder {
                     platform,
                     tokens,
                     listener,
-                    retry.attempts() > 1 ? isAnyAvailable : () -> false));
+                    hasAlternative,
+                    retry.attempts() > 1));
     Router router = new Router(nodes, effective.name(), tokens, platform);
     Bulkhead admission = new Bulkhead(chain(router, listener), bulkhead, platform);
     Interceptor timed =

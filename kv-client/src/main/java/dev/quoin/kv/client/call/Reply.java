@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * be called on any thread and must not block.
  */
 public interface Reply {
-  /** Called when the request is handed to a connection. Later failures may be the node's fault. */
+  /** Called when the request is handed to a connection. */
   default void sent() {}
 
   /** Called when an attempt has failed and the call will be retried. */

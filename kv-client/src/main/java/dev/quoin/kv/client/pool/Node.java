@@ -1,11 +1,15 @@
 package dev.quoin.kv.client.pool;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.BreakerOptions;
+import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.NodeStatus;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.batching.Batcher;
+import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
@@ -17,6 +21,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +35,30 @@ public final class Node implements Interceptor {
   /** Long enough for a ping or connection attempt to show whether a slow node is down. */
   private static final long SUSPECT_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** How long other nodes are preferred after this node was overloaded. */
+  private static final long AVOID_AFTER_OVERLOAD_NANOS = Duration.ofMillis(200).toNanos();
+
+  /** How long to prefer other nodes after a failed call, as this one may be partitioned. */
+  private static final long AVOID_AFTER_FAILURE_NANOS = Duration.ofSeconds(2).toNanos();
+
   private final Endpoint endpoint;
   private final NodeBreaker breaker;
   private final Pool pool;
   private final ReadTokens tokens;
   private final Interceptor head;
   private final Clock clock;
+  private final int probes;
+  private final AtomicLong overloads = new AtomicLong();
   private volatile long suspectUntilNanos;
+  private volatile long avoidedUntilNanos;
 
   /**
    * Creates a node without connecting to it.
    *
    * @param batching the batching options, or null to disable batching
    * @param tokens records the log positions reported in responses
-   * @param hasAlternative whether a call that fails here would be retried on another node
+   * @param hasAlternative whether any node is worth trying
+   * @param retries whether the client retries failed calls
    */
   public Node(
       Endpoint endpoint,
@@ -54,14 +69,18 @@ public final class Node implements Interceptor {
       Platform platform,
       ReadTokens tokens,
       ClientListener listener,
-      BooleanSupplier hasAlternative) {
+      BooleanSupplier hasAlternative,
+      boolean retries) {
     this.endpoint = endpoint;
     this.breaker = new NodeBreaker(endpoint, breaker, platform.clock(), listener);
     this.pool =
-        new Pool(endpoint, transport, pool, platform, this.breaker, listener, hasAlternative);
+        new Pool(
+            endpoint, transport, pool, platform, this.breaker, listener, hasAlternative, retries);
+    this.probes = breaker.probes();
     this.tokens = tokens;
     this.clock = platform.clock();
     this.suspectUntilNanos = clock.nanos();
+    this.avoidedUntilNanos = suspectUntilNanos;
     this.head = batching == null ? this::send : new Batcher(this::send, batching, platform);
   }
 
@@ -71,17 +90,25 @@ public final class Node implements Interceptor {
   }
 
   private Pending send(RequestContext context, Request request, Reply reply) {
-    if (!breaker.tryEnter()) {
-      reply.failed(breaker.refusal());
-      return Pending.ENDED;
-    }
     Reply unpacked = context.readToken() == null ? reply : tokens.unwrapping(request, reply);
-    return pool.call(context, request, breaker.recording(unpacked));
+    return callUnbatched(context, request, new AvoidingReply(unpacked));
   }
 
-  /** Sends a call that bypasses the batcher and the circuit breaker. */
-  public Pending callBypassingBreaker(RequestContext context, Request request, Reply reply) {
+  /** Sends a call that has no read token at once, and reports {@link Reply#sent}. */
+  public Pending callUnbatched(RequestContext context, Request request, Reply reply) {
+    if (breaker.advance() != BreakerState.CLOSED) {
+      pool.probe();
+      if (isRejecting()) {
+        reply.failed(breaker.refusal());
+        return Pending.ENDED;
+      }
+    }
     return pool.call(context, request, reply);
+  }
+
+  /** Returns whether the breaker is open, or on trial with as many calls as it allows. */
+  private boolean isRejecting() {
+    return breaker.state() != BreakerState.CLOSED && (breaker.isRejecting() || load() >= probes);
   }
 
   /** Marks the node as suspect because it was so slow to respond that another node was tried. */
@@ -96,18 +123,23 @@ public final class Node implements Interceptor {
 
   /** Returns whether the breaker is open or the pool cannot connect. */
   public boolean isUnavailable() {
-    return breaker.isRejecting() || !pool.isReady();
+    return isRejecting() || !pool.isReady();
+  }
+
+  /** Returns whether a call that another node cannot take is worth trying here. */
+  boolean isAlternative() {
+    return !isUnavailable() && !pool.isUnusable();
   }
 
   /** Returns the node's rank for load balancing. Lower is better. */
   int rank() {
-    if (breaker.isRejecting()) {
+    if (isRejecting()) {
       return BREAKER_OPEN;
     }
     if (!pool.isReady()) {
       return UNREACHABLE;
     }
-    return breaker.isAvoided() || isSuspect() ? AVOIDED : HEALTHY;
+    return avoidedUntilNanos - clock.nanos() > 0 || isSuspect() ? AVOIDED : HEALTHY;
   }
 
   int load() {
@@ -121,7 +153,7 @@ public final class Node implements Interceptor {
         pool.connections(),
         pool.inFlight(),
         pool.waiting(),
-        breaker.overloads());
+        overloads.get());
   }
 
   /** Stops accepting calls and lets in-flight calls complete. */
@@ -131,5 +163,31 @@ public final class Node implements Interceptor {
 
   void close() {
     pool.close();
+  }
+
+  /** Lowers the node's rank after a failed call. Unlike the breaker, this never rejects a call. */
+  private final class AvoidingReply extends ForwardingReply {
+    private volatile boolean sent;
+
+    AvoidingReply(Reply reply) {
+      super(reply);
+    }
+
+    @Override
+    public void sent() {
+      sent = true;
+    }
+
+    @Override
+    public void failed(KvException failure) {
+      ErrorCode code = failure.code();
+      if (sent && code == ErrorCode.OVERLOADED) {
+        overloads.incrementAndGet();
+        avoidedUntilNanos = clock.nanos() + AVOID_AFTER_OVERLOAD_NANOS;
+      } else if (sent && Pool.mayBeSilence(code)) {
+        avoidedUntilNanos = clock.nanos() + AVOID_AFTER_FAILURE_NANOS;
+      }
+      super.failed(failure);
+    }
   }
 }

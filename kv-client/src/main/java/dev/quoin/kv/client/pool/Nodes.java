@@ -37,10 +37,10 @@ public final class Nodes implements Interceptor {
   private volatile List<Node> members;
   private boolean closed;
 
-  /** Creates the seed nodes. The factory also receives a test for whether any node is available. */
+  /** Creates the seed nodes. The factory also receives a test for whether any is worth trying. */
   public Nodes(
       Collection<Endpoint> endpoints, BiFunction<Endpoint, BooleanSupplier, Node> factory) {
-    this.factory = endpoint -> factory.apply(endpoint, this::isAnyAvailable);
+    this.factory = endpoint -> factory.apply(endpoint, this::hasAlternative);
     endpoints.forEach(endpoint -> open.put(endpoint, this.factory.apply(endpoint)));
     this.seeds = List.copyOf(open.values());
     this.members = seeds;
@@ -93,8 +93,9 @@ public final class Nodes implements Interceptor {
     return reachable;
   }
 
-  private boolean isAnyAvailable() {
-    return members.stream().anyMatch(node -> !node.isUnavailable());
+  private boolean hasAlternative() {
+    return members.stream().anyMatch(Node::isAlternative)
+        || seeds.stream().anyMatch(Node::isAlternative);
   }
 
   private static boolean isBetter(Node one, Node other) {

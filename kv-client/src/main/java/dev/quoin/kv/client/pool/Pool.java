@@ -2,6 +2,7 @@ package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.call.Interceptor;
@@ -22,6 +23,7 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,8 +39,12 @@ import org.jspecify.annotations.Nullable;
  * being opened or all connections are full. If the pool is empty and backing off, the call fails
  * immediately with the last connection failure. Calls do not wait for a slow connection attempt if
  * another node can serve them.
+ *
+ * <p>The pool also feeds the node's circuit breaker; see {@link #unanswered}.
  */
 final class Pool implements Interceptor {
+  private static final System.Logger LOG = System.getLogger(Pool.class.getName());
+
   private final Endpoint endpoint;
   private final ClientTransport transport;
   private final PoolOptions options;
@@ -47,6 +53,7 @@ final class Pool implements Interceptor {
   private final ClientListener listener;
   private final Backoff backoff;
   private final BooleanSupplier hasAlternative;
+  private final boolean retries;
   private final WaitingCalls waiting;
   private final SerialTask assign = new SerialTask(this::assignWaiting);
   private final List<PooledConnection> open = new CopyOnWriteArrayList<>();
@@ -60,6 +67,11 @@ final class Pool implements Interceptor {
   private boolean slow;
 
   private int lost;
+
+  /** The cause that was last logged for an unusable node; null once a connection succeeds. */
+  private @Nullable String loggedCause;
+
+  /** The reason for the last backoff; null once a connection succeeds. */
   private @Nullable KvException lastFailure;
 
   /** The failure for new calls once the pool is closed or retired; null until then. */
@@ -72,7 +84,9 @@ final class Pool implements Interceptor {
       Platform platform,
       NodeBreaker breaker,
       ClientListener listener,
-      BooleanSupplier hasAlternative) {
+      BooleanSupplier hasAlternative,
+      boolean retries) {
+    this.retries = retries;
     this.hasAlternative = hasAlternative;
     this.endpoint = endpoint;
     this.transport = transport;
@@ -121,6 +135,72 @@ final class Pool implements Interceptor {
           && !slow
           && ((failures == 0 && lost == 0) || (connecting == 0 && !backingOff));
     }
+  }
+
+  /** Returns whether connecting last failed in a way that trying again is unlikely to change. */
+  synchronized boolean isUnusable() {
+    return open.isEmpty() && lastFailure != null && !lastFailure.code().isRetryable();
+  }
+
+  /** Returns whether a node that has stopped responding can cause a failure with this code. */
+  static boolean mayBeSilence(ErrorCode code) {
+    return code == ErrorCode.UNAVAILABLE || code == ErrorCode.DEADLINE_EXCEEDED;
+  }
+
+  /** Records a response to a call or ping, which may be an error. */
+  void answered() {
+    breaker.recordResponse();
+  }
+
+  /**
+   * Judges a call, ping or connection attempt whose failure {@linkplain #mayBeSilence may be
+   * silence}. The failure itself proves nothing, because a healthy node also lets a slow call time
+   * out, and reports a shard without a majority as unavailable. So it counts against the node only
+   * if no connection is left, or if the node then ignores a ping and sends nothing else.
+   *
+   * @param used the connection on which the failure occurred, or null if it is gone
+   */
+  void unanswered(@Nullable PooledConnection used, KvException failure) {
+    PooledConnection witness = used == null ? anyUsable() : used;
+    if (witness == null) {
+      breaker.recordSilence(failure);
+      return;
+    }
+    Runnable judge =
+        () -> {
+          if (witness.pingAgeNanos() >= silenceNanos()
+              && open.stream().allMatch(each -> each.silentNanos() >= silenceNanos())) {
+            breaker.recordSilence(failure);
+          }
+        };
+    long remaining = silenceNanos() - witness.pingAgeNanos();
+    ping(witness);
+    if (remaining <= 0) {
+      judge.run();
+    } else {
+      platform.scheduler().schedule(judge, Duration.ofNanos(remaining));
+    }
+  }
+
+  /** Returns for how long a pinged node must send nothing to be considered silent. */
+  long silenceNanos() {
+    return Math.max(1, Arguments.nanos(options.pingTimeout()) / 4);
+  }
+
+  /** Pings the node if its breaker is due for probes, so that recovery depends on no call. */
+  void probe() {
+    PooledConnection connection = breaker.state() == BreakerState.CLOSED ? null : anyUsable();
+    if (connection != null && breaker.advance() == BreakerState.HALF_OPEN) {
+      ping(connection);
+    }
+  }
+
+  private @Nullable PooledConnection anyUsable() {
+    return open.stream().filter(PooledConnection::isUsable).findFirst().orElse(null);
+  }
+
+  private void ping(PooledConnection connection) {
+    connection.ping(Arguments.nanos(options.pingTimeout()));
   }
 
   /** Closes all connections and fails their calls. */
@@ -189,13 +269,20 @@ final class Pool implements Interceptor {
         if (rejection == null) {
           return;
         }
-        waiting.failAll(rejection);
+        waiting.failAll(forCalls(rejection));
         continue;
       }
       if (!waiting.startFirst(connection::call)) {
         connection.release();
       }
     }
+  }
+
+  /** Marks the failure of an unusable node, so that it ends no call that another could serve. */
+  private KvException forCalls(KvException rejection) {
+    return rejection.code().isRetryable() || rejection.code() == ErrorCode.CLOSED
+        ? rejection
+        : new UnusableNodeException(rejection, hasAlternative.getAsBoolean());
   }
 
   /**
@@ -234,7 +321,6 @@ final class Pool implements Interceptor {
   }
 
   private void connect() {
-    Consumer<KvException> recorder = breaker.failureRecorder();
     // Composing turns anything that the transport throws into a failed attempt.
     CompletableFuture<Connection> attempt =
         CompletableFuture.completedFuture(endpoint)
@@ -253,7 +339,7 @@ final class Pool implements Interceptor {
               if (failure == null) {
                 connected(connection);
               } else {
-                connectFailed(recorder, asKvException(failure));
+                connectFailed(asKvException(failure));
               }
             });
   }
@@ -280,7 +366,7 @@ final class Pool implements Interceptor {
         return;
       }
     }
-    if (open.isEmpty() && hasAlternative.getAsBoolean()) {
+    if (retries && open.isEmpty() && hasAlternative.getAsBoolean()) {
       waiting.fail(
           Pool::isForAnyNode,
           KvException.notApplied(
@@ -306,6 +392,8 @@ final class Pool implements Interceptor {
         return;
       }
       open.add(pooled);
+      lastFailure = null;
+      loggedCause = null;
     }
     waiting.clearFailures();
     listener.connected(endpoint, again);
@@ -314,15 +402,36 @@ final class Pool implements Interceptor {
     if (healthCheckStarted.compareAndSet(false, true)) {
       scheduleHealthCheck();
     }
+    probe();
     assign.run();
     keepMinimum();
   }
 
-  private void connectFailed(Consumer<KvException> recorder, KvException failure) {
-    recorder.accept(failure);
+  private void connectFailed(KvException failure) {
+    if (mayBeSilence(failure.code())) {
+      unanswered(null, failure);
+    }
     listener.connectFailed(endpoint, failure);
     backOff(failure, 1);
+    if (isUnusable() && hasAlternative.getAsBoolean()) {
+      logOnce(failure);
+    }
     assign.run();
+  }
+
+  /** Logs a failure that the application would not see, because other nodes serve its calls. */
+  private void logOnce(KvException failure) {
+    synchronized (this) {
+      if (terminalFailure != null || Objects.equals(loggedCause, failure.getMessage())) {
+        return;
+      }
+      loggedCause = failure.getMessage();
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "cannot use {0}, trying other nodes: {1}",
+        endpoint,
+        failure.getMessage());
   }
 
   private void lost(PooledConnection connection, @Nullable KvException broken) {
@@ -404,10 +513,11 @@ final class Pool implements Interceptor {
           open.remove(connection);
           connection.retire();
         } else {
-          connection.ping(Arguments.nanos(options.pingTimeout()), breaker.failureRecorder());
+          ping(connection);
         }
       }
     }
+    probe();
     scheduleHealthCheck();
   }
 }

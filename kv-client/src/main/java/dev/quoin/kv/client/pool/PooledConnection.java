@@ -14,9 +14,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Connection;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /**
  * A connection in a pool, with a count of its in-flight calls. A retired connection accepts no new
@@ -39,12 +37,15 @@ final class PooledConnection {
   private final Pool pool;
   private final long openedNanos;
   private final AtomicInteger inFlight = new AtomicInteger();
-  private final AtomicBoolean pinging = new AtomicBoolean();
   private volatile long lastResponseNanos;
   private volatile boolean responded;
   private volatile boolean stale;
   private volatile boolean retired;
   private volatile boolean pingFailed;
+
+  // Guarded by this. A ping that fails the connection stays unanswered.
+  private boolean isPingUnanswered;
+  private long pingSentNanos;
 
   /** Allows {@code limit} in-flight calls, and notifies the pool whenever a slot is freed. */
   PooledConnection(Connection connection, Clock clock, int limit, Pool pool) {
@@ -137,36 +138,77 @@ final class PooledConnection {
     connection.close();
   }
 
-  /** Pings the node, and closes the connection if the node does not respond in time. */
-  void ping(long timeoutNanos, Consumer<KvException> onFailure) {
-    if (!pinging.compareAndSet(false, true)) {
-      return;
+  /** Returns for how long a ping has gone unanswered, or 0 if there is none. */
+  synchronized long pingAgeNanos() {
+    return isPingUnanswered ? clock.nanos() - pingSentNanos : 0;
+  }
+
+  private synchronized void endPing() {
+    isPingUnanswered = false;
+  }
+
+  /** Pings the node unless a ping is in flight, and closes the connection if it stays silent. */
+  void ping(long timeoutNanos) {
+    long now = clock.nanos();
+    synchronized (this) {
+      if (isPingUnanswered) {
+        return;
+      }
+      isPingUnanswered = true;
+      pingSentNanos = now;
     }
     connection.call(
-        RequestContext.until(clock.nanos() + timeoutNanos),
+        RequestContext.until(now + timeoutNanos),
         new Request.Ping(),
         new AnswerListener() {
           @Override
           public void answered(Response response, boolean last) {
-            pinging.set(false);
             recordResponse();
+            endPing();
+            pool.probe();
           }
 
           @Override
           public void failed(KvException failure) {
-            pinging.set(false);
-            switch (failure.code()) {
-              case DEADLINE_EXCEEDED, UNAVAILABLE -> {
-                pingFailed = true;
-                onFailure.accept(failure);
-                close();
-              }
-              case CLOSED, CANCELLED -> close();
-              case UNAUTHENTICATED -> pool.renew(PooledConnection.this);
-              default -> recordResponse();
-            }
+            onPingFailure(failure);
           }
         });
+  }
+
+  private void onPingFailure(KvException failure) {
+    ErrorCode code = failure.code();
+    // A ping can be stuck behind calls to which the node is still responding.
+    boolean isOnlyLate = code == ErrorCode.DEADLINE_EXCEEDED && silentNanos() < pool.silenceNanos();
+    if (Pool.mayBeSilence(code) && !isOnlyLate) {
+      pingFailed = true;
+      retired = true;
+      pool.unanswered(null, failure);
+      close();
+      return;
+    }
+    endPing();
+    switch (code) {
+      case DEADLINE_EXCEEDED -> {}
+      case CLOSED, CANCELLED -> close();
+      case UNAUTHENTICATED -> pool.renew(this);
+      default -> recordResponse();
+    }
+  }
+
+  /** Reports what the failure of a call says about the node, which may be nothing. */
+  private void recordFailure(KvException failure) {
+    switch (failure.code()) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED ->
+          pool.unanswered(connection.isOpen() ? this : null, failure);
+      case CLOSED -> {
+        if (pingFailed) {
+          pool.unanswered(null, translate(failure));
+        }
+      }
+      // The client or its transport can cause these without the node.
+      case CANCELLED, TOO_LARGE, UNSUPPORTED, INTERNAL -> {}
+      default -> recordResponse();
+    }
   }
 
   private void recordResponse() {
@@ -176,6 +218,7 @@ final class PooledConnection {
       lastResponseNanos = now;
       responded = true;
     }
+    pool.answered();
   }
 
   /**
@@ -253,6 +296,7 @@ final class PooledConnection {
       if (!end()) {
         return;
       }
+      recordFailure(failure);
       if (needsNewLogin(failure)) {
         pool.renew(PooledConnection.this);
         releaseSlot();

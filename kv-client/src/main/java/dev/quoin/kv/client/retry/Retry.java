@@ -12,6 +12,7 @@ import dev.quoin.kv.client.call.RecentFailures;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.Verbs;
+import dev.quoin.kv.client.pool.UnusableNodeException;
 import dev.quoin.kv.client.session.WriteClock;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
@@ -160,7 +161,7 @@ public final class Retry implements Interceptor {
 
     private boolean shouldRetry(KvException failure) {
       return attempts.get() < options.attempts()
-          && failure.code().isRetryable()
+          && (failure.code().isRetryable() || UnusableNodeException.hasAlternative(failure))
           && (repeatable || failure.outcome() == Outcome.NOT_APPLIED);
     }
 

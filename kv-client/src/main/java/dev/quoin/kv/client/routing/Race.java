@@ -6,6 +6,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.client.pool.UnusableNodeException;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -45,10 +46,7 @@ public abstract class Race implements Pending {
     this.reply = reply;
   }
 
-  /**
-   * Starts a race over one or more nodes. It bypasses their circuit breakers, because a node that
-   * has lost its quorum fails calls to Raft shards but can still serve other calls.
-   */
+  /** Starts a race over one or more nodes. */
   public static Pending over(
       List<Node> nodes, Scheduler scheduler, RequestContext context, Request request, Reply reply) {
     return new Race(nodes.size(), DELAY, scheduler, reply) {
@@ -57,7 +55,7 @@ public abstract class Race implements Pending {
         if (isPreviousSlow) {
           nodes.get(index - 1).avoid();
         }
-        return nodes.get(index).callBypassingBreaker(context, request, attempt);
+        return nodes.get(index).callUnbatched(context, request, attempt);
       }
 
       @Override
@@ -150,7 +148,7 @@ public abstract class Race implements Pending {
       synchronized (Race.this) {
         open--;
         failure = Outcomes.stronger(failure, cause);
-        stopped |= !triesNextAfter(cause.code());
+        stopped |= !triesNextAfter(cause.code()) && !UnusableNodeException.hasAlternative(cause);
       }
       tryTarget(index + 1, false);
       // Checked afterwards, because a cancellation may have prevented that attempt.

@@ -99,9 +99,15 @@ public final class Router implements Interceptor {
     return nodes.ranked(preferred);
   }
 
-  /** Returns a write's session key: its group's last known leader, or else this router. */
+  /**
+   * Returns a write's session key: its group's last known leader, or else this router. A group that
+   * stays without a leader is its own key, because a stuck write eventually blocks its session.
+   */
   public Object sessionKey(Request request) {
     ReplicaGroup group = groupOf(request);
+    if (group != null && group.leader() == null && group.isLeaderOverdue()) {
+      return group;
+    }
     Node leader = group == null ? null : group.lastLeader();
     return leader == null ? this : leader;
   }

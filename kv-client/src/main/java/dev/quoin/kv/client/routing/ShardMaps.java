@@ -8,6 +8,7 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.WaitingCalls;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.pool.UnusableNodeException;
 import dev.quoin.kv.client.session.WriteClock;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Request;
@@ -192,13 +193,15 @@ public final class ShardMaps {
 
           @Override
           public void failed(KvException failure) {
-            if (failure.code() == ErrorCode.UNSUPPORTED) {
+            if (failure.code() == ErrorCode.UNSUPPORTED
+                && !(failure instanceof UnusableNodeException)) {
               markStandalone();
             }
             groups.values().forEach(group -> group.waiting.recordFailure(failure));
             if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
               waiting.recordFailure(failure);
-            } else if (failure.code().isRetryable()) {
+            } else if (failure.code().isRetryable()
+                || UnusableNodeException.hasAlternative(failure)) {
               waiting.failAll(failure);
             } else {
               // If the failure also applies to the waiting calls, they will get it from the node.

@@ -7,38 +7,41 @@ import static dev.quoin.kv.client.ClientFixture.failure;
 import static dev.quoin.kv.client.ClientFixture.ignore;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.client.BreakerOptions;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientFixture;
-import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedNode;
-import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class BreakerTest {
   private final ClientFixture fixture = new ClientFixture();
 
   @BeforeEach
   void oneAttemptPerCall() {
-    fixture
-        .builder
-        .retry(RetryOptions.never())
-        .breaker(BreakerOptions.defaults().calls(20, 10).recovery(Duration.ofMillis(500), 2));
+    fixture.builder.retry(RetryOptions.never());
   }
 
   private BreakerState state() {
@@ -55,43 +58,186 @@ class BreakerTest {
     fixture.node.behaviour = call -> call.fail(code, Outcome.NOT_APPLIED);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED"})
-  void repeatedFailuresOpenTheBreakerWhichThenRejectsCalls(ErrorCode code) {
-    nodeFails(code);
-    for (int i = 0; i < 10; i++) {
-      assertThat(state()).isEqualTo(BreakerState.CLOSED);
-      assertFailed(get(), code, Outcome.NOT_APPLIED);
+  private enum Kind {
+    GET,
+    PUT,
+    SCAN,
+    WATCH
+  }
+
+  private CompletableFuture<?> call(Kind kind, AsyncKeyspace keyspace, int number) {
+    Bytes key = Bytes.utf8("k" + number);
+    return switch (kind) {
+      case GET -> keyspace.get(key);
+      case PUT -> keyspace.put(key, key);
+      case SCAN -> keyspace.scan(Scan.all());
+      case WATCH ->
+          fixture
+              .client()
+              .changes(new Request.Watch("users", KeyRange.prefix(key), Bytes.EMPTY, false, 0));
+    };
+  }
+
+  private List<CompletableFuture<?>> calls(Kind kind, int count, long timeoutMillis) {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      calls.add(call(kind, fixture.withTimeout(Duration.ofMillis(timeoutMillis)), i));
     }
+    return calls;
+  }
+
+  /** Opens the connection and the session, and fills the breaker's window with successes. */
+  private void warmUp() {
+    fixture.answerAllCalls();
+    List<CompletableFuture<?>> writes = calls(Kind.PUT, 50, 10_000);
+    fixture.advanceMillis(20);
+    writes.forEach(ClientFixture::assertAnswered);
+    fixture.node.behaviour = call -> {};
+    fixture.node.calls.clear();
+  }
+
+  private void nodeHangs() {
+    fixture.node.answersPings = false;
+    fixture.node.ignoresConnects = true;
+  }
+
+  private void nodeDiesUnderLoad() {
+    warmUp();
+    calls(Kind.GET, 50, 10_000);
+    fixture.advanceMillis(5);
+    fixture.node.die();
+  }
+
+  static Stream<Arguments> kindsAndCodes() {
+    return Stream.of(Kind.values())
+        .flatMap(kind -> Stream.of(ErrorCode.values()).map(code -> Arguments.of(kind, code)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("kindsAndCodes")
+  void noErrorResponseCountsAgainstTheNode(Kind kind, ErrorCode code) {
+    fixture.builder.breaker(BreakerOptions.defaults().calls(1, 1));
+    warmUp();
+    nodeFails(code);
+    List<CompletableFuture<?>> calls = calls(kind, 30, 1_000);
+    fixture.advanceMillis(3_000);
+    assertThat(fixture.node.calls).hasSizeGreaterThanOrEqualTo(30);
+    assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(fixture.listener.count("breaker OPEN")).isZero();
+  }
+
+  static Stream<Arguments> kindsAndTimeouts() {
+    return Stream.of(Kind.values())
+        .flatMap(kind -> Stream.of(1, 50, 400, 5_000).map(millis -> Arguments.of(kind, millis)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("kindsAndTimeouts")
+  void noTimeoutCountsAgainstANodeThatAnswersPings(Kind kind, int timeoutMillis) {
+    fixture.builder.breaker(BreakerOptions.defaults().calls(1, 1));
+    warmUp();
+    List<CompletableFuture<?>> slow = calls(kind, 50, timeoutMillis);
+    fixture.advanceMillis(11_000);
+    assertThat(slow).allMatch(call -> failure(call).code() == ErrorCode.DEADLINE_EXCEEDED);
+    assertThat(fixture.listener.count("breaker OPEN")).isZero();
+    assertThat(fixture.node.connects).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET, 50, 300",
+    "PUT, 50, 300",
+    "SCAN, 50, 300",
+    "GET, 800, 800",
+    "GET, 10000, 1500",
+    "PUT, 10000, 1500",
+    "WATCH, 10000, 10250"
+  })
+  void hungNodeOpensTheBreaker(Kind kind, int timeoutMillis, int withinMillis) {
+    warmUp();
+    nodeHangs();
+    calls(kind, 25, timeoutMillis);
+    fixture.advanceMillis(withinMillis);
     assertThat(state()).isEqualTo(BreakerState.OPEN);
-    int sent = fixture.node.calls.size();
-    CompletableFuture<?> rejected = get();
-    assertFailed(rejected, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-    assertThat(failure(rejected))
-        .hasMessageContaining("the circuit breaker for one:7400 is open after repeated failures");
-    assertThat(failure(rejected).getCause())
-        .as("the failure that opened the breaker")
-        .hasMessage("the node says " + code);
-    assertThat(fixture.node.calls).hasSize(sent);
-    assertThat(fixture.listener.count("breaker OPEN")).isEqualTo(1);
   }
 
   @Test
-  void halfOpenBreakerReopensOnFailedProbesAndClosesOnSuccessfulOnes() {
-    nodeFails(ErrorCode.UNAVAILABLE);
-    for (int i = 0; i < 10; i++) {
-      ignore(get());
+  void timeoutsDoNotCountWhileOtherCallsAreAnsweredAndPingsAreStuck() {
+    fixture.builder.breaker(BreakerOptions.defaults().calls(1, 1));
+    warmUp();
+    fixture.node.answersPings = false;
+    fixture.node.behaviour =
+        call -> {
+          if (call.request instanceof Request.Get) {
+            ClientFixture.answer(call);
+          }
+        };
+    for (int i = 0; i < 50; i++) {
+      calls(Kind.SCAN, 5, 20);
+      assertAnswered(get());
+      fixture.advanceMillis(100);
     }
-    fixture.advanceMillis(501);
-    assertThat(get()).isCompletedExceptionally();
-    assertThat(state()).isEqualTo(BreakerState.HALF_OPEN);
-    assertThat(get()).isCompletedExceptionally();
-    assertThat(state()).as("the probes failed").isEqualTo(BreakerState.OPEN);
+    assertThat(fixture.node.connects).isOne();
+  }
+
+  @Test
+  void refusedExtraConnectionsDoNotCountWhileAnotherConnectionWorks() {
+    fixture.builder.pool(PoolOptions.defaults().connections(2, 2));
+    fixture.builder.breaker(BreakerOptions.defaults().calls(1, 1));
+    warmUp();
+    fixture.node.connectFailure = KvException.notApplied(ErrorCode.UNAVAILABLE, "refused");
+    fixture.node.connections.get(0).close();
+    fixture.advanceMillis(30_000);
+    assertThat(fixture.node.connects).isGreaterThan(20);
+    assertThat(fixture.listener.count("breaker OPEN")).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedConnectionAttemptsCountOnlyIfTheNodeDidNotRespond(ErrorCode code) {
+    fixture.node.connectFailure = KvException.notApplied(code, "no connection");
+    ignore(get());
+    fixture.advanceMillis(10_000);
+    boolean isSilent = code == ErrorCode.UNAVAILABLE || code == ErrorCode.DEADLINE_EXCEEDED;
+    assertThat(state()).isEqualTo(isSilent ? BreakerState.OPEN : BreakerState.CLOSED);
+  }
+
+  @Test
+  void responsesAfterAShortOutageDoNotOpenTheBreaker() {
+    fixture.node.die();
+    ignore(get());
+    while (fixture.node.connects < 8) {
+      fixture.advanceMillis(10);
+    }
+    fixture.node.restart();
     fixture.answerAllCalls();
+    fixture.advanceMillis(1_100);
+    for (int i = 0; i < 10; i++) {
+      assertAnswered(get());
+    }
+    assertThat(fixture.listener.events).isEmpty();
+  }
+
+  @Test
+  void nodeThatDiesUnderLoadOpensTheBreakerAtOnceWhichThenRejectsCalls() {
+    nodeDiesUnderLoad();
+    assertThat(state()).isEqualTo(BreakerState.OPEN);
+    CompletableFuture<?> rejected = fixture.keyspace().get(KEY);
+    assertFailed(rejected, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    assertThat(failure(rejected))
+        .hasMessageContaining("the circuit breaker for one:7400 is open after repeated failures")
+        .hasRootCauseMessage("the connection broke");
+  }
+
+  @Test
+  void halfOpenBreakerReopensOnAFailureAndClosesWithoutCallsOnceTheNodeIsBack() {
+    nodeDiesUnderLoad();
     fixture.advanceMillis(501);
-    assertAnswered(get());
-    assertAnswered(get());
-    assertThat(state()).isEqualTo(BreakerState.CLOSED);
+    ignore(get());
+    fixture.advanceMillis(1_100);
+    assertThat(state()).isEqualTo(BreakerState.OPEN);
+    fixture.node.restart();
+    fixture.advanceMillis(1_100);
     assertThat(fixture.listener.events)
         .containsExactly(
             "breaker OPEN",
@@ -101,107 +247,38 @@ class BreakerTest {
             "breaker CLOSED");
   }
 
-  /** Tries to send this many calls through the breaker, and returns the admitted ones. */
-  private static List<Reply> enter(NodeBreaker breaker, int calls) {
-    List<Reply> entered = new ArrayList<>();
-    for (int i = 0; i < calls; i++) {
-      if (breaker.tryEnter()) {
-        Reply call = breaker.recording(new IgnoredReply());
-        call.sent();
-        entered.add(call);
-      }
-    }
-    return entered;
-  }
-
-  private NodeBreaker breaker(BreakerOptions options) {
-    return new NodeBreaker(
-        Endpoint.parse(ClientFixture.NODE), options, fixture.time, ClientListener.NONE);
-  }
-
-  private static void fail(List<Reply> calls, ErrorCode code) {
-    calls.forEach(call -> call.failed(KvException.notApplied(code, "no answer")));
+  @Test
+  void breakerStaysOpenForItsConfiguredTimeAlthoughTheNodeIsBack() {
+    fixture.builder.breaker(BreakerOptions.defaults().recovery(Duration.ofSeconds(5), 2));
+    nodeDiesUnderLoad();
+    fixture.node.restart();
+    fixture.advanceMillis(4_900);
+    assertThat(state()).isEqualTo(BreakerState.OPEN);
+    fixture.advanceMillis(400);
+    assertThat(state()).isEqualTo(BreakerState.CLOSED);
   }
 
   @Test
-  void halfOpenBreakerIgnoresLateResultsOfEarlierCalls() {
-    BreakerOptions options = BreakerOptions.defaults().recovery(Duration.ofMillis(100), 2);
-    for (ErrorCode late : List.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CANCELLED)) {
-      NodeBreaker breaker = breaker(options);
-      List<Reply> early = enter(breaker, 100);
-      Consumer<KvException> connecting = breaker.failureRecorder();
-      fail(enter(breaker, 50), ErrorCode.UNAVAILABLE);
-      assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-      fixture.advanceMillis(101);
-      List<Reply> probes = enter(breaker, 1);
-      fail(early, late);
-      connecting.accept(KvException.notApplied(ErrorCode.UNAVAILABLE, "refused"));
-      probes.addAll(enter(breaker, 100));
-      assertThat(probes).as("after %s", late).hasSize(2);
-      assertThat(breaker.state()).isEqualTo(BreakerState.HALF_OPEN);
-      probes.forEach(probe -> probe.answered(Response.Found.NOTHING));
-      assertThat(breaker.state()).isEqualTo(BreakerState.CLOSED);
-    }
-  }
-
-  @Test
-  void halfOpenBreakerIgnoresProbesOfAnEarlierRecoveryAttempt() {
-    NodeBreaker breaker = breaker(BreakerOptions.defaults().recovery(Duration.ofMillis(100), 2));
-    fail(enter(breaker, 50), ErrorCode.UNAVAILABLE);
-    fixture.advanceMillis(101);
-    List<Reply> first = enter(breaker, 2);
-    Consumer<KvException> connecting = breaker.failureRecorder();
-    for (int i = 0; i < 2; i++) {
-      connecting.accept(KvException.notApplied(ErrorCode.UNAVAILABLE, "refused"));
-    }
-    assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-    fixture.advanceMillis(101);
-    assertThat(enter(breaker, 10)).hasSize(2);
-    fail(first, ErrorCode.DEADLINE_EXCEEDED);
-    assertThat(breaker.state()).isEqualTo(BreakerState.HALF_OPEN);
-  }
-
-  @Test
-  void circuitBreakerWithWindowSizeOneOpensOnOneFailureAndClosesOnOneSuccess() {
-    NodeBreaker breaker =
-        breaker(BreakerOptions.defaults().calls(1, 1).recovery(Duration.ofNanos(1), 1));
-    for (int i = 0; i < 5; i++) {
-      enter(breaker, 1).get(0).answered(Response.Found.NOTHING);
-      assertThat(breaker.state()).isEqualTo(BreakerState.CLOSED);
-    }
-    fail(enter(breaker, 1), ErrorCode.UNAVAILABLE);
-    assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
-    fixture.advanceMillis(2);
-    enter(breaker, 1).get(0).answered(Response.Found.NOTHING);
-    assertThat(breaker.state()).isEqualTo(BreakerState.CLOSED);
-  }
-
-  private static final class IgnoredReply implements Reply {
-    @Override
-    public void answered(Response response) {}
-
-    @Override
-    public void failed(KvException failure) {}
+  void halfOpenBreakerLetsOnlyItsProbesWaitForAHungNode() {
+    warmUp();
+    nodeHangs();
+    calls(Kind.GET, 50, 10_000);
+    fixture.advanceMillis(2_100);
+    List<CompletableFuture<?>> reads = calls(Kind.GET, 10, 10_000);
+    assertThat(state()).isEqualTo(BreakerState.HALF_OPEN);
+    assertThat(reads).filteredOn(read -> !read.isDone()).hasSize(2);
   }
 
   @ParameterizedTest
-  @EnumSource(
-      names = {
-        "INVALID_ARGUMENT",
-        "TOO_LARGE",
-        "NOT_FOUND",
-        "CROSS_SHARD",
-        "UNSUPPORTED",
-        "NO_SPACE",
-        "IO_ERROR",
-        "DAMAGED",
-        "INTERNAL"
-      })
-  void errorResponsesFromAReachableNodeDoNotOpenTheBreaker(ErrorCode code) {
-    nodeFails(code);
-    for (int i = 0; i < 50; i++) {
-      assertFailed(get(), code, Outcome.NOT_APPLIED);
-    }
+  @EnumSource(names = {"WATCH", "SCAN"})
+  void slowCallsDoNotKeepTheBreakerHalfOpen(Kind kind) {
+    fixture.builder.pool(PoolOptions.defaults().connections(0, 1));
+    nodeDiesUnderLoad();
+    fixture.node.restart();
+    fixture.advanceMillis(501);
+    List<CompletableFuture<?>> slow = calls(kind, 2, 10_000);
+    fixture.advanceMillis(5);
+    assertThat(slow).noneMatch(CompletableFuture::isDone);
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
   }
 
@@ -224,14 +301,6 @@ class BreakerTest {
     }
     assertThat(state()).isEqualTo(BreakerState.CLOSED);
     assertThat(fixture.client().status().nodes().get(0).overloads()).isEqualTo(50);
-  }
-
-  @Test
-  void connectFailuresOpenTheBreaker() {
-    fixture.node.die();
-    ignore(get());
-    fixture.advanceMillis(10_000);
-    assertThat(state()).isEqualTo(BreakerState.OPEN);
   }
 
   @Test

@@ -213,6 +213,37 @@ class RouterTest {
   }
 
   @Test
+  void stuckWriteToALostShardDoesNotBlockWritesToAnotherShardOfItsLastLeader() {
+    cluster.leaders.put(2L, "n1");
+    cluster.publish();
+    cluster.started();
+    cluster.leaders.remove(1L);
+    cluster.publish();
+    cluster.members.forEach(
+        name ->
+            cluster.node(name).behaviour =
+                call -> {
+                  if (cluster.key(1).equals(call.request.key())) {
+                    call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+                  } else {
+                    cluster.answer(name, call);
+                  }
+                });
+    ClientFixture.ignore(cluster.keyspace().get(cluster.key(1)));
+    cluster.advanceMillis(1_000);
+
+    CompletableFuture<?> stuck = put(1);
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (int i = 0; i < SequenceWindow.SIZE + 100; i++) {
+      writes.add(put(2));
+    }
+    cluster.advanceMillis(100);
+
+    writes.forEach(ClientFixture::assertAnswered);
+    assertThat(stuck).isNotDone();
+  }
+
+  @Test
   void writeThatTimesOutWaitingForALeaderIsNotApplied() {
     cluster.started();
     cluster.node("n1").die();
