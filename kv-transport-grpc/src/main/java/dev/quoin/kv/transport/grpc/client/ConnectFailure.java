@@ -44,6 +44,17 @@ final class ConnectFailure {
     if (tls != null) {
       return refused(ErrorCode.UNSUPPORTED, endpoint + " " + TlsFailure.describe(tls), cause);
     }
+    // gRPC reports both refusals as UNAVAILABLE, and keeps their cause only in the description.
+    String description = String.valueOf(status.getDescription());
+    if (description.contains("HTTP_1_1_REQUIRED") || description.contains("Failed ALPN")) {
+      return refused(
+          ErrorCode.UNSUPPORTED,
+          endpoint
+              + " does not speak gRPC; use the node's gRPC port, or the netty transport for its"
+              + " native port: "
+              + Failures.describe(status),
+          cause);
+    }
     return switch (status.getCode()) {
       case UNIMPLEMENTED ->
           refused(
