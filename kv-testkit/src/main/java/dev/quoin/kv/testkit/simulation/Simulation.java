@@ -25,12 +25,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
  * and links fail at random. Depending on the seed, nodes join, leave, enter maintenance or are
  * replaced, and a pool is split while backups are taken. The simulation then reverts all faults,
- * and checks that the clients' results are consistent and that all replicas are equal.
+ * and checks that the clients' results are consistent and that all replicas are equal. Some seeds
+ * also check, on a second cluster, that the loss of one shard fails no call to another.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -91,8 +94,20 @@ public final class Simulation {
   public Outcome run(long seed) {
     MembershipChange membership = MembershipChange.of(seed);
     VirtualCluster cluster = membership.start(options, LogLimits.of(seed), seed);
+    Outcome outcome = explained(cluster, seed, () -> run(cluster, membership, seed));
+    if (clients == 0 || !ShardOutage.runsIn(seed)) {
+      return outcome;
+    }
+    VirtualCluster wide = ShardOutage.start(options, seed);
+    int calls = explained(wide, seed, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
+    return new Outcome(
+        seed, outcome.calls() + calls, outcome.faults() + 1, 31 * outcome.digest() + wide.digest());
+  }
+
+  /** Runs a check and closes its cluster. A failure gets the seed and the timeline. */
+  private static <T> T explained(VirtualCluster cluster, long seed, Supplier<T> check) {
     try {
-      return run(cluster, membership, seed);
+      return check.get();
     } catch (RuntimeException | Error e) {
       throw new AssertionError(
           "seed %s: %s%n%s".formatted(seed, e.getMessage(), cluster.timeline()), e);

@@ -196,7 +196,8 @@ public final class VirtualCluster implements AutoCloseable {
     return builder(world.network().client()).sessions(false).build();
   }
 
-  private KvClientBuilder builder(ClientTransport transport) {
+  /** Returns the builder of an asynchronous client with default settings. */
+  KvClientBuilder builder(ClientTransport transport) {
     SplittableRandom random = world.random().split();
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     return KvClient.builder()
