@@ -45,7 +45,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
     Limits.ALL.checkBatch(sum);
     writes.add(new Write(known, key, head, body));
     payload = sum;
-    addsData |= body != null && !known.mayUseReservedSpace();
+    addsData |= body != null && !known.isEssential();
   }
 
   @Override

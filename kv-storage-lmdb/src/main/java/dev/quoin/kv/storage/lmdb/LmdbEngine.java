@@ -119,7 +119,7 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public void keepRoomFor(Table table) {
-    tables.of(table).allowReservedSpace();
+    tables.of(table).markEssential();
   }
 
   @Override

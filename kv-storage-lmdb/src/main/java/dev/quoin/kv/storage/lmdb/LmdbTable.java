@@ -18,7 +18,7 @@ final class LmdbTable implements Table {
 
   private Dbi<NativeBytes> dbi;
   private volatile boolean dropped;
-  private volatile boolean mayUseReservedSpace;
+  private volatile boolean essential;
 
   LmdbTable(Tables owner, String name, Dbi<NativeBytes> dbi, long createdBy) {
     this.owner = owner;
@@ -64,12 +64,12 @@ final class LmdbTable implements Table {
     dropped = true;
   }
 
-  /** Allows writes to this table to use the disk space reserved for deletes. */
-  void allowReservedSpace() {
-    mayUseReservedSpace = true;
+  /** Allows writes to this table to use the headroom, as deletes do. */
+  void markEssential() {
+    essential = true;
   }
 
-  boolean mayUseReservedSpace() {
-    return mayUseReservedSpace;
+  boolean isEssential() {
+    return essential;
   }
 }

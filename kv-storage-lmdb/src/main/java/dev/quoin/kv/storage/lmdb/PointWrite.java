@@ -26,6 +26,6 @@ record PointWrite(LmdbTable table, Bytes key, Bytes head, @Nullable Bytes body)
 
   @Override
   public boolean addsData() {
-    return body != null && !table.mayUseReservedSpace();
+    return body != null && !table.isEssential();
   }
 }

@@ -49,8 +49,7 @@ final class Store {
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Store(
-      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env)
-      throws IOException {
+      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env) {
     this.options = options;
     this.files = options.platform.files();
     this.directory = directory;

@@ -309,7 +309,7 @@ final class Compactor {
       }
       long start = platform.clock().nanos();
       context.roller().sealAll();
-      Selector selector = plan -> plan.forFullDisk(DiskRoom.DELETE_RATIO * 3 / 4);
+      Selector selector = plan -> plan.forFullDisk(Headroom.DELETE_RATIO * 3 / 4);
       if (!runRound(selector) && !(sealOpenSegmentIfWasteful() && runRound(selector))) {
         return false;
       }
@@ -325,10 +325,10 @@ final class Compactor {
   }
 
   private boolean sealOpenSegmentIfWasteful() throws IOException {
-    DiskRoom room = DiskRoom.measure(options, context.segments());
+    Headroom headroom = Headroom.measure(options, context.segments());
     long live = context.log().active().live();
     boolean wasteful =
-        context.log().end() - live > room.segmentBytes() / 4 && live <= room.usableBytes();
+        context.log().end() - live > headroom.segmentBytes() / 4 && live <= headroom.usableBytes();
     if (wasteful) {
       sealOpenSegment();
     }
@@ -392,29 +392,29 @@ final class Compactor {
       waitingForSpace = false;
       return false;
     }
-    DiskRoom room = DiskRoom.measure(options, context.segments());
-    if (room.usableBytes() - room.reservedBytes(false) < 2 * plan.bytesToCopy(wanted)
+    Headroom headroom = Headroom.measure(options, context.segments());
+    if (headroom.usableBytes() - headroom.bytesToLeave(false) < 2 * plan.bytesToCopy(wanted)
         && deleteSpares(0)) {
-      room = DiskRoom.measure(options, context.segments());
+      headroom = Headroom.measure(options, context.segments());
     }
-    List<Segment> chosen = fitting(plan, wanted, room);
+    List<Segment> chosen = fitting(plan, wanted, headroom);
     if (chosen.isEmpty()) {
       if (!waitingForSpace) {
         listener.hint(
             "Compaction is waiting for %s bytes of free disk space"
-                .formatted(room.compactionBytes()));
+                .formatted(headroom.compactionBytes()));
       }
       waitingForSpace = true;
       scheduleIdleCheck();
       return false;
     }
     waitingForSpace = false;
-    if (room.usableBytes() - plan.bytesToCopy(chosen) > room.reservedBytes(false)) {
-      chosen = plan.withSmall(chosen, room.segmentBytes() / 8);
+    if (headroom.usableBytes() - plan.bytesToCopy(chosen) > headroom.bytesToLeave(false)) {
+      chosen = plan.withSmall(chosen, headroom.segmentBytes() / 8);
     }
     listener.compactionStarted(plan.bytesToCopy(chosen));
     began = platform.clock().nanos();
-    round = new CompactionRound(context, chosen, room.segmentBytes());
+    round = new CompactionRound(context, chosen, headroom.segmentBytes());
     return true;
   }
 
@@ -422,9 +422,10 @@ final class Compactor {
    * A round leaves half of the free space to writers if it can. It must do so while readers keep
    * earlier victims on disk, because they may keep these too.
    */
-  private List<Segment> fitting(CompactionPlan plan, List<Segment> wanted, DiskRoom room) {
-    long half = room.usableBytes() / 2;
-    long most = Math.min(room.compactionBytes(), room.usableBytes() - room.segmentBytes() / 16);
+  private List<Segment> fitting(CompactionPlan plan, List<Segment> wanted, Headroom headroom) {
+    long half = headroom.usableBytes() / 2;
+    long most =
+        Math.min(headroom.compactionBytes(), headroom.usableBytes() - headroom.segmentBytes() / 16);
     return plan.fitting(wanted, context.files().hasSpares() ? half : Math.max(half, most));
   }
 

@@ -395,7 +395,7 @@ final class EngineOpener {
                 manifest.current().seed()),
             disorder,
             compactions);
-    SpaceGuard spaceGuard = new SpaceGuard(options, segments, log, reserve, compactor);
+    DiskSpaceGuard spaceGuard = new DiskSpaceGuard(options, segments, log, reserve, compactor);
     Writer writer =
         new Writer(
             writeLock,

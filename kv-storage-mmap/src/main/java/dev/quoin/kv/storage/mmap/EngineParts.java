@@ -42,7 +42,7 @@ record EngineParts(
     Merger merger,
     Writer writer,
     IndexBudget budget,
-    SpaceGuard spaceGuard,
+    DiskSpaceGuard spaceGuard,
     Overwrites overwrites,
     DisorderCounter disorder,
     Compactor compactor,

@@ -153,7 +153,7 @@ public final class MmapEngine implements StorageEngine {
   public void markAsReplica() {
     parts.syncer().stopBackgroundSyncs();
     parts.budget().useOwnLimitOnly();
-    parts.spaceGuard().admitAll();
+    parts.spaceGuard().disableHeadroom();
   }
 
   /** Translates a mapped-memory fault, caused by a truncated file or an unreadable sector. */

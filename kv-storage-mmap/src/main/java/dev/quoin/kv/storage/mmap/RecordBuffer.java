@@ -189,7 +189,7 @@ final class RecordBuffer {
     return hasTombstones && (bytes.get(starts[i] + 15) & RecordFormat.TOMBSTONE) != 0;
   }
 
-  /** Returns whether every record may use the disk space reserve; see {@link SpaceGuard}. */
+  /** Returns whether every record may use the disk space reserve; see {@link DiskSpaceGuard}. */
   boolean isEssential() {
     for (int i = 0; i < count; i++) {
       if (!isTombstone(i) && !tables[i].isEssential()) {

@@ -38,7 +38,7 @@ final class Writer {
   private final SegmentRoller roller;
   private final Compactor compactor;
   private final IndexBudget budget;
-  private final SpaceGuard spaceGuard;
+  private final DiskSpaceGuard spaceGuard;
   private final PagesAhead pages;
   private final Overwrites overwrites;
 
@@ -57,7 +57,7 @@ final class Writer {
       SegmentRoller roller,
       Compactor compactor,
       IndexBudget budget,
-      SpaceGuard spaceGuard,
+      DiskSpaceGuard spaceGuard,
       PagesAhead pages,
       Overwrites overwrites) {
     this.lock = lock;

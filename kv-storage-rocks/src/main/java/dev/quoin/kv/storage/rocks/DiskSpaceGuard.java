@@ -2,8 +2,8 @@ package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.EngineDisk;
 import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import java.io.IOException;
@@ -24,8 +24,6 @@ import org.rocksdb.RocksDBException;
  * store and delete from it.
  */
 final class DiskSpaceGuard {
-  private static final int RESERVE_BYTES = 1 << 20;
-
   /** Space left for new logs, manifests and options files, for deletes, and for other processes. */
   private static final long MARGIN_BYTES = 4 << 20;
 
@@ -46,11 +44,8 @@ final class DiskSpaceGuard {
     void run() throws RocksDBException;
   }
 
-  private final FileStore files;
-  private final Path directory;
+  private final EngineDisk disk;
   private final Clock clock;
-  private final @Nullable SpaceReserve reserve;
-
   private final RocksEngine engine;
   private final RocksOptions options;
   private volatile TreeShape shape;
@@ -62,18 +57,12 @@ final class DiskSpaceGuard {
   private volatile long nextCheckNanos;
 
   DiskSpaceGuard(RocksEngine engine, RocksOptions options, TreeShape shape) {
-    this.files = options.platform().files();
-    this.directory = options.directory();
+    this.disk = new EngineDisk(options.platform().files(), options.directory(), options.readOnly());
     this.clock = options.platform().clock();
     this.engine = engine;
     this.options = options;
     this.shape = shape;
     this.nextCheckNanos = clock.nanos();
-    try {
-      this.reserve = options.readOnly() ? null : new SpaceReserve(files, directory, RESERVE_BYTES);
-    } catch (IOException e) {
-      throw failed(e);
-    }
   }
 
   /** Deletes the reserve file if the disk is otherwise too full to open the store. */
@@ -122,7 +111,7 @@ final class DiskSpaceGuard {
       return;
     }
     long start = clock.nanos();
-    long usable = usableBytes();
+    long usable = disk.usableBytes();
     if (usable >= MARGIN_BYTES + shape.headroomBytes()) {
       return;
     }
@@ -133,17 +122,13 @@ final class DiskSpaceGuard {
     if (keepsHeadroom && usable < headroom / 2 && engine.reclaimer().isRunning()) {
       pause(); // Tombstones must not take the space that their compaction needs.
     }
-    try {
-      while (usableBytes() < MIN_FREE_BYTES) {
-        if (reserve == null || !reserve.giveWay()) {
-          if (clock.nanos() - start > TIMEOUT_NANOS) {
-            throw noSpace(usableBytes(), MIN_FREE_BYTES);
-          }
-          pause();
+    while (disk.usableBytes() < MIN_FREE_BYTES) {
+      if (!disk.releaseReserve()) {
+        if (clock.nanos() - start > TIMEOUT_NANOS) {
+          throw noSpace(disk.usableBytes(), MIN_FREE_BYTES);
         }
+        pause();
       }
-    } catch (IOException e) {
-      throw failed(e);
     }
   }
 
@@ -161,7 +146,7 @@ final class DiskSpaceGuard {
 
   /** Returns whether the disk has space to flush all memtables and write {@code bytes} more. */
   boolean hasSpaceToFlushAnd(long bytes) {
-    return usableBytes() >= engine.unflushedBytes() + MIN_FREE_BYTES + bytes;
+    return disk.usableBytes() >= engine.unflushedBytes() + MIN_FREE_BYTES + bytes;
   }
 
   /** Like {@link #checkSpaceFor}, for administrative work, which may use the headroom. */
@@ -175,7 +160,7 @@ final class DiskSpaceGuard {
   }
 
   private void checkUsable(long needed) {
-    long usable = usableBytes();
+    long usable = disk.usableBytes();
     if (usable < needed) {
       throw noSpace(usable, needed);
     }
@@ -207,7 +192,7 @@ final class DiskSpaceGuard {
             + engine.unflushedBytes()
             + 2 * bytes
             + (keepsHeadroom ? headroom(fileBytes) : 0);
-    long usable = usableBytes();
+    long usable = disk.usableBytes();
     if (keepsHeadroom && usable >= needed && usable < Math.min(PLENTY_BYTES, needed + fileBytes)) {
       // When writes outrun compaction, its next step is larger than usual.
       needed += Math.max(0, engine.backlogBytes() - shape.stepBytes());
@@ -219,41 +204,13 @@ final class DiskSpaceGuard {
       throw noSpace(usable, needed);
     }
     engine.reclaimer().onDiskMeasured(usable, fileBytes);
-    restoreReserve();
+    disk.restoreReserve();
     credit = (usable - needed) / 4;
     nextCheckNanos =
         clock.nanos() + (usable > PLENTY_BYTES ? LONG_INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
   }
 
-  private void restoreReserve() {
-    try {
-      if (reserve != null) {
-        reserve.restore();
-      }
-    } catch (IOException e) {
-      throw failed(e);
-    }
-  }
-
   private KvException noSpace(long usable, long needed) {
-    return KvException.notApplied(
-        ErrorCode.NO_SPACE,
-        "not enough disk space for %s: %s bytes free, %s needed; delete entries or free disk space"
-            .formatted(directory, usable, needed));
-  }
-
-  private long usableBytes() {
-    try {
-      return files.usableBytes(directory);
-    } catch (IOException e) {
-      throw failed(e);
-    }
-  }
-
-  private KvException failed(IOException e) {
-    return KvException.notApplied(
-        DiskFullException.codeOf(e),
-        "cannot check or reserve disk space for " + directory + ": " + e,
-        e);
+    return EngineDisk.noSpace(options.directory(), usable, needed);
   }
 }

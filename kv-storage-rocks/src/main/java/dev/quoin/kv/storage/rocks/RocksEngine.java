@@ -157,7 +157,7 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void keepRoomFor(Table table) {
-    checkOwned(table).allowReservedSpace();
+    checkOwned(table).markEssential();
   }
 
   @Override

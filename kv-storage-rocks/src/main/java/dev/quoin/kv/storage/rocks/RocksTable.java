@@ -26,7 +26,7 @@ final class RocksTable implements Table {
   final ColumnFamilyHandle handle;
 
   private final String name;
-  private volatile boolean mayUseReservedSpace;
+  private volatile boolean essential;
   private final CloseGate gate;
 
   /** The open cursors. The thread that removes a cursor from this set must free it. */
@@ -81,13 +81,13 @@ final class RocksTable implements Table {
         .toList();
   }
 
-  /** Allows writes to this table to use the disk space reserved for deletes. */
-  void allowReservedSpace() {
-    mayUseReservedSpace = true;
+  /** Allows writes to this table to use the headroom, as deletes do. */
+  void markEssential() {
+    essential = true;
   }
 
-  boolean mayUseReservedSpace() {
-    return mayUseReservedSpace;
+  boolean isEssential() {
+    return essential;
   }
 
   /** Throws CLOSED if the engine is closed, or NOT_FOUND if the table was dropped. */

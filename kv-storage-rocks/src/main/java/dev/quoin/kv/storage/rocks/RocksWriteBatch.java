@@ -67,7 +67,7 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
       target.leave(ticket);
     }
     added(target, key.length() + length);
-    addedBytes += target.mayUseReservedSpace() ? 0 : key.length() + length;
+    addedBytes += target.isEssential() ? 0 : key.length() + length;
   }
 
   @Override

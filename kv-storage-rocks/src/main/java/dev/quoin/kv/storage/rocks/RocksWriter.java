@@ -57,7 +57,7 @@ final class RocksWriter {
   /** Writes {@code head} followed by {@code body} as one value of {@code length} bytes. */
   void put(RocksTable to, Bytes key, Bytes head, Bytes body, int length, Durability durability) {
     WriteOptions mode = mode(durability);
-    if (to.mayUseReservedSpace()) {
+    if (to.isEssential()) {
       space.awaitSpaceToDelete();
     } else {
       space.checkSpaceFor(key.length() + length);

@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.storage.mmap.segment.Failures;
@@ -14,13 +15,13 @@ import java.io.IOException;
  * Admits writes so that deleting always frees space. Deletes and writes to essential tables are
  * <em>essential</em>. Thread-safe.
  *
- * <p>A write that would use the engine's {@link DiskRoom} first compacts. If that frees nothing,
+ * <p>A write that would use the engine's {@link Headroom} first compacts. If that frees nothing,
  * only an essential write proceeds.
  *
  * <p>Another program can still fill the disk. Essential writes then use the {@link SpaceReserve},
  * and other writes are rejected until it can be refilled.
  */
-final class SpaceGuard {
+final class DiskSpaceGuard {
   /** A write stops compacting after this many rounds that gained no space. */
   private static final int MAX_FUTILE_ROUNDS = 4;
 
@@ -36,9 +37,9 @@ final class SpaceGuard {
   private volatile long admittedTo;
   private volatile long essentialAdmittedTo;
 
-  private volatile boolean keepsRoom = true;
+  private volatile boolean keepsHeadroom = true;
 
-  SpaceGuard(
+  DiskSpaceGuard(
       MmapOptions options,
       SegmentSet segments,
       SegmentLog log,
@@ -51,40 +52,37 @@ final class SpaceGuard {
     this.compactor = compactor;
   }
 
-  /** Treats every write as essential in {@link #admit}. */
-  void admitAll() {
-    keepsRoom = false;
+  /** Lets writes use the headroom, because a replica must apply every committed entry. */
+  void disableHeadroom() {
+    keepsHeadroom = false;
   }
 
-  /** Throws NO_SPACE if the write is not essential and would use the room for deletes. */
+  /** Throws NO_SPACE if the write is not essential and would use the headroom for deletes. */
   void admit(RecordBuffer records) {
     long end = log.appended() + records.length();
     if (end <= admittedTo) {
       return;
     }
-    boolean essential = !keepsRoom || records.isEssential();
+    boolean essential = !keepsHeadroom || records.isEssential();
     if (essential && end <= essentialAdmittedTo) {
       return;
     }
     try {
-      DiskRoom room = measure();
-      long mostBytes = room.usableBytes();
+      Headroom headroom = measure();
+      long mostBytes = headroom.usableBytes();
       int futileRounds = 0;
-      while (room.usableBytes() - records.length() < room.reservedBytes(essential)) {
+      while (headroom.usableBytes() - records.length() < headroom.bytesToLeave(essential)) {
         if (futileRounds < MAX_FUTILE_ROUNDS && compactor.reclaim()) {
-          room = measure();
-          futileRounds += room.usableBytes() > mostBytes ? 0 : 1;
-          mostBytes = Math.max(mostBytes, room.usableBytes());
+          headroom = measure();
+          futileRounds += headroom.usableBytes() > mostBytes ? 0 : 1;
+          mostBytes = Math.max(mostBytes, headroom.usableBytes());
         } else if (essential) {
           return;
         } else {
-          throw KvException.notApplied(
-              ErrorCode.NO_SPACE,
-              "the disk that holds %s is full: the write needs %s free bytes, including the reserve for deletes and compaction, and only %s are free"
-                  .formatted(
-                      options.directory(),
-                      room.reservedBytes(false) + records.length(),
-                      room.usableBytes()));
+          throw EngineDisk.noSpace(
+              options.directory(),
+              headroom.usableBytes(),
+              headroom.bytesToLeave(false) + records.length());
         }
       }
     } catch (IOException e) {
@@ -93,21 +91,23 @@ final class SpaceGuard {
   }
 
   /** Admits only a part of the free space, because compaction and other stores write too. */
-  private DiskRoom measure() throws IOException {
+  private Headroom measure() throws IOException {
     long position = log.appended();
-    DiskRoom room = DiskRoom.measure(options, segments);
-    log.rollAt(room.segmentBytes());
-    admittedTo = position + allowance(room, false);
+    Headroom headroom = Headroom.measure(options, segments);
+    log.rollAt(headroom.segmentBytes());
+    admittedTo = position + allowance(headroom, false);
     essentialAdmittedTo =
         position
             + Math.max(
-                Math.min(MIN_MEASURE_INTERVAL_BYTES, room.segmentBytes() / 16),
-                allowance(room, true));
-    return room;
+                Math.min(MIN_MEASURE_INTERVAL_BYTES, headroom.segmentBytes() / 16),
+                allowance(headroom, true));
+    return headroom;
   }
 
-  private static long allowance(DiskRoom room, boolean essential) {
-    return Math.min(room.segmentBytes(), room.usableBytes() - room.reservedBytes(essential)) / 4;
+  private static long allowance(Headroom headroom, boolean essential) {
+    return Math.min(
+            headroom.segmentBytes(), headroom.usableBytes() - headroom.bytesToLeave(essential))
+        / 4;
   }
 
   /** Throws NO_SPACE if the write is not essential and the reserve cannot be refilled. */

@@ -13,7 +13,7 @@ import java.io.IOException;
  * @param compactionBytes the free space that suffices to compact any one segment
  * @param deleteBytes the further space for the tombstones that make a segment worth compacting
  */
-record DiskRoom(long usableBytes, int segmentBytes, long compactionBytes, long deleteBytes) {
+record Headroom(long usableBytes, int segmentBytes, long compactionBytes, long deleteBytes) {
   /**
    * A tombstone is no larger than its record, so tombstones that fill this fraction of the store
    * leave some segment with at least this garbage ratio.
@@ -23,7 +23,7 @@ record DiskRoom(long usableBytes, int segmentBytes, long compactionBytes, long d
   private static final int MIN_SEGMENTS_PER_DISK = 16;
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
-  static DiskRoom measure(MmapOptions options, SegmentSet segments) throws IOException {
+  static Headroom measure(MmapOptions options, SegmentSet segments) throws IOException {
     long usable = options.platform().files().usableBytes(options.directory());
     long stored = 0;
     long largest = 0;
@@ -34,7 +34,7 @@ record DiskRoom(long usableBytes, int segmentBytes, long compactionBytes, long d
     long share = usable / MIN_SEGMENTS_PER_DISK + stored / MIN_SEGMENTS_PER_DISK;
     int segment = (int) Math.min(options.segmentBytes(), Math.max(MIN_SEGMENT_BYTES, share)) & -8;
     // The extra quarter covers the blocks that are allocated ahead of the log, and the manifest.
-    return new DiskRoom(
+    return new Headroom(
         usable,
         segment,
         Math.max(largest, segment) + segment / 4,
@@ -42,9 +42,10 @@ record DiskRoom(long usableBytes, int segmentBytes, long compactionBytes, long d
   }
 
   /**
-   * Returns the free space that a write must leave. An essential one may use the room for deletes.
+   * Returns the free space that a write must leave. An essential one may use the headroom for
+   * deletes.
    */
-  long reservedBytes(boolean essential) {
+  long bytesToLeave(boolean essential) {
     return compactionBytes + (essential ? 0 : deleteBytes);
   }
 }
