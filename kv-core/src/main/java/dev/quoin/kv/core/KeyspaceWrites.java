@@ -9,6 +9,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
+import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
@@ -206,6 +207,9 @@ final class KeyspaceWrites {
     try {
       Result result = operation.execute(view);
       if (batch != null) {
+        if (operation instanceof ExpireOperation) {
+          batch.markAsExpiryChange();
+        }
         result = commit(result, operation.addsData(), view, batch, receipt);
       }
       written = true;

@@ -33,6 +33,13 @@ public interface WriteBatch extends AutoCloseable {
    */
   default void markAsRestored() {}
 
+  /**
+   * Declares, until the batch is cleared, that it changes only when entries expire, which is a way
+   * to free space. An engine that keeps disk space free for deletes should let the batch use up to
+   * half of that space.
+   */
+  default void markAsExpiryChange() {}
+
   /** Returns the number of writes in this batch. */
   int count();
 

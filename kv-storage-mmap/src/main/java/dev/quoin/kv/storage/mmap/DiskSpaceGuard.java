@@ -16,7 +16,8 @@ import java.io.IOException;
  * <em>essential</em>. Thread-safe.
  *
  * <p>A write that would use the engine's {@link Headroom} first compacts. If that frees nothing,
- * only an essential write proceeds.
+ * only an essential write proceeds, or a change of expiry that leaves half of the headroom for
+ * deletes.
  *
  * <p>Another program can still fill the disk. Essential writes then use the {@link SpaceReserve},
  * and other writes are rejected until it can be refilled.
@@ -76,7 +77,8 @@ final class DiskSpaceGuard {
           headroom = measure();
           futileRounds += headroom.usableBytes() > mostBytes ? 0 : 1;
           mostBytes = Math.max(mostBytes, headroom.usableBytes());
-        } else if (essential) {
+        } else if (essential
+            || (records.isExpiryChange() && headroom.fitsInHalf(records.length()))) {
           return;
         } else {
           throw EngineDisk.noSpace(

@@ -48,4 +48,9 @@ record Headroom(long usableBytes, int segmentBytes, long compactionBytes, long d
   long bytesToLeave(boolean essential) {
     return compactionBytes + (essential ? 0 : deleteBytes);
   }
+
+  /** Returns whether a write leaves at least half of the headroom for deletes. */
+  boolean fitsInHalf(long writtenBytes) {
+    return usableBytes - writtenBytes >= compactionBytes + deleteBytes / 2;
+  }
 }

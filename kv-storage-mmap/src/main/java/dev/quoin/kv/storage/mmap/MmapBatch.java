@@ -52,6 +52,12 @@ final class MmapBatch implements WriteBatch {
     records.markAsRestored();
   }
 
+  @Override
+  public void markAsExpiryChange() {
+    checkOpen();
+    records.markAsExpiryChange();
+  }
+
   RecordBuffer records() {
     checkOpen();
     return records;

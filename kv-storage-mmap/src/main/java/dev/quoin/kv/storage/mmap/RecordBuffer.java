@@ -32,6 +32,7 @@ final class RecordBuffer {
   private boolean presumes;
   private boolean hasTombstones;
   private boolean restored;
+  private boolean expiryChange;
   private int count;
   private int end;
 
@@ -208,6 +209,14 @@ final class RecordBuffer {
     restored = true;
   }
 
+  void markAsExpiryChange() {
+    expiryChange = true;
+  }
+
+  boolean isExpiryChange() {
+    return expiryChange;
+  }
+
   long hash(int i) {
     return hashes[i];
   }
@@ -223,5 +232,6 @@ final class RecordBuffer {
     end = 0;
     hasTombstones = false;
     restored = false;
+    expiryChange = false;
   }
 }
