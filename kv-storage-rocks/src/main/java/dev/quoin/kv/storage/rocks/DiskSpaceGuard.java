@@ -72,11 +72,15 @@ final class DiskSpaceGuard {
     }
   }
 
-  /** Throws NO_SPACE (NOT_APPLIED) unless the disk has space to add {@code bytes} bytes. */
-  void checkSpaceFor(long bytes) {
+  /**
+   * Throws NO_SPACE (NOT_APPLIED) unless the disk has space to add {@code bytes} bytes.
+   *
+   * @param expiryChange whether the write may use half of the headroom for deletes
+   */
+  void checkSpaceFor(long bytes, boolean expiryChange) {
     long left = credit - bytes;
     if (left < 0 || clock.nanos() - nextCheckNanos >= 0) {
-      checkDisk(bytes);
+      checkDisk(bytes, expiryChange);
     } else {
       credit = left;
     }
@@ -177,6 +181,10 @@ final class DiskSpaceGuard {
     return fitting.unitBytes() >= 2 * shape.unitBytes() ? fitting : null;
   }
 
+  TreeShape shape() {
+    return shape;
+  }
+
   void reshaped(TreeShape grown) {
     shape = grown;
   }
@@ -185,13 +193,10 @@ final class DiskSpaceGuard {
     return Math.min(shape.headroomBytes(), fileBytes);
   }
 
-  private synchronized void checkDisk(long bytes) {
+  private synchronized void checkDisk(long bytes, boolean expiryChange) {
     long fileBytes = engine.tableFileBytes();
-    long needed =
-        MARGIN_BYTES
-            + engine.unflushedBytes()
-            + 2 * bytes
-            + (keepsHeadroom ? headroom(fileBytes) : 0);
+    long headroom = keepsHeadroom ? headroom(fileBytes) : 0;
+    long needed = MARGIN_BYTES + engine.unflushedBytes() + 2 * bytes + headroom;
     long usable = disk.usableBytes();
     if (keepsHeadroom && usable >= needed && usable < Math.min(PLENTY_BYTES, needed + fileBytes)) {
       // When writes outrun compaction, its next step is larger than usual.
@@ -201,6 +206,10 @@ final class DiskSpaceGuard {
     if (usable < needed) {
       credit = 0;
       engine.reclaimer().onDiskFull();
+      // Half of the headroom is for compaction, and a quarter stays for deletes.
+      if (expiryChange && usable >= needed - headroom / 4) {
+        return;
+      }
       throw noSpace(usable, needed);
     }
     engine.reclaimer().onDiskMeasured(usable, fileBytes);

@@ -92,6 +92,7 @@ public final class RocksEngine implements StorageEngine {
     this.tables = new RocksTables(this, database, health, space);
     this.maintenance = new RocksMaintenance(this, options, db, tables, health, syncs, space);
     this.reclaimer = new SpaceReclaimer(this, options, db, tables, maintenance, space);
+    reclaimer.checkSoon();
   }
 
   long unflushedBytes() {
@@ -169,6 +170,7 @@ public final class RocksEngine implements StorageEngine {
   public void markAsReplica() {
     syncs.disableBackgroundSync();
     space.disableHeadroom();
+    reclaimer.skipCleanupOnClose();
   }
 
   @Override
@@ -265,8 +267,14 @@ public final class RocksEngine implements StorageEngine {
   }
 
   /** Writes a validated batch, skipping writes to tables dropped since the validation. */
-  void apply(org.rocksdb.WriteBatch writes, long added, Durability durability) {
-    runInGate(() -> writer.write(writes, added, durability));
+  void apply(
+      org.rocksdb.WriteBatch writes, long added, boolean expiryChange, Durability durability) {
+    try {
+      runInGate(() -> writer.write(writes, added, expiryChange, durability));
+    } catch (KvException e) {
+      reclaimer.reclaimOrThrow(e);
+      runInGate(() -> writer.write(writes, added, expiryChange, durability));
+    }
   }
 
   @Override
@@ -274,6 +282,16 @@ public final class RocksEngine implements StorageEngine {
     RocksTable to = checkOwned(table);
     LIMITS.checkKey(key);
     int length = LIMITS.checkValue(head, body);
+    try {
+      putInGate(to, key, head, body, length, durability);
+    } catch (KvException e) {
+      reclaimer.reclaimOrThrow(e);
+      putInGate(to, key, head, body, length, durability);
+    }
+  }
+
+  private void putInGate(
+      RocksTable to, Bytes key, Bytes head, Bytes body, int length, Durability durability) {
     int ticket = to.enter();
     try {
       writer.put(to, key, head, body, length, durability);
@@ -292,6 +310,7 @@ public final class RocksEngine implements StorageEngine {
     } finally {
       from.leave(ticket);
     }
+    reclaimer.checkSoon();
   }
 
   @Override
@@ -360,8 +379,8 @@ public final class RocksEngine implements StorageEngine {
   public void close() {
     syncs.disableBackgroundSync();
     reclaimer.close();
-    maintenance.cancelCompaction();
     synchronized (closeLock) {
+      maintenance.cancelCompaction();
       if (gate.close()) {
         free();
       }
@@ -369,6 +388,7 @@ public final class RocksEngine implements StorageEngine {
   }
 
   private void free() {
+    reclaimer.cleanUpOnClose();
     tables.closeAll();
     openResources.freeAll();
     try {

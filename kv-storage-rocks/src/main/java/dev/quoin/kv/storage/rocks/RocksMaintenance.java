@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -170,6 +169,14 @@ final class RocksMaintenance {
     }
   }
 
+  /** Allows compactions again, for the cleanup on closing. */
+  void resumeCompaction() {
+    synchronized (compactions) {
+      cancelled = false;
+    }
+  }
+
+  /** Cancels the compactions in progress, and all that start before {@link #resumeCompaction}. */
   void cancelCompaction() {
     synchronized (compactions) {
       cancelled = true;
@@ -231,7 +238,7 @@ final class RocksMaintenance {
   /** Compacts a key range of a table. The caller must be inside the table's gate. */
   void compact(RocksTable table, byte @Nullable [] from, byte @Nullable [] to)
       throws RocksDBException {
-    space.checkSpaceToCompact(estimateLiveBytes(table));
+    space.checkSpaceToCompact(table.files(db).estimateLiveBytes());
     try (CompactRangeOptions all =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -260,18 +267,5 @@ final class RocksMaintenance {
         }
       }
     }
-  }
-
-  /** Assumes that each tombstone deletes one entry of average size. */
-  private long estimateLiveBytes(RocksTable table) throws RocksDBException {
-    double bytes = 0;
-    long puts = 0;
-    long deletes = 0;
-    for (LiveFileMetaData file : table.files(db)) {
-      bytes += (double) file.size();
-      puts += file.numEntries() - file.numDeletions();
-      deletes += file.numDeletions();
-    }
-    return (long) (bytes * Math.max(0, puts - deletes) / Math.max(1, puts));
   }
 }

@@ -74,11 +74,15 @@ final class RocksTable implements Table {
   }
 
   /** Returns the table's files. The caller must be inside the gate. */
-  List<LiveFileMetaData> files(RocksDB db) throws RocksDBException {
+  TableFiles files(RocksDB db) throws RocksDBException {
+    return filesAmong(db.getLiveFilesMetaData());
+  }
+
+  /** Like {@link #files}, for a caller that has listed the files of all tables. */
+  TableFiles filesAmong(List<LiveFileMetaData> files) throws RocksDBException {
     byte[] family = handle.getName();
-    return db.getLiveFilesMetaData().stream()
-        .filter(file -> Arrays.equals(file.columnFamilyName(), family))
-        .toList();
+    return new TableFiles(
+        files.stream().filter(file -> Arrays.equals(file.columnFamilyName(), family)).toList());
   }
 
   /** Allows writes to this table to use the headroom, as deletes do. */

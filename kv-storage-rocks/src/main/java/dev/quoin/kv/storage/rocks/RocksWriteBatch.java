@@ -33,10 +33,12 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
 
   private int count;
 
-  /** Key and value bytes of all puts, except puts to tables that may use the reserved space. */
+  /** Key and value bytes of all puts, except puts to essential tables. */
   private long addedBytes;
 
   private long payload;
+  private boolean hasDeletes;
+  private boolean expiryChange;
   private boolean closed;
 
   /** The caller must be inside the engine's gate. */
@@ -85,6 +87,13 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
       target.leave(ticket);
     }
     added(target, key.length());
+    hasDeletes = true;
+  }
+
+  @Override
+  public synchronized void markAsExpiryChange() {
+    checkOpen();
+    expiryChange = true;
   }
 
   @Override
@@ -107,6 +116,8 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     count = 0;
     payload = 0;
     addedBytes = 0;
+    hasDeletes = false;
+    expiryChange = false;
   }
 
   @Override
@@ -127,7 +138,10 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     for (RocksTable table : tables) {
       table.checkUsable();
     }
-    target.apply(writes, addedBytes, durability);
+    target.apply(writes, addedBytes, expiryChange, durability);
+    if (hasDeletes) {
+      target.reclaimer().checkSoon();
+    }
   }
 
   @Override

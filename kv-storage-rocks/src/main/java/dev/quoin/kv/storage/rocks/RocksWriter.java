@@ -38,12 +38,12 @@ final class RocksWriter {
     writeOptions.setIgnoreMissingColumnFamilies(true).setDisableWAL(externalLog);
   }
 
-  /** Writes a batch that adds {@code addedBytes} bytes; with 0, it may use the reserved space. */
-  void write(WriteBatch writes, long addedBytes, Durability durability) {
+  /** Writes a batch that adds {@code addedBytes} bytes; with 0, it is essential. */
+  void write(WriteBatch writes, long addedBytes, boolean expiryChange, Durability durability) {
     WriteOptions mode = mode(durability);
     try {
       if (addedBytes > 0) {
-        space.checkSpaceFor(addedBytes);
+        space.checkSpaceFor(addedBytes, expiryChange);
         db.write(mode, writes);
       } else {
         space.remove(() -> db.write(mode, writes));
@@ -60,7 +60,7 @@ final class RocksWriter {
     if (to.isEssential()) {
       space.awaitSpaceToDelete();
     } else {
-      space.checkSpaceFor(key.length() + length);
+      space.checkSpaceFor(key.length() + length, false);
     }
     try {
       if (head.isEmpty()) {

@@ -115,7 +115,7 @@ final class SalvageCursor implements Cursor {
     natives
         .own(new Source(() -> db.newIterator(table.handle, unflushed), 0, Bytes.EMPTY, Bytes.EMPTY))
         .start();
-    List<LiveFileMetaData> files = new ArrayList<>(table.files(db));
+    List<LiveFileMetaData> files = new ArrayList<>(table.files(db).all());
     files.sort(
         Comparator.comparingInt(LiveFileMetaData::level)
             .thenComparingLong(file -> -file.largestSeqno()));

@@ -1,33 +1,68 @@
 package dev.quoin.kv.storage.rocks;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Closers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Compacts away tombstones in the background, when the disk is full, when they slow down scans, and
- * periodically during writes.
+ * Compacts away deleted data. RocksDB records a delete as a tombstone, which frees nothing and
+ * which a scan has to skip (about 125 ms per million) until compaction drops it. RocksDB compacts
+ * by the size of its levels, so it leaves the tombstones in a table that receives no more data.
  *
- * <p>RocksDB records a delete as a tombstone, which frees nothing and which a scan has to skip
- * (about 125 ms per million) until compaction drops it. RocksDB compacts by the size of its levels,
- * so it leaves the tombstones in a table that receives no more data.
+ * <p>The state of the store says what is owed; see {@link TableFiles}. Background tasks do that
+ * work after opening, deletes and flushes, when the disk is full, and when tombstones slow down a
+ * scan. Closing does a bounded share of it, and so does a write before it is rejected.
  */
 final class SpaceReclaimer {
   /** Lets deletes accumulate, because a run rewrites every file that they touch. */
-  private static final Duration TOMBSTONE_DELAY = Duration.ofMillis(250);
+  private static final Duration FULL_DISK_DELAY = Duration.ofMillis(250);
 
-  private static final Duration LEFTOVER_FILES_DELAY = Duration.ofSeconds(1);
+  private static final Duration CHECK_DELAY = Duration.ofSeconds(1);
 
   /** Minimum time between runs, which are futile while an old snapshot pins tombstones. */
   private static final long SLOW_TABLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /**
+   * Says when a file is worth compacting.
+   *
+   * @param withOverwrites whether every newer entry counts as hiding one, or only a tombstone
+   * @param ratio the share of the file that must be hidden
+   */
+  private record Rule(boolean withOverwrites, double ratio) {
+    static final Rule USUAL = new Rule(false, 1.0 / 4);
+    static final Rule FULL_DISK = new Rule(true, 1.0 / 32);
+
+    long hiding(LiveFileMetaData file) {
+      return withOverwrites ? file.numEntries() : file.numDeletions();
+    }
+  }
+
+  /** How long a caller's thread may keep starting compactions. */
+  private static final long SHARE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** Five seconds, in which RocksDB usually finishes a compaction of the largest size. */
+  private static final int MAX_POLLS_ON_CLOSE = 1_000;
+
+  private static final BooleanSupplier NO_LIMIT = () -> true;
 
   private final RocksEngine engine;
   private final RocksOptions options;
@@ -35,18 +70,28 @@ final class SpaceReclaimer {
   private final RocksTables tables;
   private final RocksMaintenance maintenance;
   private final DiskSpaceGuard space;
-  private final BackgroundTask tombstoneTask;
+  private final BackgroundTask fullDiskTask;
   private final BackgroundTask slowTableTask;
   private final BackgroundTask reshape;
-  private final BackgroundTask leftoverFilesTask;
+  private final BackgroundTask checkTask;
   private final AtomicLong nextSlowTableNanos;
+
+  /** Held during each compaction, because a full disk has headroom for only one. */
+  private final ReentrantLock stepLock = new ReentrantLock(true);
+
   private volatile @Nullable RocksTable slowTable;
+  private volatile boolean cleansUpOnClose = true;
   private volatile boolean running;
   private volatile long capacity;
   private long lastFileBytes;
 
   private interface Work {
     void run() throws RocksDBException;
+  }
+
+  /** Work on one table, inside its gate. */
+  private interface TableWork {
+    void run(RocksTable table, TableFiles files) throws RocksDBException;
   }
 
   SpaceReclaimer(
@@ -63,15 +108,23 @@ final class SpaceReclaimer {
     this.maintenance = maintenance;
     this.space = space;
     this.nextSlowTableNanos = new AtomicLong(engine.clock().nanos());
-    this.tombstoneTask = task(TOMBSTONE_DELAY, this::compactAllTombstones);
+    this.fullDiskTask = task(FULL_DISK_DELAY, this::reclaimForFullDisk);
     this.slowTableTask = task(Duration.ZERO, this::compactSlowTable);
     this.reshape = task(Duration.ZERO, this::reshape);
-    this.leftoverFilesTask = task(LEFTOVER_FILES_DELAY, this::compactLeftoverFiles);
+    this.checkTask = task(CHECK_DELAY, this::check);
+    if (options.readOnly()) {
+      close();
+    }
+  }
+
+  /** Schedules a check for deleted data that is worth compacting. */
+  void checkSoon() {
+    checkTask.request();
   }
 
   /** Schedules the compaction of all tombstones, because the disk is full. */
   void onDiskFull() {
-    tombstoneTask.request();
+    fullDiskTask.request();
   }
 
   /**
@@ -85,7 +138,7 @@ final class SpaceReclaimer {
     }
     if (fileBytes != lastFileBytes) {
       lastFileBytes = fileBytes;
-      leftoverFilesTask.request();
+      checkSoon();
     }
   }
 
@@ -103,11 +156,52 @@ final class SpaceReclaimer {
     }
   }
 
+  /**
+   * Reclaims space for a write that was rejected for lack of it, so that the caller can try once
+   * more. Throws any other failure. The caller must be outside all gates.
+   */
+  void reclaimOrThrow(KvException failure) {
+    if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
+      throw failure;
+    }
+    try {
+      engine.runInGate(() -> run(() -> compactGarbage(Rule.FULL_DISK, share())));
+    } catch (KvException e) {
+      failure.addSuppressed(e);
+      throw failure;
+    }
+  }
+
+  /** Lets a replica stop quickly. A node runs long enough for the background tasks. */
+  void skipCleanupOnClose() {
+    cleansUpOnClose = false;
+  }
+
+  /**
+   * Does a share of the owed work, because a process may never live long enough for a compaction in
+   * the background. The engine's gate must be closed, and the tables still open. Never throws.
+   */
+  void cleanUpOnClose() {
+    try {
+      if (cleansUpOnClose) {
+        maintenance.resumeCompaction();
+        run(
+            () -> {
+              compactGarbage(Rule.USUAL, share());
+              awaitCompactions();
+            });
+      }
+    } catch (RuntimeException | Error e) {
+      options.listener().backgroundFailed(e);
+    }
+  }
+
+  /** Ends the background tasks without waiting for them. */
   void close() {
-    tombstoneTask.close();
+    fullDiskTask.close();
     slowTableTask.close();
     reshape.close();
-    leftoverFilesTask.close();
+    checkTask.close();
   }
 
   private BackgroundTask task(Duration delay, Work work) {
@@ -128,49 +222,106 @@ final class SpaceReclaimer {
     }
   }
 
-  private void compactAllTombstones() throws RocksDBException {
+  private BooleanSupplier share() {
+    long start = engine.clock().nanos();
+    return () -> engine.clock().nanos() - start < SHARE_NANOS;
+  }
+
+  private void check() throws RocksDBException {
+    compactGarbage(Rule.USUAL, NO_LIMIT);
+    // RocksDB moves files that overlap no other to its last level as they are, so a queue would
+    // leave one with every flush.
+    int lastLevel = db.numberLevels() - 1;
+    forEachTable(
+        (table, files) -> {
+          compact(
+              table,
+              unpinned(files, f -> f.level() == lastLevel && isMostlyTombstones(f)),
+              NO_LIMIT);
+          maintenance.mergeIfFragmented(table);
+        });
+  }
+
+  private void compactGarbage(Rule rule, BooleanSupplier hasTime) throws RocksDBException {
+    long minBytes = space.shape().minGarbageBytes();
+    if (anyTable((table, files) -> hasUnflushedGarbage(table, files, rule, minBytes))
+        && space.hasSpaceToFlush()) {
+      tables.flush();
+    }
+    forEachTable(
+        (table, files) -> {
+          if (!files.wasteful(rule::hiding, rule.ratio(), minBytes).isEmpty()) {
+            long oldest = oldestSnapshot();
+            ToLongFunction<LiveFileMetaData> unpinned =
+                file -> file.largestSeqno() <= oldest ? rule.hiding(file) : 0;
+            compact(table, files.wasteful(unpinned, rule.ratio(), minBytes), hasTime);
+            checkSoon(); // for what a snapshot has pinned
+          }
+        });
+  }
+
+  /** Assumes that the memtables hide the table's largest entries. */
+  private boolean hasUnflushedGarbage(RocksTable table, TableFiles files, Rule rule, long minBytes)
+      throws RocksDBException {
+    long entries = inMemtables(table, "entries");
+    long hiding = rule.withOverwrites() ? entries : inMemtables(table, "deletes");
+    if (hiding == 0) {
+      return false;
+    }
+    long memory = db.getLongProperty(table.handle, "rocksdb.cur-size-all-mem-tables");
+    long entryBytes = Math.max(files.maxBytesPerPut(), memory / Math.max(1, entries));
+    long bytes = files.bytes() + memory;
+    return Math.min(bytes, hiding * entryBytes)
+        >= Math.max(minBytes, (long) ((double) bytes * rule.ratio()));
+  }
+
+  private long inMemtables(RocksTable table, String what) throws RocksDBException {
+    return db.getLongProperty(table.handle, "rocksdb.num-" + what + "-active-mem-table")
+        + db.getLongProperty(table.handle, "rocksdb.num-" + what + "-imm-mem-tables");
+  }
+
+  /** Waits while RocksDB's own compactions are far behind, because closing discards their work. */
+  private void awaitCompactions() throws RocksDBException {
+    int lastLevel = db.numberLevels() - 1;
+    long stepBytes = space.shape().stepBytes();
+    for (int i = 0;
+        i < MAX_POLLS_ON_CLOSE
+            && anyTable((table, files) -> files.isCompactionBehind(lastLevel, stepBytes))
+            && db.getLongProperty("rocksdb.num-running-compactions") > 0;
+        i++) {
+      LockSupport.parkNanos(this, POLL_NANOS);
+    }
+  }
+
+  private void reclaimForFullDisk() throws RocksDBException {
     running = true;
-    // One table's lack of space must not stop the others, which may free some.
-    try (Closers steps = new Closers()) {
+    try {
       if (space.hasSpaceToFlush()) {
         tables.flush();
       }
-      for (RocksTable table : tables.all()) {
-        steps.add(() -> run(() -> compactFiles(table, file -> file.numDeletions() > 0)));
-      }
+      forEachTable(
+          (table, files) ->
+              compact(table, unpinned(files, file -> file.numDeletions() > 0), NO_LIMIT));
+      compactGarbage(Rule.FULL_DISK, NO_LIMIT);
     } finally {
       running = false;
     }
   }
 
   private void compactSlowTable() throws RocksDBException {
-    RocksTable table = Objects.requireNonNull(slowTable);
-    tables.flushDeletes(table);
-    compactFiles(table, SpaceReclaimer::isMostlyTombstones);
+    RocksTable slow = Objects.requireNonNull(slowTable);
+    tables.flushDeletes(slow);
+    forEachTable(
+        (table, files) -> {
+          if (table == slow) {
+            compact(table, unpinned(files, SpaceReclaimer::isMostlyTombstones), NO_LIMIT);
+          }
+        });
   }
 
   private static boolean isMostlyTombstones(LiveFileMetaData file) {
     return file.numDeletions() >= RocksTables.MANY_TOMBSTONES
         && 2 * file.numDeletions() >= file.numEntries();
-  }
-
-  /**
-   * RocksDB moves files that overlap no other to its last level as they are, so a queue would leave
-   * one with every flush.
-   */
-  private void compactLeftoverFiles() throws RocksDBException {
-    int lastLevel = db.numberLevels() - 1;
-    for (RocksTable table : tables.all()) {
-      compactFiles(table, file -> file.level() == lastLevel && isMostlyTombstones(file));
-      int ticket = table.tryEnter();
-      if (ticket != RocksTable.DROPPED) {
-        try {
-          maintenance.mergeIfFragmented(table);
-        } finally {
-          table.leave(ticket);
-        }
-      }
-    }
   }
 
   private void reshape() throws RocksDBException {
@@ -181,24 +332,67 @@ final class SpaceReclaimer {
     }
   }
 
-  private void compactFiles(RocksTable table, Predicate<LiveFileMetaData> wanted)
+  /** Returns the wanted files, except those that hide entries which a snapshot may still need. */
+  private List<LiveFileMetaData> unpinned(TableFiles files, Predicate<LiveFileMetaData> wanted)
       throws RocksDBException {
-    int ticket = table.tryEnter();
-    if (ticket == RocksTable.DROPPED) {
-      return;
-    }
-    try {
-      long pinned = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
-      for (LiveFileMetaData file : table.files(db)) {
-        // An earlier step may have consumed the file, and a snapshot may still need its entries.
-        if (wanted.test(file)
-            && (pinned == 0 || file.largestSeqno() <= pinned)
-            && table.files(db).stream().anyMatch(live -> live.fileName().equals(file.fileName()))) {
+    long oldest = oldestSnapshot();
+    return files.all().stream().filter(wanted.and(file -> file.largestSeqno() <= oldest)).toList();
+  }
+
+  private long oldestSnapshot() throws RocksDBException {
+    long sequence = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+    return sequence == 0 ? Long.MAX_VALUE : sequence;
+  }
+
+  private void compact(RocksTable table, List<LiveFileMetaData> files, BooleanSupplier hasTime)
+      throws RocksDBException {
+    for (LiveFileMetaData file : files) {
+      stepLock.lock();
+      try {
+        // An earlier step may have consumed the file.
+        if (hasTime.getAsBoolean()
+            && table.files(db).all().stream()
+                .anyMatch(live -> live.fileName().equals(file.fileName()))) {
           maintenance.compact(table, file.smallestKey(), file.largestKey());
         }
+      } finally {
+        stepLock.unlock();
       }
-    } finally {
-      table.leave(ticket);
+    }
+  }
+
+  private interface TableTest {
+    boolean holds(RocksTable table, TableFiles files) throws RocksDBException;
+  }
+
+  private boolean anyTable(TableTest test) {
+    List<RocksTable> matches = new ArrayList<>();
+    forEachTable(
+        (table, files) -> {
+          if (test.holds(table, files)) {
+            matches.add(table);
+          }
+        });
+    return !matches.isEmpty();
+  }
+
+  /** One table's lack of space does not stop the work on the others, which may free some. */
+  private void forEachTable(TableWork work) {
+    List<LiveFileMetaData> files = db.getLiveFilesMetaData();
+    try (Closers steps = new Closers()) {
+      for (RocksTable table : tables.all()) {
+        steps.add(
+            () -> {
+              int ticket = table.tryEnter();
+              if (ticket != RocksTable.DROPPED) {
+                try {
+                  run(() -> work.run(table, table.filesAmong(files)));
+                } finally {
+                  table.leave(ticket);
+                }
+              }
+            });
+      }
     }
   }
 }

@@ -34,6 +34,11 @@ record TreeShape(long unitBytes, long bufferBytes) {
     return 2 * stepBytes();
   }
 
+  /** Returns the amount of deleted data that is worth a flush or a compaction. */
+  long minGarbageBytes() {
+    return Math.min(unitBytes, bufferBytes) / 4;
+  }
+
   /** Returns the limit on all write-ahead logs, which a rarely written table would pin forever. */
   long logBytes() {
     return 4 * Math.min(unitBytes, Math.max(MIN_UNIT_BYTES, bufferBytes));

@@ -4,20 +4,35 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksDeletesTest {
   private static final int KEYS = 300_000;
 
+  private static final int DOCUMENTS = 200;
+  private static final int DOCUMENT_BYTES = 50_000;
+
   @TempDir Path dir;
+  private final VirtualTime time = new VirtualTime(1);
+  private final Random random = new Random(1);
 
   @Test
   void scansBecomeFastAgainAfterAMassDelete() throws Exception {
@@ -36,6 +51,101 @@ class RocksDeletesTest {
       engine.write(batch, Durability.BUFFERED);
 
       Awaits.until("a scan within 3 ms", () -> scanNanos(engine, table) < 3_000_000);
+    }
+  }
+
+  @Test
+  void idleEngineFreesTheSpaceOfAFewLargeValuesAmongManySmallOnes() throws Exception {
+    try (RocksEngine engine = open()) {
+      Table table = engine.table("t");
+      for (int i = 0; i < 100 * DOCUMENTS; i++) {
+        engine.put(table, utf8("small-" + i), Bytes.EMPTY, Durability.BUFFERED);
+      }
+      putDocuments(engine);
+      engine.compact();
+      deleteDocuments(engine);
+      awaitShrinking();
+    }
+  }
+
+  @Test
+  void idleEngineFreesDeletedDataOnceTheSnapshotThatSawItIsClosed() throws Exception {
+    try (RocksEngine engine = open()) {
+      putDocuments(engine);
+      try (Snapshot snapshot = engine.snapshot()) {
+        deleteDocuments(engine);
+        time.advance(Duration.ofSeconds(10));
+        assertThat(snapshot.get(engine.table("t"), key(0))).isNotNull();
+      }
+      awaitShrinking();
+    }
+  }
+
+  @Test
+  void closingFreesDeletedDataAlthoughNoBackgroundTaskHasRun() throws Exception {
+    try (RocksEngine engine = open()) {
+      putDocuments(engine);
+      engine.compact();
+    }
+    try (RocksEngine engine = open()) {
+      deleteDocuments(engine);
+    }
+    assertThat(dataBytes()).isLessThan(DOCUMENTS * DOCUMENT_BYTES / 5);
+  }
+
+  @Test
+  void deletingAFewEntriesRewritesNoFile() throws Exception {
+    try (RocksEngine engine = open()) {
+      putDocuments(engine);
+      engine.compact();
+      long before = engine.tableFileBytes();
+      for (int i = 0; i < DOCUMENTS; i += 20) {
+        engine.delete(engine.table("t"), key(i), Durability.BUFFERED);
+      }
+      time.advance(Duration.ofSeconds(10));
+      assertThat(engine.tableFileBytes()).isEqualTo(before);
+    }
+  }
+
+  /** Opens an engine on a small disk, which gives it files of 1 MiB. */
+  private RocksEngine open() {
+    FileStore files =
+        new ForwardingFiles(Platform.system().files()) {
+          @Override
+          public long usableBytes(Path path) {
+            return 128 << 20;
+          }
+        };
+    Platform platform = Platform.system().withScheduler(time).withFiles(files);
+    return RocksEngine.open(RocksOptions.builder(dir).platform(platform).build());
+  }
+
+  private void putDocuments(RocksEngine engine) {
+    byte[] document = new byte[DOCUMENT_BYTES];
+    for (int i = 0; i < DOCUMENTS; i++) {
+      random.nextBytes(document);
+      engine.put(engine.table("t"), key(i), Bytes.copyOf(document), Durability.BUFFERED);
+    }
+  }
+
+  private static void deleteDocuments(RocksEngine engine) {
+    for (int i = 0; i < DOCUMENTS; i++) {
+      engine.delete(engine.table("t"), key(i), Durability.BUFFERED);
+    }
+  }
+
+  /** RocksDB deletes obsolete files on a thread of its own. */
+  private void awaitShrinking() throws Exception {
+    time.advance(Duration.ofSeconds(3));
+    Awaits.until("smaller files", () -> dataBytes() < DOCUMENTS * DOCUMENT_BYTES / 5);
+  }
+
+  private long dataBytes() throws IOException {
+    try (Stream<Path> files = Files.list(dir)) {
+      return files
+          .filter(file -> file.toString().endsWith(".sst") || file.toString().endsWith(".log"))
+          .mapToLong(file -> file.toFile().length())
+          .sum();
     }
   }
 

@@ -50,10 +50,14 @@ public abstract class BackgroundSyncSuite {
       assertThat(syncs).hasValue(0);
       time.advance(Duration.ofMillis(1));
       assertThat(syncs).hasValue(1);
+      time.advance(Duration.ofHours(1));
+      assertThat(syncs).hasValue(1);
       assertThat(time.waiting()).isZero();
 
       engine.markAsReplica();
       engine.delete(table, utf8("a"), Durability.BUFFERED);
+      time.advance(Duration.ofHours(1));
+      assertThat(syncs).hasValue(1);
       assertThat(time.waiting()).isZero();
     }
   }
