@@ -54,9 +54,11 @@ final class DiskSpaceGuard {
   void check(List<WriteRequest> group) {
     long bytes = 0;
     boolean adds = false;
+    boolean onlyExpiries = true;
     for (WriteRequest request : group) {
       bytes += 2 * request.bytes() + OVERHEAD_BYTES_PER_WRITE;
       adds |= request.change().addsData();
+      onlyExpiries &= request.change().isExpiryChange() || !request.change().addsData();
     }
     credit -= bytes;
     if (credit >= 0) {
@@ -66,25 +68,23 @@ final class DiskSpaceGuard {
     if (margin > 0 && spare < 0) {
       throw noSpace(-spare);
     }
-    long surplus = keepsHeadroom ? spareAfterHeadroom(spare) : spare;
-    if (surplus < 0 && adds && keepsHeadroom) {
+    long headroom = keepsHeadroom ? MAX_HEADROOM_BYTES : 0;
+    if (keepsHeadroom && spare <= 2 * MAX_HEADROOM_BYTES) {
+      EngineStatistics pages = statistics.get();
+      long used = pages.diskBytes() - pages.pendingBytes();
+      // A commit that ran out of space has extended the file beyond the last page.
+      long allocated = margin > 0 ? pages.diskBytes() : disk.fileBytes(DataFile.NAME);
+      spare += allocated - used;
+      headroom = Math.min(MAX_HEADROOM_BYTES, used / HEADROOM_DIVISOR);
+    }
+    long surplus = spare - headroom;
+    if (adds && keepsHeadroom && spare < (onlyExpiries ? headroom / 2 : headroom)) {
       throw noSpace(-surplus);
     }
     if (surplus >= 0) {
       disk.restoreReserve();
     }
     credit = Math.min(surplus, WRITE_MAP_MARGIN_BYTES) / 4;
-  }
-
-  private long spareAfterHeadroom(long spare) {
-    if (spare > 2 * MAX_HEADROOM_BYTES) {
-      return spare - MAX_HEADROOM_BYTES;
-    }
-    EngineStatistics pages = statistics.get();
-    long used = pages.diskBytes() - pages.pendingBytes();
-    // A commit that ran out of space has extended the file beyond the last page.
-    long allocated = margin > 0 ? pages.diskBytes() : disk.fileBytes(DataFile.NAME);
-    return spare + allocated - used - Math.min(MAX_HEADROOM_BYTES, used / HEADROOM_DIVISOR);
   }
 
   /** Releases a portion of the reserve, and returns false if none is left. */

@@ -20,6 +20,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
   private final List<Write> writes = new ArrayList<>();
   private long payload;
   private boolean addsData;
+  private boolean expiryChange;
   private boolean closed;
 
   LmdbBatch(Tables tables) {
@@ -49,6 +50,17 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
   }
 
   @Override
+  public void markAsExpiryChange() {
+    checkOpen();
+    expiryChange = true;
+  }
+
+  @Override
+  public boolean isExpiryChange() {
+    return expiryChange;
+  }
+
+  @Override
   public int count() {
     checkOpen();
     return writes.size();
@@ -66,6 +78,7 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
     writes.clear();
     payload = 0;
     addsData = false;
+    expiryChange = false;
   }
 
   @Override

@@ -144,7 +144,7 @@ public final class LmdbEngine implements StorageEngine {
     int count = known.count();
     checkDurability(durability);
     if (count > 0) {
-      queue.submit(WriteRequest.of(known, known.bytes(), durability));
+      commit(known, known.bytes(), durability);
     } else if (durability == Durability.SYNC) {
       sync();
     }
@@ -157,11 +157,10 @@ public final class LmdbEngine implements StorageEngine {
     Limits.ALL.checkKey(key);
     Limits.ALL.checkValue(head, body);
     checkDurability(durability);
-    queue.submit(
-        WriteRequest.of(
-            new PointWrite(known, key, head, body),
-            (long) key.length() + head.length() + body.length(),
-            durability));
+    commit(
+        new PointWrite(known, key, head, body),
+        (long) key.length() + head.length() + body.length(),
+        durability);
   }
 
   @Override
@@ -170,8 +169,16 @@ public final class LmdbEngine implements StorageEngine {
     LmdbTable known = tables.of(table);
     Limits.ALL.checkKey(key);
     checkDurability(durability);
-    queue.submit(
-        WriteRequest.of(new PointWrite(known, key, Bytes.EMPTY, null), key.length(), durability));
+    commit(new PointWrite(known, key, Bytes.EMPTY, null), key.length(), durability);
+  }
+
+  private void commit(WriteRequest.Change change, long bytes, Durability durability) {
+    try {
+      queue.submit(WriteRequest.of(change, bytes, durability));
+    } catch (KvException e) {
+      store.repacker().reclaimOrThrow(e);
+      queue.submit(WriteRequest.of(change, bytes, durability));
+    }
   }
 
   private void checkDurability(Durability durability) {

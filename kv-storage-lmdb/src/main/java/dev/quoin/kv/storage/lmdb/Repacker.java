@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.lmdb;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -10,9 +11,11 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +36,16 @@ final class Repacker {
 
   private static final int MAX_DEPTH = 32;
 
+  /** The steps that a write takes before it is rejected. Each reads up to about 1 MiB. */
+  private static final int STEPS_PER_WRITE = 32;
+
   private final Store store;
   private final LmdbOptions options;
   private final DiskSpaceGuard space;
   private final BackgroundTask task;
 
-  /** The number of commits when the last complete background pass started. */
-  private long repackedAt = -1;
+  /** The pass that the background task and rejected writes share. Only the writer may use it. */
+  private final Pass owed = new Pass();
 
   Repacker(Store store, LmdbOptions options, DiskSpaceGuard space) {
     this.store = store;
@@ -49,7 +55,7 @@ final class Repacker {
         new BackgroundTask(
             options.platform.scheduler(),
             DELAY,
-            this::runIfChanged,
+            this::runInBackground,
             options.listener::backgroundFailed);
   }
 
@@ -61,22 +67,61 @@ final class Repacker {
     task.close();
   }
 
-  private void runIfChanged() {
-    long commits = store.committer().commits();
-    if (commits != repackedAt && !store.committer().isBroken()) {
-      run();
-      repackedAt = commits;
+  private void runInBackground() {
+    if (!store.committer().isBroken()) {
+      run(owed, Long.MAX_VALUE);
     }
   }
 
   /** Repacks all tables, and throws NO_SPACE if the disk is too full for that. */
   void run() {
-    for (LmdbTable table : store.tables().all()) {
-      AtomicReference<@Nullable Bytes> next = new AtomicReference<>();
-      for (Bytes at = Bytes.EMPTY; at != null; at = next.get()) {
-        Bytes from = at;
-        store.queue().submit(WriteRequest.exclusive(() -> next.set(step(table, from))));
+    run(new Pass(), Long.MAX_VALUE);
+  }
+
+  /**
+   * Repacks some pages for a write that was rejected for lack of space, so that the caller can try
+   * once more. Throws any other failure.
+   */
+  void reclaimOrThrow(KvException failure) {
+    if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
+      throw failure;
+    }
+    try {
+      run(owed, STEPS_PER_WRITE);
+    } catch (KvException e) {
+      failure.addSuppressed(e);
+      throw failure;
+    }
+  }
+
+  private void run(Pass pass, long maxSteps) {
+    AtomicBoolean hasMore = new AtomicBoolean(true);
+    for (long steps = 0; steps < maxSteps && hasMore.get(); steps++) {
+      store.queue().submit(WriteRequest.exclusive(() -> hasMore.set(pass.advance())));
+    }
+  }
+
+  /** A walk through all tables. Once finished, it starts over only after another commit. */
+  private final class Pass {
+    private final Deque<LmdbTable> tables = new ArrayDeque<>();
+    private Bytes position = Bytes.EMPTY;
+    private long commitsAtStart = -1;
+
+    /** Takes one step, and returns whether the walk has more. */
+    boolean advance() {
+      if (tables.isEmpty() && commitsAtStart != store.committer().commits()) {
+        commitsAtStart = store.committer().commits();
+        tables.addAll(store.tables().all());
       }
+      if (tables.isEmpty()) {
+        return false;
+      }
+      Bytes next = step(tables.element(), position);
+      if (next == null) {
+        tables.remove();
+      }
+      position = next == null ? Bytes.EMPTY : next;
+      return !tables.isEmpty();
     }
   }
 

@@ -20,6 +20,11 @@ final class WriteRequest {
 
     /** Returns false if the change may use the space that is kept for deletes. */
     boolean addsData();
+
+    /** Returns whether the change may use half of that space although it adds data. */
+    default boolean isExpiryChange() {
+      return false;
+    }
   }
 
   private final Thread caller = Thread.currentThread();

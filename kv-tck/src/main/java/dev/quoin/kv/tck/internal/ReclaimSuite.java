@@ -83,6 +83,15 @@ public abstract class ReclaimSuite {
   }
 
   @Test
+  void writesReclaimDeletedEntriesOnAFullDiskAlthoughNoBackgroundTaskRuns() {
+    int full = written;
+    deleteEveryOtherKey();
+    while (written - full < full / 4) {
+      assertThat(tryWrite()).as("a write after %s new entries", written - full).isTrue();
+    }
+  }
+
+  @Test
   void engineMarkedAsAReplicaAcceptsWritesOnANearlyFullDisk() {
     engine.markAsReplica();
     for (int i = 0; i < 10; i++) {
