@@ -2,14 +2,23 @@ package dev.quoin.kv.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.aging.AgingRun;
 import dev.quoin.kv.tck.aging.ChildStore;
 import dev.quoin.kv.tck.aging.Footprint;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +53,8 @@ public abstract class AgingTck {
           "-XX:-UseTLAB",
           "-Xlog:disable");
 
+  private static final int SHORT_RUNS = 90;
+
   /** Constructor for subclasses. */
   protected AgingTck() {}
 
@@ -62,6 +73,14 @@ public abstract class AgingTck {
     return 512 << 10;
   }
 
+  /**
+   * Returns whether an idle store gives the space of deleted entries back to the file system. By
+   * default it does not, and only has to reuse that space.
+   */
+  protected boolean shrinksItsFiles() {
+    return false;
+  }
+
   @Test
   void resourceUsageOfAStoreStaysBoundedUnderALongWorkload(
       @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
@@ -73,6 +92,79 @@ public abstract class AgingTck {
     try (ChildStore store = new ChildStore(command, directory.resolve("stderr"))) {
       assertThat(run.run(store, System.out::println)).as("violations").isEmpty();
     }
+  }
+
+  @Test
+  void diskUsageLevelsOffWhenEveryRunEndsBeforeAnyBackgroundTask(
+      @TempDir(factory = MemoryDirectories.class) Path directory) throws IOException {
+    Random random = new Random(1);
+    PutOptions expiring = PutOptions.ALWAYS.expiresAfter(Duration.ofSeconds(1));
+    long early = 0;
+    for (int run = 0; run < SHORT_RUNS; run++) {
+      VirtualTime time = new VirtualTime(run);
+      time.advance(Duration.ofDays(20_000).plusHours(run));
+      try (Kv kv = open(directory, time.platform())) {
+        for (int i = 0; i < 16; i++) {
+          kv.keyspace("overwritten").put(Bytes.utf8("key-" + i), noise(random));
+          kv.keyspace("expiring").put(Bytes.utf8(run + "-" + i), noise(random), expiring);
+        }
+      }
+      if (run < SHORT_RUNS / 3) {
+        early = Math.max(early, fileBytes(directory));
+      }
+    }
+    assertThat(fileBytes(directory)).isLessThanOrEqualTo(early + diskToleranceBytes());
+  }
+
+  @Test
+  void idleStoreReclaimsTheSpaceOfDeletedEntries(
+      @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
+    Random random = new Random(1);
+    VirtualTime time = new VirtualTime(1);
+    int entries = (int) (6 * diskToleranceBytes() >> 10);
+    try (Kv kv = open(directory, time.platform())) {
+      Keyspace keyspace = kv.keyspace("k");
+      keyspace.put(Bytes.utf8("kept"), noise(random));
+      long empty = fileBytes(directory);
+      for (int i = 0; i < entries; i++) {
+        keyspace.put(Bytes.utf8("first-" + i), noise(random));
+      }
+      long full = fileBytes(directory);
+      for (int i = 0; i < entries; i++) {
+        keyspace.delete(Bytes.utf8("first-" + i));
+      }
+      if (!shrinksItsFiles()) {
+        time.advance(Duration.ofSeconds(10));
+        for (int i = 0; i < entries; i++) {
+          keyspace.put(Bytes.utf8("second-" + i), noise(random));
+        }
+      }
+      long limit = (shrinksItsFiles() ? empty : full) + diskToleranceBytes();
+      Awaits.until(
+          "files of at most " + limit + " bytes",
+          () -> {
+            time.advance(Duration.ofSeconds(1));
+            return fileBytes(directory) <= limit;
+          });
+    }
+  }
+
+  /** Returns 1 KiB that does not compress. */
+  private static Bytes noise(Random random) {
+    byte[] value = new byte[1 << 10];
+    random.nextBytes(value);
+    return Bytes.copyOf(value);
+  }
+
+  /** A file that the store deletes meanwhile counts as empty. */
+  private static long fileBytes(Path directory) throws IOException {
+    long bytes = 0;
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        bytes += Files.isDirectory(file) ? fileBytes(file) : file.toFile().length();
+      }
+    }
+    return bytes;
   }
 
   @Test

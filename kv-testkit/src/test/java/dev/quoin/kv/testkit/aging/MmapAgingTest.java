@@ -7,4 +7,9 @@ final class MmapAgingTest extends EmbeddedAging {
   MmapAgingTest() {
     super(new MmapEngineFactory(), Map.of("segment-bytes", "32768"));
   }
+
+  @Override
+  protected boolean shrinksItsFiles() {
+    return true;
+  }
 }

@@ -9,4 +9,9 @@ final class RocksAgingTest extends EmbeddedAging {
   RocksAgingTest() {
     super(new RocksEngineFactory(), Map.of("table-buffer-bytes", "65536"));
   }
+
+  @Override
+  protected boolean shrinksItsFiles() {
+    return true;
+  }
 }
