@@ -46,6 +46,9 @@ final class CanonicalForm {
 
   private int objects;
 
+  /** How many enum constants and classes have been seen. Their hash codes differ between JVMs. */
+  private int identities;
+
   @SuppressWarnings("ReferenceEquality") // A cycle leads back to the same instance.
   String of(@Nullable Object object) throws IOException {
     if (object == null) {
@@ -53,7 +56,10 @@ final class CanonicalForm {
     } else if (TEXTUAL.contains(object.getClass())) {
       return join(object.getClass().getSimpleName(), List.of(object.toString()));
     } else if (object instanceof Enum<?> constant) {
+      identities++;
       return join(constant.getDeclaringClass().getName(), List.of(constant.name()));
+    } else if (object instanceof Class<?>) {
+      identities++;
     }
     for (int i = 0; i < path.size(); i++) {
       if (path.get(i) == object) {
@@ -85,6 +91,16 @@ final class CanonicalForm {
       return join("optional", each(optional.stream().toList()));
     } else if (object instanceof Record record) {
       return join(record.getClass().getName(), each(components(record)));
+    }
+    // A stored hash code is omitted only where it may be unstable. Other keys keep the form that
+    // earlier releases gave them, and a hash that identifies something still counts.
+    Optional<List<@Nullable Object>> values = StoredHash.otherValues(object);
+    if (values.isPresent()) {
+      int before = identities;
+      List<String> fields = each(values.get());
+      if (identities > before) {
+        return join("fields " + object.getClass().getName(), fields);
+      }
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
     try (ObjectOutputStream out = new FieldOutput(bytes)) {

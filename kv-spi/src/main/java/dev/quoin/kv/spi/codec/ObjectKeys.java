@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A short string, a long and an int are stored as a letter followed by their text. Any other
  * object is stored as the SHA-256 digest of its {@link CanonicalForm}. Its {@code equals} method is
- * not consulted, and its transient fields are ignored.
+ * not consulted, and its transient fields are ignored. So is a field that stores its hash code, if
+ * the object holds an enum constant or a class, whose hash code differs between processes.
  */
 public final class ObjectKeys {
   /** The maximum length of a key in bytes. */

@@ -8,35 +8,43 @@ import dev.quoin.kv.UnsafeBytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InvalidClassException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
+import java.io.ObjectStreamField;
 import java.io.OutputStream;
+import java.io.Serializable;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * A codec for Java serialization that reads and writes only trusted classes, for integrations that
  * must store arbitrary objects, such as caches and sessions. Thread-safe.
  *
- * <p>The JDK's value, collection and exception classes are always trusted. Writing applies the same
- * rule as reading, so that a missing pattern is reported when an object is stored.
+ * <p>The JDK's value, collection and exception classes, and Kotlin's collections and tuples, are
+ * always trusted. Writing applies the same rule as reading, so that a missing pattern is reported
+ * when an object is stored.
  *
  * <p>The first byte of a value gives its form: a UTF-8 string, a byte array, a long, or a
  * serialization stream.
  */
 public final class SerializationCodec implements Codec<Object> {
-  private static final List<String> JDK_VALUES =
+  private static final List<String> STANDARD_VALUES =
       List.of(
           "java.lang.*",
           "java.math.*",
@@ -49,7 +57,12 @@ public final class SerializationCodec implements Codec<Object> {
           "java.sql.Date",
           "java.sql.Time",
           "java.sql.Timestamp",
-          "sun.util.calendar.ZoneInfo");
+          "sun.util.calendar.ZoneInfo",
+          "kotlin.collections.Empty*",
+          "kotlin.collections.builders.Serialized*",
+          "kotlin.Pair",
+          "kotlin.Triple",
+          "kotlin.Unit");
 
   /** Hash tables allocate more slots than their stream has bytes, but not this many more. */
   private static final int MAX_SLOTS_PER_BYTE = 16;
@@ -62,14 +75,17 @@ public final class SerializationCodec implements Codec<Object> {
   private static final byte STREAM = (byte) 0xAC;
 
   private final ClassLoader loader;
-  private final ObjectInputFilter patterns;
+  private final Predicate<Class<?>> patterns;
   private final String setting;
+  private final boolean rejectsChanges;
   private final Map<String, Class<?>> trusted = new ConcurrentHashMap<>();
 
-  private SerializationCodec(ClassLoader loader, ObjectInputFilter patterns, String setting) {
+  private SerializationCodec(
+      ClassLoader loader, Predicate<Class<?>> patterns, String setting, boolean rejectsChanges) {
     this.loader = loader;
     this.patterns = patterns;
     this.setting = setting;
+    this.rejectsChanges = rejectsChanges;
   }
 
   /**
@@ -82,10 +98,18 @@ public final class SerializationCodec implements Codec<Object> {
    */
   public static SerializationCodec of(
       ClassLoader loader, Collection<String> patterns, String setting) {
-    String all =
-        Stream.concat(patterns.stream().map(String::strip), JDK_VALUES.stream())
-            .collect(Collectors.joining(";"));
-    return new SerializationCodec(loader, ObjectInputFilter.Config.createFilter(all), setting);
+    List<String> all = Stream.concat(patterns.stream(), STANDARD_VALUES.stream()).toList();
+    return new SerializationCodec(loader, ClassPatterns.allowing(all), setting, false);
+  }
+
+  /**
+   * Returns a codec for caches, which rejects a value if one of its classes has gained, lost or
+   * changed a field since it was written. Java serialization would fill such a field with null or
+   * zero in a record, and in a class that declares its {@code serialVersionUID}. The cause of the
+   * failure is an {@link InvalidClassException}. Both codecs write the same bytes.
+   */
+  public SerializationCodec rejectingChangedClasses() {
+    return new SerializationCodec(loader, patterns, setting, true);
   }
 
   /**
@@ -142,8 +166,10 @@ public final class SerializationCodec implements Codec<Object> {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "the value is not a serialized Java object");
     }
-    try (ObjectInputStream in = new Input(bytes)) {
-      return Objects.requireNonNull(in.readObject(), "the stream holds null");
+    try (Input in = new Input(bytes)) {
+      Object value = Objects.requireNonNull(in.readObject(), "the stream holds null");
+      in.checkSuperclasses();
+      return value;
     } catch (KvException e) {
       throw e;
     } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
@@ -164,14 +190,30 @@ public final class SerializationCodec implements Codec<Object> {
         type.isArray()
             || type.isPrimitive()
             || (Throwable.class.isAssignableFrom(type) && type.getName().startsWith("java."));
-    if (!isHarmless
-        && patterns.checkInput(new ClassInfo(type)) != ObjectInputFilter.Status.ALLOWED) {
+    if (!isHarmless && !patterns.test(type)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "class %s is not trusted for serialization; if it is safe, add its name or a pattern such as %s.* to %s"
               .formatted(type.getName(), type.getPackageName(), setting));
     }
     trusted.put(type.getName(), type);
+  }
+
+  /** The JDK's classes handle their own earlier forms. */
+  private static boolean mayChange(Class<?> type) {
+    return Serializable.class.isAssignableFrom(type)
+        && !type.isArray()
+        && !type.getName().startsWith("java.");
+  }
+
+  /** Serialization sorts the fields, so their order in the source does not matter. */
+  private static boolean haveSameFields(ObjectStreamClass stored, ObjectStreamClass current) {
+    return Arrays.equals(
+        stored.getFields(),
+        current.getFields(),
+        Comparator.comparing(ObjectStreamField::getName)
+            .thenComparing(ObjectStreamField::getTypeCode)
+            .thenComparing(field -> String.valueOf(field.getTypeString())));
   }
 
   private final class Output extends ObjectOutputStream {
@@ -187,6 +229,9 @@ public final class SerializationCodec implements Codec<Object> {
   }
 
   private final class Input extends ObjectInputStream {
+    /** The classes whose fields have been compared with those in the stream. */
+    private final Set<Class<?>> compared = new HashSet<>();
+
     Input(Bytes bytes) throws IOException {
       super(
           new ByteArrayInputStream(
@@ -205,16 +250,31 @@ public final class SerializationCodec implements Codec<Object> {
     protected Class<?> resolveClass(ObjectStreamClass description)
         throws IOException, ClassNotFoundException {
       Class<?> type = trusted.get(description.getName());
-      if (type != null) {
-        return type;
+      if (type == null) {
+        try {
+          type = Class.forName(description.getName(), false, loader);
+        } catch (ClassNotFoundException e) {
+          type = super.resolveClass(description);
+        }
+        checkTrusted(type);
       }
-      try {
-        type = Class.forName(description.getName(), false, loader);
-      } catch (ClassNotFoundException e) {
-        type = super.resolveClass(description);
+      if (rejectsChanges && mayChange(type)) {
+        compared.add(type);
+        if (!haveSameFields(description, ObjectStreamClass.lookup(type))) {
+          throw new InvalidClassException(type.getName(), "its fields have changed");
+        }
       }
-      checkTrusted(type);
       return type;
+    }
+
+    /** The fields of a new superclass would be left empty. */
+    void checkSuperclasses() throws InvalidClassException {
+      for (Class<?> type : compared) {
+        Class<?> above = type.getSuperclass();
+        if (above != null && mayChange(above) && !compared.contains(above)) {
+          throw new InvalidClassException(type.getName(), "its superclass has changed");
+        }
+      }
     }
 
     /** A proxy runs its handler's code in place of any interface, so it is trusted only by name. */
@@ -223,29 +283,6 @@ public final class SerializationCodec implements Codec<Object> {
         throws IOException, ClassNotFoundException {
       checkTrusted(Proxy.class);
       return super.resolveProxyClass(interfaces);
-    }
-  }
-
-  /** Asks a filter about a class alone. */
-  private record ClassInfo(Class<?> serialClass) implements ObjectInputFilter.FilterInfo {
-    @Override
-    public long arrayLength() {
-      return -1;
-    }
-
-    @Override
-    public long depth() {
-      return 1;
-    }
-
-    @Override
-    public long references() {
-      return 0;
-    }
-
-    @Override
-    public long streamBytes() {
-      return 0;
     }
   }
 }

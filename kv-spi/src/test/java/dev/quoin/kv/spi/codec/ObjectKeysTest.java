@@ -127,4 +127,40 @@ final class ObjectKeysTest {
     cyclic.first = new Fields(cyclic, 2);
     assertThat(ObjectKeys.of(cyclic)).isNotEqualTo(ObjectKeys.of(cyclic.first));
   }
+
+  /** Like Hibernate's keys. Another {@code hashCode} stands for another process. */
+  static final class Hashed implements Serializable {
+    private static final long serialVersionUID = 1;
+    final Object id;
+    final int hashCode;
+    final int contentHash;
+
+    Hashed(Object id, int hashCode, int contentHash) {
+      this.id = id;
+      this.hashCode = hashCode;
+      this.contentHash = contentHash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Hashed that && id.equals(that.id) && contentHash == that.contentHash;
+    }
+
+    @Override
+    public int hashCode() {
+      return hashCode;
+    }
+  }
+
+  @Test
+  void aStoredHashCodeIsIgnoredOnlyIfItMayDifferBetweenProcesses() {
+    for (Object id : List.of(TimeUnit.DAYS, new Object[] {"a", TimeUnit.DAYS}, String.class)) {
+      assertThat(ObjectKeys.of(new Fields(new Hashed(id, 1, 7), null)))
+          .isEqualTo(ObjectKeys.of(new Fields(new Hashed(id, 2, 7), null)))
+          .isNotEqualTo(ObjectKeys.of(new Fields(new Hashed(id, 1, 8), null)))
+          .isNotEqualTo(ObjectKeys.of(new Fields(new Hashed(TimeUnit.HOURS, 1, 7), null)));
+    }
+    assertThat(ObjectKeys.of(new Hashed("a", 1, 7)))
+        .isNotEqualTo(ObjectKeys.of(new Hashed("a", 2, 7)));
+  }
 }

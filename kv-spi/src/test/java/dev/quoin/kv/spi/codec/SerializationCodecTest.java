@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import java.io.InvalidClassException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -105,5 +107,54 @@ final class SerializationCodecTest {
     }
     assertThatThrownBy(() -> trusting.encode(List.of(Optional.empty())))
         .hasMessageContaining("java.util.Optional is not serializable");
+  }
+
+  record OfferA(String item, long price) implements Serializable {}
+
+  record OfferB(String item, long cents) implements Serializable {}
+
+  record OfferC(String item, long price, String currency) implements Serializable {}
+
+  record OfferD(long price, String item) implements Serializable {}
+
+  static class ItemA implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
+  static final class ItemB implements Serializable {
+    private static final long serialVersionUID = 1;
+    int added;
+  }
+
+  static final class ItemC extends ItemA {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** Returns what an earlier release wrote, in which class {@code now} looked like the value's. */
+  private Bytes writtenAs(Class<?> now, Object value) {
+    String stream =
+        new String(trusting.encode(List.of(value)).toByteArray(), StandardCharsets.ISO_8859_1);
+    return Bytes.copyOf(
+        stream
+            .replace(value.getClass().getName(), now.getName())
+            .getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
+  void aValueWhoseClassHasChangedIsRejectedOnlyOnRequest() {
+    SerializationCodec exact = trusting.rejectingChangedClasses();
+    OfferA offer = new OfferA("lamp", 1);
+    for (Bytes bytes :
+        List.of(
+            writtenAs(OfferB.class, offer),
+            writtenAs(OfferC.class, offer),
+            writtenAs(ItemB.class, new ItemA()),
+            writtenAs(ItemC.class, new ItemA()))) {
+      assertThat(trusting.decode(bytes)).isInstanceOf(List.class);
+      assertThatThrownBy(() -> exact.decode(bytes)).hasCauseInstanceOf(InvalidClassException.class);
+    }
+    assertThat(exact.decode(writtenAs(OfferD.class, offer)))
+        .isEqualTo(List.of(new OfferD(1, "lamp")));
+    assertThat(exact.decode(exact.encode(new ItemC[] {new ItemC()}))).isInstanceOf(ItemC[].class);
   }
 }
