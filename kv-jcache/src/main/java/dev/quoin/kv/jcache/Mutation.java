@@ -25,16 +25,20 @@ final class Mutation<K, V> implements MutableEntry<K, V> {
   /** The serialized value after the action, or null if there is none. */
   private @Nullable Bytes encoded;
 
-  /** The same value, once it has been needed. */
+  /** The same value, unless it cannot be deserialized. */
   private @Nullable V value;
 
   /** The {@code loader} returns null unless the cache reads through. */
   Mutation(
-      K key, @Nullable Bytes found, StoredEntries<K, V> entries, Function<K, @Nullable V> loader) {
+      K key,
+      StoredEntries.Found<V> found,
+      StoredEntries<K, V> entries,
+      Function<K, @Nullable V> loader) {
     this.key = key;
     this.entries = entries;
-    this.existed = found != null;
-    this.encoded = found;
+    this.existed = found.value() != null;
+    this.encoded = found.value();
+    this.value = found.decoded();
     this.loader = loader;
   }
 
@@ -102,7 +106,6 @@ final class Mutation<K, V> implements MutableEntry<K, V> {
 
   @Override
   public void remove() {
-
     // The writer need not delete what this attempt has only just created.
     action = !existed && !isLoaded && encoded != null ? Action.NONE : Action.REMOVE;
     encoded = null;

@@ -64,9 +64,8 @@ final class Mutations<K, V> {
         id,
         () -> {
           while (true) {
-            StoredEntries.Found found = entries.read(id);
-            Mutation<K, V> mutation =
-                new Mutation<>(key, found.value(), entries, integration::readThrough);
+            StoredEntries.Found<V> found = entries.read(id);
+            Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
             T result = operation.apply(mutation);
             if (commit(id, found, mutation, mode, start)) {
               return result;
@@ -77,7 +76,7 @@ final class Mutations<K, V> {
 
   /** Returns false if the key has changed and nothing was done. */
   private boolean commit(
-      Bytes id, StoredEntries.Found found, Mutation<K, V> mutation, Mode mode, long start) {
+      Bytes id, StoredEntries.Found<V> found, Mutation<K, V> mutation, Mode mode, long start) {
     Mutation.Action action = mutation.action();
     if (action == Mutation.Action.NONE || action == Mutation.Action.ACCESS) {
       if (action == Mutation.Action.ACCESS) {
@@ -91,11 +90,13 @@ final class Mutations<K, V> {
     if (isWritten && mode != Mode.WRITTEN) {
       writeThrough(mutation);
     }
-    StoredEntries.Found before = found;
+    StoredEntries.Found<V> before = found;
     Bytes value = mutation.encoded();
     Expiry expiry = expiry(before, value);
     try {
-      while (changes(before, value, expiry) && !entries.write(id, before, key, value, expiry)) {
+      // An outdated value counts as none here, but a process with the earlier class still reads it.
+      while ((changes(before, value, expiry) || before.isOutdated())
+          && !entries.write(id, before, key, value, expiry)) {
         before = entries.read(id);
         // A change of only the expiry is no conflict. Nor is any change after a write-through,
         // which holds the lock: the entry has at most expired or been cleared.
@@ -143,14 +144,14 @@ final class Mutations<K, V> {
         });
   }
 
-  private Expiry expiry(StoredEntries.Found before, @Nullable Bytes value) {
+  private Expiry expiry(StoredEntries.Found<V> before, @Nullable Bytes value) {
     return value == null
         ? Expiry.NEVER
         : before.value() == null ? expiries.forCreation() : expiries.forUpdate();
   }
 
   /** An entry that would expire as it is created is not stored. */
-  private static boolean changes(StoredEntries.Found before, @Nullable Bytes value, Expiry expiry) {
+  private boolean changes(StoredEntries.Found<V> before, @Nullable Bytes value, Expiry expiry) {
     return before.value() != null || (value != null && !expiry.equals(Expiries.IMMEDIATE));
   }
 

@@ -125,21 +125,21 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     check(key);
     long start = statistics.start();
     Bytes id = entries.id(key);
-    Bytes value = entries.read(id).value();
-    if (value == null && integration.readsThrough()) {
+    StoredEntries.Found<V> found = entries.read(id);
+    if (found.value() == null && integration.readsThrough()) {
       return mutations.run(key, Mode.READING, Mutation::getValue);
     }
-    return accessed(id, value, start);
+    return accessed(id, found, start);
   }
 
   /** Counts a read, applies the expiry for access, and returns the value. */
-  private @Nullable V accessed(Bytes id, @Nullable Bytes value, long start) {
-    statistics.get(value != null, start);
-    if (value == null) {
+  private @Nullable V accessed(Bytes id, StoredEntries.Found<V> found, long start) {
+    statistics.get(found.value() != null, start);
+    if (found.value() == null) {
       return null;
     }
     entries.expire(id, expiries.forAccess());
-    return entries.decodeValue(value);
+    return entries.valueOf(found);
   }
 
   @Override
@@ -150,10 +150,9 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       long start = statistics.start();
       List<K> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_READ));
       List<Bytes> ids = some.stream().map(entries::id).toList();
-      Map<Bytes, dev.quoin.kv.Entry> found = entries.readAll(ids);
+      List<StoredEntries.Found<V>> found = entries.readAll(ids);
       for (int i = 0; i < ids.size(); i++) {
-        V value =
-            accessed(ids.get(i), StoredEntries.Found.of(found.get(ids.get(i))).value(), start);
+        V value = accessed(ids.get(i), found.get(i), start);
         if (value != null) {
           values.put(some.get(i), value);
         }
@@ -336,11 +335,11 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public void removeAll() {
     check();
-    Iterator<StoredEntries.Stored> all = entries.iterator();
+    Iterator<StoredEntries.Listed<K, V>> all = entries.iterator(entries::delete);
     while (all.hasNext()) {
       Set<K> keys = new HashSet<>();
       while (all.hasNext() && keys.size() < KEYS_PER_REMOVAL) {
-        keys.add(entries.decodeKey(all.next().key()));
+        keys.add(all.next().key());
       }
       removeAll(keys);
     }
@@ -397,7 +396,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public Iterator<Entry<K, V>> iterator() {
     check();
-    Iterator<StoredEntries.Stored> all = entries.iterator();
+    Iterator<StoredEntries.Listed<K, V>> all = entries.iterator(outdated -> {});
     return new Iterator<>() {
       private @Nullable K last;
 
@@ -409,11 +408,11 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       @Override
       public Entry<K, V> next() {
         long start = statistics.start();
-        StoredEntries.Stored stored = all.next();
-        K key = entries.decodeKey(stored.key());
+        StoredEntries.Listed<K, V> listed = all.next();
+        K key = listed.key();
         last = key;
         return new QuoinCacheEntry<>(
-            key, Objects.requireNonNull(accessed(entries.id(key), stored.value(), start)));
+            key, Objects.requireNonNull(accessed(entries.id(key), listed.found(), start)));
       }
 
       @Override

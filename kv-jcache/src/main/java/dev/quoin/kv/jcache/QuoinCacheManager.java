@@ -1,6 +1,8 @@
 package dev.quoin.kv.jcache;
 
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.spi.lease.SharedLease;
 import java.net.URI;
 import java.time.Duration;
@@ -37,6 +39,9 @@ public final class QuoinCacheManager implements CacheManager {
   private final SharedLease lease;
   private final Map<String, QuoinCache<?, ?>> caches = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Shared by all caches, and created with the first. */
+  private @Nullable OutageGuard guard;
 
   QuoinCacheManager(QuoinCachingProvider provider, Settings settings, Stores.Store store) {
     this.provider = provider;
@@ -97,9 +102,15 @@ public final class QuoinCacheManager implements CacheManager {
     return cache;
   }
 
-  private <K, V> StoredEntries<K, V> entries(String name, Class<K> keyType, Class<V> valueType) {
+  private synchronized <K, V> StoredEntries<K, V> entries(
+      String name, Class<K> keyType, Class<V> valueType) {
+    Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(settings.keyspace()));
+    if (guard == null) {
+      guard = new OutageGuard(keyspace);
+    }
     return new StoredEntries<>(
-        StoredEntries.call(() -> store.kv().keyspace(settings.keyspace())),
+        keyspace,
+        guard,
         settings.namespace(),
         name,
         settings.codec(keyType, valueType),

@@ -27,7 +27,6 @@ public final class QuoinCachingProvider implements CachingProvider {
   private record Id(URI uri, ClassLoader loader) {}
 
   private final Map<Id, QuoinCacheManager> managers = new ConcurrentHashMap<>();
-  private final Stores stores = new Stores();
 
   /** Creates a provider. Called by {@link javax.cache.Caching}. */
   public QuoinCachingProvider() {}
@@ -45,7 +44,7 @@ public final class QuoinCachingProvider implements CachingProvider {
     if (manager == null || manager.isClosed()) {
       Settings settings =
           Settings.of(id.uri(), id.loader(), properties == null ? new Properties() : properties);
-      manager = new QuoinCacheManager(this, settings, stores.open(settings));
+      manager = new QuoinCacheManager(this, settings, Stores.open(settings));
       managers.put(id, manager);
     }
     return manager;

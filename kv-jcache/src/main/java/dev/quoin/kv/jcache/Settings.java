@@ -140,7 +140,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
       }
     }
     try {
-      return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES);
+      return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES).rejectingChangedClasses();
     } catch (IllegalArgumentException e) {
       throw new CacheException(TRUSTED_CLASSES + " is malformed: " + e.getMessage(), e);
     }

@@ -12,19 +12,24 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.opener.OutageGuard;
+import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.io.InvalidClassException;
+import java.io.InvalidObjectException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
@@ -87,16 +92,16 @@ final class StoredEntries<K, V> {
    *
    * @param version the version of its entry or tombstone, or null if it has neither
    * @param value the serialized value, or null if the cache has no such key
+   * @param decoded the same value, or null if there is none or it cannot be deserialized
+   * @param isOutdated whether the key has a value of a class that has changed, which counts as none
    */
-  record Found(@Nullable Version version, @Nullable Bytes value) {
-    static Found of(@Nullable Entry entry) {
-      return entry == null
-          ? new Found(null, null)
-          : new Found(entry.version(), Stored.decode(entry.value()).value());
-    }
-  }
+  record Found<V>(
+      @Nullable Version version, @Nullable Bytes value, @Nullable V decoded, boolean isOutdated) {}
 
   private final Keyspace keyspace;
+  private final OutageGuard guard;
+  private final String name;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final Bytes prefix;
   private final SerializationCodec codec;
   private final Class<K> keyType;
@@ -106,12 +111,15 @@ final class StoredEntries<K, V> {
 
   StoredEntries(
       Keyspace keyspace,
+      OutageGuard guard,
       String namespace,
       String name,
       SerializationCodec codec,
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
+    this.guard = guard;
+    this.name = name;
     this.codec = codec;
     this.keyType = keyType;
     this.valueType = valueType;
@@ -157,12 +165,53 @@ final class StoredEntries<K, V> {
     return stored.origin() == origin;
   }
 
-  Found read(Bytes id) {
-    return Found.of(call(() -> keyspace.get(id)).orElse(null));
+  private <T> T request(Supplier<T> call) {
+    return call(() -> guard.call(call));
   }
 
-  Map<Bytes, Entry> readAll(Collection<Bytes> ids) {
-    return call(() -> keyspace.getAll(ids));
+  Found<V> read(Bytes id) {
+    return found(request(() -> keyspace.get(id)).orElse(null));
+  }
+
+  /** Returns the state of each key, in the same order. */
+  List<Found<V>> readAll(List<Bytes> ids) {
+    Map<Bytes, Entry> entries = request(() -> keyspace.getAll(ids));
+    return ids.stream().map(id -> found(entries.get(id))).toList();
+  }
+
+  private Found<V> found(@Nullable Entry entry) {
+    if (entry == null) {
+      return new Found<>(null, null, null, false);
+    }
+    Bytes value = Stored.decode(entry.value()).value();
+    try {
+      return new Found<>(entry.version(), value, value == null ? null : decodeValue(value), false);
+    } catch (CacheException | ClassCastException e) {
+      // Any other failure is thrown only by an operation that needs the value.
+      boolean isOutdated = isOutdated(e);
+      return new Found<>(entry.version(), isOutdated ? null : value, null, isOutdated);
+    }
+  }
+
+  /** Returns the value of a key that has one. */
+  V valueOf(Found<V> found) {
+    V decoded = found.decoded();
+    return decoded != null ? decoded : decodeValue(Objects.requireNonNull(found.value()));
+  }
+
+  /** Returns whether deserialization failed because a class has changed or is gone, and logs it. */
+  private boolean isOutdated(RuntimeException failure) {
+    Throwable cause = failure.getCause() instanceof KvException known ? known.getCause() : null;
+    boolean isOutdated =
+        cause instanceof InvalidClassException
+            || cause instanceof InvalidObjectException
+            || cause instanceof ClassNotFoundException;
+    if (isOutdated && !hasWarned.getAndSet(true)) {
+      Resources.LOG.log(
+          System.Logger.Level.WARNING,
+          "Cache " + name + " ignores entries that were written with other classes: " + cause);
+    }
+    return isOutdated;
   }
 
   /**
@@ -172,38 +221,47 @@ final class StoredEntries<K, V> {
    * @return false if the key has changed
    */
   boolean write(
-      Bytes id, @Nullable Found expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
+      Bytes id, @Nullable Found<V> expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
     Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
     Expiry effective = value == null ? TOMBSTONE_EXPIRY : expiry;
     if (expected == null) {
-      call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(effective)));
+      request(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(effective)));
       return true;
     }
     Version version = expected.version();
-    return call(() ->
-            version == null
-                ? keyspace.putIfAbsent(id, stored, effective)
-                : keyspace.compareAndSet(id, version, stored, effective))
+    return request(
+            () ->
+                version == null
+                    ? keyspace.putIfAbsent(id, stored, effective)
+                    : keyspace.compareAndSet(id, version, stored, effective))
         .isPresent();
   }
 
   /** Changes the expiry of an entry that has just been read. */
   void expire(Bytes id, Expiry expiry) {
     if (!expiry.equals(Expiry.KEPT)) {
-      call(() -> keyspace.expire(id, expiry));
+      request(() -> keyspace.expire(id, expiry));
     }
   }
 
   void delete(Bytes id) {
-    call(() -> keyspace.delete(id));
+    request(() -> keyspace.delete(id));
   }
 
   void clear() {
-    call(() -> keyspace.deleteRange(KeyRange.prefix(prefix)));
+    request(() -> Prefixes.delete(keyspace, prefix));
   }
 
-  /** Returns the entries without the tombstones. It fetches pages lazily. */
-  Iterator<Stored> iterator() {
+  /** An entry that an iterator has found. */
+  record Listed<K, V>(K key, Found<V> found) {}
+
+  /**
+   * Returns the entries without the tombstones. It fetches pages lazily.
+   *
+   * @param onOutdated receives the key in the store of each entry that is skipped because its class
+   *     has changed
+   */
+  Iterator<Listed<K, V>> iterator(Consumer<Bytes> onOutdated) {
     ScanIterator entries = new ScanIterator(keyspace, Scan.prefix(prefix));
     return Stream.generate(
             () ->
@@ -211,9 +269,25 @@ final class StoredEntries<K, V> {
                     () ->
                         entries.hasNext() ? Optional.of(entries.next()) : Optional.<Entry>empty()))
         .takeWhile(Optional::isPresent)
-        .map(entry -> Stored.decode(entry.orElseThrow().value()))
-        .filter(stored -> stored.value() != null)
+        .flatMap(entry -> listed(entry.orElseThrow(), onOutdated).stream())
         .iterator();
+  }
+
+  private Optional<Listed<K, V>> listed(Entry entry, Consumer<Bytes> onOutdated) {
+    Found<V> found = found(entry);
+    if (found.value() != null) {
+      try {
+        return Optional.of(new Listed<>(decodeKey(Stored.decode(entry.value()).key()), found));
+      } catch (CacheException e) {
+        if (!isOutdated(e)) {
+          throw e;
+        }
+        onOutdated.accept(entry.key());
+      }
+    } else if (found.isOutdated()) {
+      onOutdated.accept(entry.key());
+    }
+    return Optional.empty();
   }
 
   Watch watch() {

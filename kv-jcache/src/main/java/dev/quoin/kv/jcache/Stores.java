@@ -3,12 +3,10 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.opener.SharedStore;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.internal.TemporaryDirectory;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.cache.CacheException;
 
 /** Opens the stores of cache managers. Managers with the same directory share one store. */
@@ -16,11 +14,11 @@ final class Stores {
   /** A store, and the action that ends one manager's use of it. */
   record Store(Kv kv, Runnable release) {}
 
-  private record Shared(Kv kv, AtomicInteger users) {}
+  private static final String STARTER = "dev/quoin/kv/boot/QuoinProperties.class";
 
-  private final Map<Path, Shared> directories = new HashMap<>();
+  private Stores() {}
 
-  Store open(Settings settings) {
+  static Store open(Settings settings) {
     settings.warnOfUnknownNames();
     Object given = settings.given().get(QuoinCachingProvider.KV);
     String endpoints = settings.get("quoin.endpoints");
@@ -37,9 +35,7 @@ final class Stores {
       } else if (endpoints != null) {
         return connect(endpoints, settings);
       }
-      return data == null
-          ? openTemporary(settings)
-          : openDirectory(Path.of(data).toAbsolutePath().normalize(), settings);
+      return data == null ? openTemporary(settings) : openDirectory(Path.of(data), settings);
     } catch (KvException e) {
       throw new CacheException("Cannot open the store of the caches: " + e.getMessage(), e);
     }
@@ -66,22 +62,20 @@ final class Stores {
     return settings.opener().embed(directory, settings.engineSettings(), settings.loader()).kv();
   }
 
-  private synchronized Store openDirectory(Path directory, Settings settings) {
-    Shared shared =
-        directories.computeIfAbsent(
-            directory, path -> new Shared(embedded(path, settings), new AtomicInteger()));
-    shared.users().incrementAndGet();
-    return new Store(shared.kv(), () -> release(directory, shared));
-  }
-
-  private synchronized void release(Path directory, Shared shared) {
-    if (shared.users().decrementAndGet() == 0) {
-      directories.remove(directory);
-      shared.kv().close();
-    }
+  private static Store openDirectory(Path directory, Settings settings) {
+    SharedStore shared =
+        SharedStore.open(
+            settings.opener(), directory, settings.engineSettings(), settings.loader());
+    return new Store(shared.store().kv(), shared::close);
   }
 
   private static Store openTemporary(Settings settings) {
+    if (settings.loader().getResource(STARTER) != null) {
+      Resources.LOG.log(
+          System.Logger.Level.WARNING,
+          "The JCache manager {0} has a temporary store that no other process sees, because it does not read Spring Boot''s properties. To share its caches, set quoin.endpoints or quoin.data in a .properties file that its URI names.",
+          settings.uri());
+    }
     TemporaryDirectory directory = TemporaryDirectory.create("quoin-jcache");
     Kv kv;
     try {

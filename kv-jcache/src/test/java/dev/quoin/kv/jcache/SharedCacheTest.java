@@ -3,14 +3,19 @@ package dev.quoin.kv.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
@@ -18,6 +23,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -406,5 +412,66 @@ final class SharedCacheTest {
         .put("a", 1L);
     Keyspace stored = kv.keyspace("jcache");
     assertThat(stored.expiry(stored.scan(Scan.all()).entries().get(0).key())).isPresent();
+  }
+
+  record Costs(long euros) implements Serializable {}
+
+  @Test
+  void anEntryWhoseClassHasChangedIsAbsentButCanBeReplacedAndRemoved(@TestKv Kv kv) {
+    Cache<String, Object> cache =
+        newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
+            .createCache("c", new MutableConfiguration<>());
+    Set<String> keys = Set.of("replaced", "removed", "left");
+    keys.forEach(key -> cache.put(key, new Costs(1)));
+    Keyspace stored = kv.keyspace("jcache");
+    for (Entry entry : stored.scan(Scan.all()).entries()) {
+      String text = new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1);
+      stored.put(
+          entry.key(),
+          Bytes.copyOf(text.replace("Costs", "Price").getBytes(StandardCharsets.ISO_8859_1)));
+    }
+    assertThat(cache.get("left")).isNull();
+    assertThat(cache.containsKey("left")).isFalse();
+    assertThat(cache.getAll(keys)).isEmpty();
+    assertThat(cache.putIfAbsent("replaced", new Price(2))).isTrue();
+    assertThat(cache.iterator())
+        .toIterable()
+        .extracting(Cache.Entry::getKey)
+        .containsExactly("replaced");
+    assertThat(cache.remove("removed")).isFalse();
+    assertThat(holdingOldValues(stored)).isOne();
+    cache.removeAll();
+    assertThat(holdingOldValues(stored)).isZero();
+  }
+
+  private static long holdingOldValues(Keyspace stored) {
+    return stored.scan(Scan.all()).entries().stream()
+        .filter(
+            entry ->
+                new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1)
+                    .contains("euros"))
+        .count();
+  }
+
+  @Test
+  void afterOneTimeoutTheCachesOfAManagerFailAtOnce(@TempDir Path directory) {
+    String settings =
+        "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }"
+            .formatted(directory);
+    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()));
+        KvClient client =
+            KvClient.builder()
+                .transport(NettyTransport.client())
+                .endpoints(node.endpoints().get("main").toString())
+                .timeout(Duration.ofSeconds(1))
+                .build()) {
+      CacheManager manager = newManager(client);
+      node.close();
+      assertThatThrownBy(() -> manager.createCache("a", counters()).get("k"))
+          .isInstanceOf(CacheException.class);
+      assertThatThrownBy(() -> manager.createCache("b", counters()).put("k", 1L))
+          .isInstanceOf(CacheException.class)
+          .hasMessageContaining("fail at once");
+    }
   }
 }

@@ -185,8 +185,12 @@ public final class StoreOpener {
     return name.equals(DEFAULT_ENGINE) ? new MmapEngineFactory() : engines(loader).get(name);
   }
 
+  String engineName() {
+    return isSet("quoin.engine") ? text("quoin.engine") : DEFAULT_ENGINE;
+  }
+
   private StorageEngineFactory engine(@Nullable ClassLoader loader) {
-    String name = isSet("quoin.engine") ? text("quoin.engine") : DEFAULT_ENGINE;
+    String name = engineName();
     StorageEngineFactory factory = find(name, loader);
     if (factory == null) {
       throw KvException.notApplied(
