@@ -30,17 +30,7 @@ import java.io.UncheckedIOException;
  * @param <T> the type of the objects
  */
 public final class JsonCodec<T> implements Codec<T> {
-  private static final ObjectMapper DEFAULT_MAPPER =
-      JsonMapper.builder()
-          .addModule(new Jdk8Module())
-          .addModule(new JavaTimeModule())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-          .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
+  private static final ObjectMapper DEFAULT_MAPPER = defaults().addModule(new Jdk8Module()).build();
 
   private final JavaType type;
   private final ObjectWriter writer;
@@ -50,6 +40,17 @@ public final class JsonCodec<T> implements Codec<T> {
     this.type = type;
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
+  }
+
+  static JsonMapper.Builder defaults() {
+    return JsonMapper.builder()
+        .addModule(new JavaTimeModule())
+        .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+        .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }
 
   /** Returns a codec for a class. */

@@ -1,0 +1,190 @@
+package dev.quoin.kv.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.DatabindContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
+import com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase;
+import com.fasterxml.jackson.databind.type.MapLikeType;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the class of each value of one declared type. An ID is the class's name, followed by {@code
+ * #} and a checksum of its fields unless it is one of the JDK's. Since the keys of a JSON object
+ * are strings, the ID of a map with other keys ends with a space and their class.
+ */
+final class TypeIds extends TypeIdResolverBase {
+  private static final long serialVersionUID = 1L;
+
+  private static final ClassValue<String> IDS =
+      new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+          return TrustedTypes.isJdk(type) || type.isArray() || type.isEnum()
+              ? type.getName()
+              : type.getName() + "#" + checksum(type);
+        }
+      };
+
+  private final JavaType declared;
+  private final TrustedTypes types;
+
+  private TypeIds(JavaType declared, TrustedTypes types) {
+    this.declared = declared;
+    this.types = types;
+  }
+
+  /** Gives an ID to every value whose class could differ from its declared type, or change. */
+  static final class Builder extends ObjectMapper.DefaultTypeResolverBuilder {
+    private static final long serialVersionUID = 1L;
+
+    private final TrustedTypes types;
+
+    Builder(TrustedTypes types) {
+      super(ObjectMapper.DefaultTyping.NON_FINAL, types);
+      this.types = types;
+      init(JsonTypeInfo.Id.CLASS, null).inclusion(JsonTypeInfo.As.PROPERTY);
+    }
+
+    @Override
+    public boolean useForType(JavaType type) {
+      Class<?> raw = type.getRawClass();
+      return !type.isPrimitive()
+          && !type.isEnumType()
+          && raw != EnumSet.class
+          && raw != EnumMap.class
+          && !(type.isFinal() && (TrustedTypes.isJdk(raw) || raw.isArray()));
+    }
+
+    @Override
+    protected TypeIdResolver idResolver(
+        MapperConfig<?> config,
+        JavaType declared,
+        PolymorphicTypeValidator validator,
+        Collection<NamedType> subtypes,
+        boolean writes,
+        boolean reads) {
+      return new TypeIds(declared, types);
+    }
+  }
+
+  private static String checksum(Class<?> type) {
+    CRC32 checksum = new CRC32();
+    Stream.<Class<?>>iterate(
+            type, each -> each != null && !TrustedTypes.isJdk(each), Class::getSuperclass)
+        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+        .map(field -> field.getName() + ":" + field.getGenericType().getTypeName() + ";")
+        .sorted()
+        .forEach(field -> checksum.update(field.getBytes(StandardCharsets.UTF_8)));
+    return Long.toHexString(checksum.getValue());
+  }
+
+  @Override
+  public JsonTypeInfo.Id getMechanism() {
+    return JsonTypeInfo.Id.CUSTOM;
+  }
+
+  @Override
+  public String idFromValue(Object value) {
+    return idFromValueAndType(value, classOf(value));
+  }
+
+  @Override
+  public String idFromValueAndType(@Nullable Object value, Class<?> suggested) {
+    if ((value instanceof SortedSet<?> set && set.comparator() != null)
+        || (value instanceof SortedMap<?, ?> sorted && sorted.comparator() != null)) {
+      throw invalid("JSON cannot hold the comparator of a " + suggested.getName());
+    }
+    String id = IDS.get(types.check(readAs(suggested)));
+    if (value instanceof Map<?, ?> map) {
+      List<Class<?>> keys =
+          map.keySet().stream()
+              .filter(Objects::nonNull)
+              .<Class<?>>map(TypeIds::classOf)
+              .distinct()
+              .toList();
+      if (keys.size() > 1) {
+        throw invalid("the keys of a map must have one class, but have " + keys);
+      } else if (keys.size() == 1 && keys.get(0) != String.class) {
+        return id + " " + types.check(keys.get(0)).getName();
+      }
+    }
+    return id;
+  }
+
+  private static Class<?> classOf(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
+  /** Replaces a collection class by a common one, where the reader cannot depend on the class. */
+  private Class<?> readAs(Class<?> type) {
+    Class<?> common = commonClass(type);
+    if (common == null || types.contains(type)) {
+      return type;
+    }
+    String name = type.getName();
+    boolean isHidden =
+        name.startsWith("kotlin.collections.")
+            || name.startsWith("org.hibernate.collection.")
+            || (TrustedTypes.isJdk(type) && type.isMemberClass());
+    return (isHidden || declared.isContainerType()) && declared.isTypeOrSuperTypeOf(common)
+        ? common
+        : type;
+  }
+
+  private static @Nullable Class<?> commonClass(Class<?> type) {
+    if (Map.class.isAssignableFrom(type)) {
+      return SortedMap.class.isAssignableFrom(type) ? TreeMap.class : LinkedHashMap.class;
+    } else if (Set.class.isAssignableFrom(type)) {
+      return SortedSet.class.isAssignableFrom(type) ? TreeSet.class : LinkedHashSet.class;
+    }
+    return Collection.class.isAssignableFrom(type) && !Queue.class.isAssignableFrom(type)
+        ? ArrayList.class
+        : null;
+  }
+
+  @Override
+  public JavaType typeFromId(DatabindContext context, String id) {
+    String[] parts = id.split(" ", 2);
+    Class<?> type = types.load(parts[0].split("#", 2)[0]);
+    if (!IDS.get(type).equals(parts[0])) {
+      throw invalid("the fields of class " + type.getName() + " have changed");
+    } else if (!declared.isTypeOrSuperTypeOf(type)) {
+      throw invalid("class " + type.getName() + " is not a " + declared.toCanonical());
+    }
+    JavaType result = context.getTypeFactory().constructSpecializedType(declared, type);
+    return parts.length == 2 && result instanceof MapLikeType map
+        ? map.withKeyType(context.constructType(types.load(parts[1])))
+        : result;
+  }
+
+  private static KvException invalid(String message) {
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
+  }
+}

@@ -1,0 +1,190 @@
+package dev.quoin.kv.json;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.KvException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Date;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PolymorphicJsonCodecTest {
+  private static final AtomicBoolean HAS_GADGET_RUN = new AtomicBoolean();
+
+  sealed interface Payment {}
+
+  record Card(String number) implements Payment {
+    public boolean isValid() {
+      return true;
+    }
+  }
+
+  enum Size {
+    SMALL,
+    LARGE {}
+  }
+
+  record Order(
+      long id,
+      Payment payment,
+      List<Long> items,
+      Map<Size, List<Card>> cards,
+      Set<Size> sizes,
+      EnumSet<Size> exact,
+      Optional<Long> discount,
+      BigDecimal total) {}
+
+  record Box<T>(T content) {}
+
+  record Boxes(Box<Long> number, Box<Map<Long, Long>> map) {}
+
+  record OfferA(String item, long price) {}
+
+  record OfferB(String item, long cents) {}
+
+  record Annotated(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object any) {}
+
+  static class Named {
+    private String name = "";
+
+    void rename(String other) {
+      name = other;
+    }
+
+    String name() {
+      return name;
+    }
+  }
+
+  static final class Customer extends Named {
+    final List<String> tags = new ArrayList<>(List.of("default"));
+  }
+
+  static final class Gadget {
+    static {
+      HAS_GADGET_RUN.set(true);
+    }
+  }
+
+  private final Codec<Object> codec =
+      PolymorphicJsonCodec.of(
+          getClass().getClassLoader(),
+          type -> type.getName().startsWith(getClass().getName()) && type != Gadget.class,
+          "the.setting");
+
+  @Test
+  void valuesComeBackWithTheirTypes() {
+    Card card = new Card("1");
+    for (Object value :
+        List.of(
+            "text",
+            1,
+            1L,
+            1.5f,
+            'c',
+            new byte[] {1},
+            new long[] {1},
+            new Card[] {card},
+            Size.LARGE,
+            card,
+            List.of(),
+            List.of(card, 1L, (short) 1, Double.NaN, Optional.of(card), Optional.empty()),
+            Arrays.asList(null, DayOfWeek.MONDAY, Locale.GERMANY, Date.from(Instant.EPOCH)),
+            new ArrayList<>(List.of(1, 2, 3)).subList(1, 2),
+            Set.of(new UUID(1, 2)),
+            Map.of(1L, card),
+            Map.of("@class", 1L),
+            Map.of(LocalDate.of(2030, 1, 1), Map.of(Size.LARGE, Duration.ofDays(1))),
+            ZonedDateTime.parse("2030-01-01T00:00+01:00[Europe/Paris]"),
+            ZoneId.of("Europe/Paris"),
+            new Box<>(Map.of(1, 2L)),
+            new Boxes(new Box<>(1L), new Box<>(Map.of(1L, 2L))),
+            new Annotated(card),
+            new Order(
+                1,
+                card,
+                List.of(1L),
+                Map.of(Size.SMALL, List.of(card)),
+                EnumSet.of(Size.LARGE),
+                EnumSet.of(Size.SMALL),
+                Optional.of(5L),
+                new BigDecimal("1.50")))) {
+      Bytes json = codec.encode(value);
+      assertThat(codec.decode(json)).as(json.toUtf8()).isEqualTo(value);
+    }
+  }
+
+  @Test
+  void aClassWithoutAccessorsKeepsItsOwnAndItsInheritedFields() {
+    Customer customer = new Customer();
+    customer.rename("Alice");
+    customer.tags.add("new");
+    Customer copy = (Customer) codec.decode(codec.encode(customer));
+    assertThat(copy.name()).isEqualTo("Alice");
+    assertThat(copy.tags).containsExactly("default", "new");
+  }
+
+  @Test
+  void aValueWhoseClassHasOtherFieldsNowIsRejected() {
+    String json = codec.encode(List.of(new OfferA("lamp", 1))).toUtf8();
+    assertThatThrownBy(
+            () -> codec.decode(utf8(json.replace("OfferA", OfferB.class.getSimpleName()))))
+        .isInstanceOf(KvException.class)
+        .hasMessageContaining("have changed");
+  }
+
+  @Test
+  void aValueThatWouldComeBackDifferentIsNotWritten() {
+    for (Object value :
+        List.of(
+            Map.of(1, "a", "b", "c"),
+            new TreeSet<String>(Comparator.reverseOrder()),
+            EnumSet.of(Size.SMALL),
+            new AtomicBoolean())) {
+      assertThatThrownBy(() -> codec.encode(value)).isInstanceOf(KvException.class);
+    }
+  }
+
+  @Test
+  void anUntrustedClassIsRejectedBeforeItsCodeRuns(@TempDir Path directory) {
+    String gadget = Gadget.class.getName();
+    Path file = directory.resolve("file");
+    String annotated = codec.encode(new Annotated(new Card("1"))).toUtf8();
+    for (String json :
+        List.of(
+            "{\"@class\":\"%s\"}".formatted(gadget),
+            "[\"[L%s;\",[{}]]".formatted(gadget),
+            "{\"@class\":\"java.util.HashMap %s\",\"a\":1}".formatted(gadget),
+            "[\"java.util.Formatter\",\"%s\"]".formatted(file),
+            annotated.replace(Card.class.getName(), gadget),
+            annotated.replace(Card.class.getName(), "java.util.ArrayList<" + gadget + ">"))) {
+      assertThatThrownBy(() -> codec.decode(utf8(json)), json).isInstanceOf(KvException.class);
+      assertThat(HAS_GADGET_RUN).as(json).isFalse();
+    }
+    assertThat(file).doesNotExist();
+  }
+}
