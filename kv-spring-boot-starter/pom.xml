@@ -57,6 +57,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-transport-netty</artifactId>
     </dependency>
     <dependency>
@@ -95,9 +99,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -121,6 +124,11 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-jcache</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

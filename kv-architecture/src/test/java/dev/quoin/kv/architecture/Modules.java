@@ -59,6 +59,7 @@ final class Modules {
     module(
         "kv-spring-boot-starter",
         "dev.quoin.kv.boot..",
+        "kv-json",
         "kv-opener",
         "kv-core",
         "kv-client",

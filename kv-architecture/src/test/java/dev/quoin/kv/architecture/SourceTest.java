@@ -46,6 +46,8 @@ final class SourceTest {
           Set.of("kv-core"),
           "kv-http",
           Set.of("kv-server", "kv-storage-mmap"),
+          "kv-spring-boot-starter",
+          Set.of("kv-jcache"),
           "kv-testkit",
           Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty"));
 

@@ -64,6 +64,7 @@ final class TypeSurface {
           "dev.quoin.kv.core.PagedScan",
           "dev.quoin.kv.core.ReplicaSeed",
           "dev.quoin.kv.core.StoreExport",
+          "dev.quoin.kv.spi.codec.ClassPatterns",
           "dev.quoin.kv.spi.message.Edit$Type",
           "dev.quoin.kv.spi.message.Feature",
           "dev.quoin.kv.spi.message.RequestType",

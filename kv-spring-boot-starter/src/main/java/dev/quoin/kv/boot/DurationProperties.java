@@ -19,7 +19,7 @@ final class DurationProperties extends AbstractBindHandler {
   public Object onFailure(
       ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
       throws Exception {
-    if (FileProperties.PREFIX.isAncestorOf(name) && target.getType().toClass() == Duration.class) {
+    if (ExtraProperties.PREFIX.isAncestorOf(name) && target.getType().toClass() == Duration.class) {
       String text = context.getBinder().bind(name, Bindable.of(String.class), this).orElse("");
       Duration time = Units.duration(text, ChronoUnit.SECONDS);
       if (time != null) {

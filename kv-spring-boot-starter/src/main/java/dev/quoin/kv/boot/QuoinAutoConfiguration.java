@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindHa
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -27,24 +28,38 @@ public final class QuoinAutoConfiguration {
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static ConfigurationPropertiesBindHandlerAdvisor quoinBindHandlers() {
-    return parent -> new DurationProperties(new FileProperties(parent));
+    return parent -> new DurationProperties(new ExtraProperties(parent));
   }
 
   @Bean
-  @ConditionalOnMissingBean
-  Kv kv(
-      QuoinProperties properties,
-      ObjectProvider<QuoinConnectionDetails> details,
-      ObjectProvider<StoreObserver> observer,
-      ObjectProvider<SslBundles> bundles,
-      ApplicationContext context) {
-    return new StoreFactory(
-            properties,
-            FileProperties.opener(properties, context.getEnvironment()),
-            observer.getIfAvailable(() -> StoreObserver.NONE),
-            bundles.getIfAvailable(),
-            context.getClassLoader())
-        .open(details.getIfAvailable());
+  static ShutdownOrder quoinShutdownOrder(ConfigurableApplicationContext context) {
+    return new ShutdownOrder(context);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean(Kv.class)
+  static class Store {
+    @Bean
+    StoreFactory.Opened quoinStore(
+        QuoinProperties properties,
+        ObjectProvider<QuoinConnectionDetails> details,
+        ObjectProvider<StoreObserver> observer,
+        ObjectProvider<SslBundles> bundles,
+        ApplicationContext context) {
+      return new StoreFactory(
+              properties,
+              ExtraProperties.opener(properties, context.getEnvironment()),
+              observer.getIfAvailable(() -> StoreObserver.NONE),
+              bundles.getIfAvailable(),
+              context.getClassLoader())
+          .open(details.getIfAvailable());
+    }
+
+    /** Closed through {@code store}, because other contexts may share an embedded store. */
+    @Bean(destroyMethod = "")
+    Kv kv(StoreFactory.Opened store) {
+      return store.kv();
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -1,8 +1,10 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.boot.cache.QuoinCacheManager;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,10 +12,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.ClassUtils;
 
 /**
  * Provides a {@link CacheManager} if caching is enabled and {@code spring.cache.type} is not set. A
@@ -30,6 +35,9 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnProperty(name = "quoin.cache.enabled", matchIfMissing = true)
 @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
 public final class QuoinCacheAutoConfiguration {
+  private static final String TRANSACTIONS =
+      "org.springframework.transaction.support.TransactionSynchronizationManager";
+
   QuoinCacheAutoConfiguration() {}
 
   @Bean
@@ -40,11 +48,47 @@ public final class QuoinCacheAutoConfiguration {
       ObjectProvider<StoreObserver> observer,
       ApplicationContext context) {
     QuoinProperties.Caches settings = properties.cache();
-    return new QuoinCacheManager(
-        Keyspaces.spread(kv, properties, "quoin.cache.keyspace", settings.keyspace()),
-        codec.getIfAvailable(() -> Keyspaces.serialization(context, properties)),
-        settings::ttlOf,
-        settings.cacheNulls(),
-        observer.getIfAvailable(() -> StoreObserver.NONE)::created);
+    CacheProperties more = CacheProperties.of(context.getEnvironment());
+    if (more.transactionAware() && !ClassUtils.isPresent(TRANSACTIONS, context.getClassLoader())) {
+      throw new StartupException(
+          "quoin.cache.transaction-aware is set, but the application has no Spring transactions.",
+          "Add org.springframework:spring-tx, or remove the property.",
+          null);
+    }
+    OtherCacheProviders.warnIfConfigured(context);
+    Keyspace keyspace =
+        Keyspaces.spread(kv, properties, "quoin.cache.keyspace", settings.keyspace());
+    QuoinCacheManager manager =
+        new QuoinCacheManager(
+            keyspace,
+            codec(codec.getIfAvailable(), more.format(), properties, context),
+            settings::ttlOf,
+            settings.cacheNulls(),
+            observer.getIfAvailable(() -> StoreObserver.NONE)::created,
+            more.options(keyspace.timeout()));
+    // Actuator lists and clears only the caches that exist, and their entries outlive a restart.
+    Binder.get(context.getEnvironment())
+        .bind("spring.cache.cache-names", Bindable.listOf(String.class))
+        .ifBound(names -> names.forEach(manager::getCache));
+    settings.ttls().keySet().forEach(manager::getCache);
+    return manager;
+  }
+
+  private static Codec<Object> codec(
+      @Nullable Codec<Object> own,
+      CacheProperties.Format format,
+      QuoinProperties properties,
+      ApplicationContext context) {
+    if (format == CacheProperties.Format.JAVA) {
+      return own != null
+          ? own
+          : Codecs.serialization(context, properties).rejectingChangedClasses();
+    } else if (own != null) {
+      throw new StartupException(
+          "Both quoin.cache.format and the bean quoinCacheCodec select a format.",
+          "Remove one of them.",
+          null);
+    }
+    return Codecs.json(context, properties);
   }
 }

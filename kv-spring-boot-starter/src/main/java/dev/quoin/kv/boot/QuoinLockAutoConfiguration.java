@@ -21,7 +21,7 @@ public final class QuoinLockAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(LockRegistry.class)
   static class Integration {
-    @Bean
+    @Bean(destroyMethod = "closeWhenReleased")
     @ConditionalOnMissingBean(LockRegistry.class)
     QuoinLockRegistry lockRegistry(Kv kv, QuoinProperties properties) {
       return new QuoinLockRegistry(kv, properties.lock().lease());

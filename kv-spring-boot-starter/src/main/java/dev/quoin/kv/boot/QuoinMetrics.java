@@ -10,9 +10,12 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of the store and the caches. They are collected in a registry of their own, so that
@@ -66,5 +69,55 @@ final class QuoinMetrics implements StoreObserver, MeterBinder {
     FunctionCounter.builder("quoin.cache.gets", cache, counted -> (double) counted.misses())
         .tags("cache", cache.getName(), "result", "miss")
         .register(meters);
+    FunctionCounter.builder("quoin.cache.failures", cache, counted -> (double) counted.failures())
+        .tags("cache", cache.getName())
+        .register(meters);
+    new StandardMeters(cache).bindTo(meters);
+  }
+
+  /** The meters that Spring Boot registers for other providers, with the same tags. */
+  private static final class StandardMeters extends CacheMeterBinder<QuoinCache> {
+    private final QuoinCache cache;
+
+    StandardMeters(QuoinCache cache) {
+      super(
+          cache,
+          cache.getName(),
+          Tags.of("cache.manager", "cacheManager", "name", cache.getName()));
+      this.cache = cache;
+    }
+
+    /** Counting the entries would scan the cache. */
+    @Override
+    protected @Nullable Long size() {
+      return null;
+    }
+
+    @Override
+    protected long hitCount() {
+      return cache.hits();
+    }
+
+    @Override
+    protected Long missCount() {
+      return cache.misses();
+    }
+
+    @Override
+    protected @Nullable Long evictionCount() {
+      return null;
+    }
+
+    @Override
+    protected long putCount() {
+      return cache.puts();
+    }
+
+    @Override
+    protected void bindImplementationSpecificMetrics(MeterRegistry registry) {
+      FunctionCounter.builder("cache.removals", cache, counted -> (double) counted.removals())
+          .tags(getTagsWithCacheName())
+          .register(registry);
+    }
   }
 }

@@ -49,7 +49,7 @@ public record QuoinProperties(
     checkPositive("quoin.timeout", timeout);
   }
 
-  private static void checkPositive(String name, Duration value) {
+  static void checkPositive(String name, Duration value) {
     if (value.isNegative() || value.isZero()) {
       throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
     }

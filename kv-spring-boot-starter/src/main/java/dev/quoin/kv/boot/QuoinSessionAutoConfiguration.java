@@ -76,7 +76,7 @@ public final class QuoinSessionAutoConfiguration {
     return new QuoinSessionRepository(
         kv,
         keyspace.name(),
-        codec.getIfAvailable(() -> Keyspaces.serialization(context, properties)),
+        codec.getIfAvailable(() -> Codecs.serialization(context, properties)),
         DurationStyle.detectAndParse(timeout.strip(), ChronoUnit.SECONDS),
         ids.getIfAvailable(UuidSessionIdGenerator::getInstance));
   }

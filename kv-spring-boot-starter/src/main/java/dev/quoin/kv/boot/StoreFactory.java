@@ -5,6 +5,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.opener.SharedStore;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.tls.Tls;
 import java.nio.file.InvalidPathException;
@@ -24,7 +25,15 @@ record StoreFactory(
     StoreObserver observer,
     @Nullable SslBundles bundles,
     @Nullable ClassLoader loader) {
-  Kv open(@Nullable QuoinConnectionDetails details) {
+  /** A store, and the action that ends this context's use of it. */
+  record Opened(Kv kv, Runnable release) implements AutoCloseable {
+    @Override
+    public void close() {
+      release.run();
+    }
+  }
+
+  Opened open(@Nullable QuoinConnectionDetails details) {
     if (details != null) {
       return connect(details.getEndpoints());
     }
@@ -41,22 +50,23 @@ record StoreFactory(
     return data.isBlank() ? connect(endpoints) : embed(data.strip());
   }
 
-  private Kv embed(String data) {
+  private Opened embed(String data) {
     try {
-      StoreOpener.Embedded store = opener.embed(Path.of(data), properties.engineSettings(), loader);
-      observer.opened(store.engine());
-      return store.kv();
+      SharedStore shared =
+          SharedStore.open(opener, Path.of(data), properties.engineSettings(), loader);
+      observer.opened(shared.store().engine());
+      return new Opened(shared.store().kv(), shared::close);
     } catch (KvException | InvalidPathException e) {
       throw new StartupException(
           "Cannot open the embedded store in %s: %s".formatted(data, e.getMessage()),
           e instanceof KvException known && known.code() == ErrorCode.IN_USE
-              ? "Stop the other instance, or give each instance and each test context its own quoin.data. Instances that share data need a node and quoin.endpoints."
+              ? "Stop the other instance, or give each process its own quoin.data. Instances that share data need a node and quoin.endpoints."
               : "Check quoin.data, quoin.engine and quoin.engine-settings.",
           e);
     }
   }
 
-  private Kv connect(List<String> endpoints) {
+  private Opened connect(List<String> endpoints) {
     if (!opener.isSet("quoin.password-file")) {
       checkCredentials();
     }
@@ -75,7 +85,7 @@ record StoreFactory(
       if (properties.connectAtStartup()) {
         var unused = client.keyspaces();
       }
-      return client;
+      return new Opened(client, client::close);
     } catch (KvException e) {
       client.close();
       throw new StartupException(

@@ -9,6 +9,7 @@ import dev.quoin.kv.boot.cache.QuoinCacheManager;
 import dev.quoin.kv.boot.session.QuoinSessionRepository;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.Awaits;
@@ -261,7 +262,9 @@ final class AutoConfigurationTest {
     embedded()
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.autoconfigure.session"))
         .run(context -> assertThat(context).getFailure().hasMessageContaining("cookie.secure"));
-    embedded().run(first -> assertExplained("its own quoin.data", data));
+    try (Kv other = new StoreOpener(name -> null).embed(directory, Map.of(), null).kv()) {
+      assertExplained("its own quoin.data", data);
+    }
     for (String wrong :
         List.of("quoin.endpoint=a:1", "quoin.cache.ttls.a=0", "quoin.lock.lease=1ms")) {
       embedded()

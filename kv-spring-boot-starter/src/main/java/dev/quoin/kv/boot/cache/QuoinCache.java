@@ -2,22 +2,16 @@ package dev.quoin.kv.boot.cache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.Version;
+import dev.quoin.kv.boot.cache.CacheEntries.Found;
 import dev.quoin.kv.spi.codec.ObjectKeys;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,20 +23,26 @@ import org.springframework.cache.support.NullValue;
  *
  * <p>A key in the store is the cache's name, a zero byte and the entry's key, both mapped by {@link
  * ObjectKeys}. A value is empty for null, and otherwise the byte 1 followed by the codec's output.
- * A value that cannot be decoded, for example because its class has changed, counts as a miss.
+ *
+ * <p>A value that cannot be decoded, for example because its class has changed, counts as a miss.
+ * One that cannot be encoded, or for which the store has no room, is not cached and evicts the old
+ * one. On an event loop of Reactor or Netty, changes do not block: this process sees them at once,
+ * and the store receives them in the background.
  */
 public final class QuoinCache extends AbstractValueAdaptingCache {
-  private static final Logger LOG = System.getLogger(QuoinCache.class.getName());
   private static final Bytes VALUE = Bytes.copyOf(new byte[] {1});
 
   private final String name;
   private final Keyspace keyspace;
   private final Codec<Object> codec;
-  private final Expiry expiry;
+  private final boolean isTransactionAware;
   private final Bytes prefix;
+  private final Failures failures;
+  private final CacheEntries entries;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final LongAdder puts = new LongAdder();
+  private final LongAdder removals = new LongAdder();
 
   /**
    * The loads in flight in this process, which other callers with the same key wait for. A write or
@@ -55,13 +55,20 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   private record Load(CompletableFuture<@Nullable Object> result, @Nullable Thread thread) {}
 
   QuoinCache(
-      String name, Keyspace keyspace, Codec<Object> codec, Expiry expiry, boolean cacheNulls) {
+      String name,
+      CacheEntries.Store store,
+      Codec<Object> codec,
+      Expiry expiry,
+      boolean cacheNulls,
+      boolean isTransactionAware) {
     super(cacheNulls);
     this.name = name;
-    this.keyspace = keyspace;
+    this.keyspace = store.keyspace();
     this.codec = codec;
-    this.expiry = expiry;
+    this.isTransactionAware = isTransactionAware;
     this.prefix = KeyRange.after(ObjectKeys.of(name));
+    this.failures = new Failures(name);
+    this.entries = new CacheEntries(store, prefix, expiry, failures);
   }
 
   @Override
@@ -85,32 +92,65 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     return misses.sum();
   }
 
+  /** Returns how many values this process has put or loaded, whether or not they were stored. */
+  public long puts() {
+    return puts.sum();
+  }
+
+  /** Returns how many keys this process has evicted, whether or not they had a value. */
+  public long removals() {
+    return removals.sum();
+  }
+
+  /** Returns how many failures were logged instead of thrown. */
+  public long failures() {
+    return failures.count();
+  }
+
+  boolean flush() {
+    return entries.flush();
+  }
+
   private Bytes id(Object key) {
     return prefix.concat(ObjectKeys.of(key));
   }
 
-  private Bytes encode(@Nullable Object value) {
-    Object stored = toStoreValue(value);
+  private Bytes encode(Object stored) {
     return stored instanceof NullValue ? Bytes.EMPTY : VALUE.concat(codec.encode(stored));
   }
 
-  /** Returns the value of an entry, {@link NullValue} for a cached null, or null for a miss. */
-  private @Nullable Object decode(Optional<Entry> entry) {
-    if (entry.isEmpty()) {
+  /** Counts a put, and returns its bytes, or null if the value cannot be cached. */
+  private @Nullable Bytes tryEncode(Object stored) {
+    puts.increment();
+    try {
+      return encode(stored);
+    } catch (RuntimeException e) {
+      failures.notCached(e);
       return null;
     }
-    Bytes bytes = entry.get().value();
-    if (bytes.isEmpty()) {
+  }
+
+  /** Returns the value of an entry, {@link NullValue} for a cached null, or null for a miss. */
+  private @Nullable Object decode(Found entry) {
+    Bytes bytes = entry.value();
+    if (bytes == null) {
+      return null;
+    } else if (bytes.isEmpty()) {
       return isAllowNullValues() ? NullValue.INSTANCE : null;
     }
     try {
       return codec.decode(bytes.slice(1, bytes.length()));
     } catch (RuntimeException e) {
-      LOG.log(
-          hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING,
-          "Cannot decode a value in cache " + name + ", so it counts as a miss",
-          e);
+      failures.report("cannot decode a value, so it counts as a miss", e);
       return null;
+    }
+  }
+
+  private void afterCommit(Runnable change, Runnable invalidation) {
+    if (isTransactionAware) {
+      AfterCommit.run(change, invalidation);
+    } else {
+      change.run();
     }
   }
 
@@ -121,7 +161,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   protected @Nullable Object lookup(Object key) {
-    return count(decode(keyspace.get(id(key))));
+    return count(decode(entries.read(id(key))));
   }
 
   /** Runs the loader once per key in this process. Other processes may run theirs meanwhile. */
@@ -129,7 +169,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   @SuppressWarnings("unchecked") // The caller knows the type of its values.
   public <T> @Nullable T get(Object key, Callable<T> loader) {
     Bytes id = id(key);
-    Object found = count(decode(keyspace.get(id)));
+    Object found = count(decode(entries.read(id)));
     if (found != null) {
       return (T) fromStoreValue(found);
     }
@@ -152,7 +192,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   private @Nullable Object load(Bytes id, Load own, Object key, Callable<?> loader) {
     // Another thread may have finished its load since the miss.
-    Optional<Entry> entry = keyspace.get(id);
+    Found entry = entries.read(id);
     Object found = decode(entry);
     if (found != null) {
       return fromStoreValue(found);
@@ -164,24 +204,17 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
       throw new ValueRetrievalException(key, loader, e);
     }
     if (own.equals(loads.get(id))) {
-      var unused = replace(id, entry, encode(value));
+      Object stored = toStoreValue(value);
+      afterCommit(
+          () -> {
+            Bytes bytes = tryEncode(stored);
+            if (bytes != null) {
+              entries.fill(id, entry, bytes);
+            }
+          },
+          () -> {});
     }
     return value;
-  }
-
-  /** Writes a value unless the key has changed since it was read, and returns whether it did. */
-  private boolean replace(Bytes id, Optional<Entry> read, Bytes value) {
-    return (read.isEmpty()
-            ? keyspace.putIfAbsent(id, value, expiry)
-            : keyspace.compareAndSet(id, read.get().version(), value, expiry))
-        .isPresent();
-  }
-
-  private CompletableFuture<Optional<Version>> replaceAsync(
-      Bytes id, Optional<Entry> read, Bytes value) {
-    return read.isEmpty()
-        ? keyspace.async().putIfAbsent(id, value, expiry)
-        : keyspace.async().compareAndSet(id, read.get().version(), value, expiry);
   }
 
   private @Nullable Object await(Load running, Object key, Callable<?> loader) {
@@ -200,7 +233,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
-    return keyspace.async().get(id(key)).thenApply(entry -> toValueWrapper(count(decode(entry))));
+    return entries.readAsync(id(key)).thenApply(entry -> toValueWrapper(count(decode(entry))));
   }
 
   @Override
@@ -210,9 +243,8 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     Load own = new Load(new CompletableFuture<>(), null);
     // Only a miss may share a result: a read that began earlier could be stale.
     return (CompletableFuture<T>)
-        keyspace
-            .async()
-            .get(id)
+        entries
+            .readAsync(id)
             .<@Nullable Object>thenCompose(
                 entry -> {
                   Object found = count(decode(entry));
@@ -241,66 +273,73 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   private <T> CompletableFuture<@Nullable Object> loadAsync(
       Bytes id, Load own, Supplier<CompletableFuture<T>> loader) {
     return CompletableFuture.completedFuture(id)
-        .thenCompose(keyspace.async()::get)
+        .thenCompose(entries::readAsync)
         .thenCompose(
             entry -> {
               Object found = decode(entry);
               return found != null
                   ? CompletableFuture.<@Nullable Object>completedFuture(fromStoreValue(found))
-                  : loader
-                      .get()
-                      .thenCompose(
-                          value ->
-                              own.equals(loads.get(id))
-                                  ? replaceAsync(id, entry, encode(value))
-                                      .<@Nullable Object>thenApply(version -> value)
-                                  : CompletableFuture.<@Nullable Object>completedFuture(value));
+                  : loader.get().thenCompose(value -> fillAsync(id, own, entry, value));
             });
+  }
+
+  private CompletableFuture<@Nullable Object> fillAsync(
+      Bytes id, Load own, Found entry, @Nullable Object value) {
+    Bytes bytes = own.equals(loads.get(id)) ? tryEncode(toStoreValue(value)) : null;
+    return bytes == null
+        ? CompletableFuture.<@Nullable Object>completedFuture(value)
+        : entries.fillAsync(id, entry, bytes).<@Nullable Object>thenApply(done -> value);
   }
 
   @Override
   public void put(Object key, @Nullable Object value) {
     Bytes id = id(key);
-    loads.remove(id);
-    keyspace.put(id, encode(value), PutOptions.ALWAYS.expires(expiry));
+    Object stored = toStoreValue(value);
+    afterCommit(() -> write(id, tryEncode(stored)), () -> remove(id));
   }
 
+  private boolean write(Bytes id, @Nullable Bytes value) {
+    loads.remove(id);
+    return entries.write(id, value);
+  }
+
+  private boolean remove(Bytes id) {
+    removals.increment();
+    return write(id, null);
+  }
+
+  /**
+   * Blocks, takes effect at once even in a transaction, and throws if the value cannot be stored,
+   * because the caller may rely on being the only one to succeed.
+   */
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-    Bytes id = id(key);
-    Bytes encoded = encode(value);
-    while (true) {
-      Optional<Entry> entry = keyspace.get(id);
-      Object found = decode(entry);
-      if (found != null) {
-        return toValueWrapper(found);
-      }
-      if (replace(id, entry, encoded)) {
-        return null;
-      }
+    Object existing = entries.writeIfAbsent(id(key), encode(toStoreValue(value)), this::decode);
+    if (existing == null) {
+      puts.increment();
     }
+    return toValueWrapper(existing);
   }
 
   @Override
   public void evict(Object key) {
-    evictIfPresent(key);
+    Bytes id = id(key);
+    afterCommit(() -> remove(id), () -> remove(id));
   }
 
   @Override
   public boolean evictIfPresent(Object key) {
-    Bytes id = id(key);
-    loads.remove(id);
-    return keyspace.delete(id);
+    return remove(id(key));
   }
 
   @Override
   public void clear() {
-    invalidate();
+    afterCommit(this::invalidate, this::invalidate);
   }
 
   @Override
   public boolean invalidate() {
     loads.clear();
-    return keyspace.deleteRange(KeyRange.prefix(prefix)) > 0;
+    return entries.clear();
   }
 }

@@ -3,13 +3,16 @@ package dev.quoin.kv.boot.cache;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.opener.OutageGuard;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
@@ -17,12 +20,12 @@ import org.springframework.cache.CacheManager;
  * Creates a {@link QuoinCache} for each name on first use. All caches share one keyspace.
  * Thread-safe.
  */
-public final class QuoinCacheManager implements CacheManager {
+public final class QuoinCacheManager implements CacheManager, DisposableBean {
   private final Function<String, QuoinCache> factory;
   private final Map<String, QuoinCache> caches = new ConcurrentHashMap<>();
 
   /**
-   * Creates a manager.
+   * Creates a manager with the default options.
    *
    * @param codec converts the cached values
    * @param ttls returns the time to live of a cache's entries, given its name
@@ -35,10 +38,30 @@ public final class QuoinCacheManager implements CacheManager {
       Function<String, Duration> ttls,
       boolean cacheNulls,
       Consumer<QuoinCache> onCreated) {
+    this(keyspace, codec, ttls, cacheNulls, onCreated, CacheOptions.defaults());
+  }
+
+  /** Creates a manager with the given options. */
+  public QuoinCacheManager(
+      Keyspace keyspace,
+      Codec<Object> codec,
+      Function<String, Duration> ttls,
+      boolean cacheNulls,
+      Consumer<QuoinCache> onCreated,
+      CacheOptions options) {
+    Keyspace limited = options.timeout == null ? keyspace : keyspace.withTimeout(options.timeout);
+    CacheEntries.Store store =
+        new CacheEntries.Store(keyspace, limited, new OutageGuard(limited), options.fallback);
     this.factory =
         name -> {
           QuoinCache cache =
-              new QuoinCache(name, keyspace, codec, Expiry.after(ttls.apply(name)), cacheNulls);
+              new QuoinCache(
+                  name,
+                  store,
+                  codec,
+                  Expiry.after(ttls.apply(name)),
+                  cacheNulls,
+                  options.transactionAware);
           onCreated.accept(cache);
           return cache;
         };
@@ -50,9 +73,24 @@ public final class QuoinCacheManager implements CacheManager {
     return cache != null ? cache : caches.computeIfAbsent(name, factory);
   }
 
-  /** Returns the names of the caches that this process has used. */
+  /** Returns the names of the caches that this manager has created. */
   @Override
   public Collection<String> getCacheNames() {
     return Set.copyOf(caches.keySet());
+  }
+
+  /** Waits for the changes that the store does not have yet, up to one timeout for each cache. */
+  @Override
+  public void destroy() {
+    List<String> stale =
+        caches.values().stream().filter(cache -> !cache.flush()).map(Cache::getName).toList();
+    if (!stale.isEmpty()) {
+      System.getLogger(QuoinCache.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "The store has missed changes to the caches "
+                  + stale
+                  + ", which may return stale values until those expire. Clear them to prevent that.");
+    }
   }
 }

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
@@ -36,6 +38,7 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   private record Held(Hold hold, int count) {}
 
   private final SharedLease lease;
+  private final Duration leaseTime;
   private final Map<Owner, Held> held = new ConcurrentHashMap<>();
 
   /**
@@ -43,9 +46,15 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
    */
   private final AtomicLong releases = new AtomicLong();
 
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The thread that has called {@link #closeWhenReleased}, if any. */
+  private volatile @Nullable Thread closer;
+
   /** Creates a registry whose locks stay locked for up to {@code leaseTime} after a crash. */
   public QuoinLockRegistry(Kv kv, Duration leaseTime) {
     this.lease = new SharedLease(kv, leaseTime);
+    this.leaseTime = leaseTime;
   }
 
   /**
@@ -63,7 +72,37 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   /** Releases all locks of this registry. */
   @Override
   public void close() {
-    lease.close();
+    try {
+      lease.close();
+    } finally {
+      closed.countDown();
+    }
+  }
+
+  /**
+   * Closes this registry once no other running thread holds one of its locks, and waits up to the
+   * lease time for that. If the store is closed first, those locks expire as they do after a crash.
+   */
+  public void closeWhenReleased() throws InterruptedException {
+    closer = Thread.currentThread();
+    closeIfReleased();
+    if (!closed.await(leaseTime.toMillis(), TimeUnit.MILLISECONDS)) {
+      System.getLogger(QuoinLockRegistry.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "Shutting down while jobs still hold locks, which expire with their lease: "
+                  + held.keySet());
+    }
+  }
+
+  private void closeIfReleased() {
+    Thread closing = closer;
+    if (closing != null
+        && held.keySet().stream()
+            .map(Owner::thread)
+            .allMatch(thread -> thread.equals(closing) || !thread.isAlive())) {
+      close();
+    }
   }
 
   private final class NamedLock implements Lock {
@@ -157,7 +196,7 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
 
     @Override
     public void unlock() {
-      Held before = held.remove(owner());
+      Held before = held.get(owner());
       if (before == null) {
         throw new IllegalMonitorStateException(
             "The current thread does not hold lock '" + name + "'");
@@ -165,9 +204,16 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
       boolean isValid = before.hold().isValid();
       if (before.count() > 1) {
         held.put(owner(), new Held(before.hold(), before.count() - 1));
-      } else if (isValid) {
-        releases.incrementAndGet();
-        SharedLease.release(before.hold());
+      } else {
+        try {
+          if (isValid) {
+            releases.incrementAndGet();
+            SharedLease.release(before.hold());
+          }
+        } finally {
+          held.remove(owner());
+          closeIfReleased();
+        }
       }
       if (!isValid) {
         throw lost();

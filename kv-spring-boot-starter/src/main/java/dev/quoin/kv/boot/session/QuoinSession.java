@@ -32,6 +32,9 @@ public final class QuoinSession implements Session {
   private static final Set<String> PRINCIPAL_ATTRIBUTES =
       Set.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "SPRING_SECURITY_CONTEXT");
 
+  private static final String DESTRUCTION_CALLBACK =
+      "org.springframework.web.context.request.ServletRequestAttributes.DESTRUCTION_CALLBACK.";
+
   /** Longer intervals count as this, so that adding one to a time cannot overflow. */
   private static final Duration MAX_INTERVAL = Duration.ofDays(365_000);
 
@@ -105,12 +108,18 @@ public final class QuoinSession implements Session {
     };
   }
 
-  /** Omits an exception that cannot be stored, such as a failed login with any library's cause. */
+  /**
+   * Omits an exception that cannot be stored, such as a failed login with any library's cause, and
+   * likewise the destruction callback of a session-scoped bean. Spring Session does not run that
+   * when a session ends, and it is not trusted because it calls a method that the data names.
+   */
   private @Nullable Bytes encode(String name, Object value) {
     try {
       return codec.encode(value);
     } catch (KvException e) {
-      if (!(value instanceof Throwable)) {
+      if (name.startsWith(DESTRUCTION_CALLBACK)) {
+        return null;
+      } else if (!(value instanceof Throwable)) {
         throw e;
       }
       LOG.log(Level.WARNING, "Cannot store the session attribute " + name + ": " + e.getMessage());

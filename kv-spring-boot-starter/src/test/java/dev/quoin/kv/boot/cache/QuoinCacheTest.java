@@ -141,4 +141,18 @@ final class QuoinCacheTest {
         .isEqualTo("old");
     assertThat(cache.get("evicted")).isNull();
   }
+
+  @Test
+  void aValueThatCannotBeStoredIsReturnedAndEvictsTheOldOne() {
+    QuoinCache cache = (QuoinCache) cache("a", true);
+    for (Object value : List.of(new byte[2 << 20], List.of(new Object()), new SimpleKey())) {
+      cache.put("k", "old");
+      cache.put("k", value);
+      assertThat(cache.get("k")).isNull();
+      assertThat(cache.get("k", () -> value)).isSameAs(value);
+      assertThat(cache.retrieve("k", () -> CompletableFuture.completedFuture(value)).join())
+          .isSameAs(value);
+    }
+    assertThat(cache.failures()).isEqualTo(9);
+  }
 }

@@ -11,8 +11,10 @@ import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,5 +111,29 @@ final class QuoinLockRegistryTest {
       first.destroy();
       second.destroy();
     }
+  }
+
+  @Test
+  void closingAtShutdownWaitsForTheLocksOfOtherThreads() throws Exception {
+    Lock lock = here.obtain("job");
+    assertThat(lock.tryLock()).isTrue();
+    FutureTask<Boolean> shutdown =
+        new FutureTask<>(
+            () -> {
+              here.obtain("own").lock();
+              here.closeWhenReleased();
+              return true;
+            });
+    Thread closer = new Thread(shutdown);
+    closer.start();
+    Awaits.until(
+        () ->
+            Stream.of(closer.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("closeWhenReleased")));
+    assertThat(there.obtain("job").tryLock(50, TimeUnit.MILLISECONDS)).isFalse();
+    lock.unlock();
+    assertThat(shutdown.get()).isTrue();
+    assertThat(there.obtain("job").tryLock()).isTrue();
+    assertThat(there.obtain("own").tryLock()).isTrue();
   }
 }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.web.context.request.DestructionCallbackBindingListener;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 final class QuoinSessionRepositoryTest {
   private static final String PRINCIPAL =
@@ -131,5 +133,15 @@ final class QuoinSessionRepositoryTest {
                 .getAttributeNames())
         .isEmpty();
     assertThatThrownBy(() -> saved("cart", new Object())).isInstanceOf(KvException.class);
+  }
+
+  @Test
+  void aSessionScopedBeanIsStoredWithoutItsDestructionCallback() {
+    QuoinSession session = saved("cart", 1);
+    session.setAttribute(
+        ServletRequestAttributes.DESTRUCTION_CALLBACK_NAME_PREFIX + "cart",
+        new DestructionCallbackBindingListener(() -> {}));
+    sessions.save(session);
+    assertThat(sessions.findById(session.getId()).getAttributeNames()).containsExactly("cart");
   }
 }

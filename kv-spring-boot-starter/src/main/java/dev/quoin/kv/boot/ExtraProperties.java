@@ -12,11 +12,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.env.Environment;
 
 /**
- * The properties that name credential and certificate files. They are not in {@link
- * QuoinProperties}, because a new component would break the record patterns of applications. This
- * handler binds them along with that record, so that Spring Boot does not reject them as unknown.
+ * The properties that are not in {@link QuoinProperties}, because a new component would break the
+ * record patterns of applications. This handler binds them along with that record, so that Spring
+ * Boot does not reject them as unknown.
  */
-final class FileProperties extends AbstractBindHandler {
+final class ExtraProperties extends AbstractBindHandler {
   static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("quoin");
   private static final List<String> NAMES =
       List.of(
@@ -24,9 +24,13 @@ final class FileProperties extends AbstractBindHandler {
           "quoin.password-file",
           "quoin.tls.ca",
           "quoin.tls.certificate",
-          "quoin.tls.key");
+          "quoin.tls.key",
+          "quoin.cache.timeout",
+          "quoin.cache.fallback",
+          "quoin.cache.transaction-aware",
+          "quoin.cache.format");
 
-  FileProperties(BindHandler parent) {
+  ExtraProperties(BindHandler parent) {
     super(parent);
   }
 

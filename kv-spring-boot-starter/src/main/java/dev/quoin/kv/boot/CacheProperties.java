@@ -1,0 +1,52 @@
+package dev.quoin.kv.boot;
+
+import dev.quoin.kv.boot.cache.CacheOptions;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.core.env.Environment;
+
+/**
+ * The {@code quoin.cache.*} properties that {@link QuoinProperties.Caches} lacks. Each is also
+ * listed in {@link ExtraProperties} and in the configuration metadata.
+ */
+record CacheProperties(
+    @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration timeout,
+    boolean fallback,
+    boolean transactionAware,
+    @DefaultValue("java") Format format) {
+  enum Format {
+    JAVA,
+    JSON
+  }
+
+  CacheProperties {
+    if (timeout != null) {
+      QuoinProperties.checkPositive("quoin.cache.timeout", timeout);
+    }
+  }
+
+  static CacheProperties of(Environment environment) {
+    return Binder.get(environment)
+        .bindOrCreate(
+            "quoin.cache",
+            Bindable.of(CacheProperties.class),
+            new DurationProperties(BindHandler.DEFAULT));
+  }
+
+  CacheOptions options(Duration storeTimeout) {
+    // Without the fallback a timeout fails the request, so it is worth waiting longer.
+    Duration usual = Duration.ofSeconds(fallback ? 1 : 2);
+    return CacheOptions.defaults()
+        .timeout(timeout != null ? timeout : Collections.min(List.of(usual, storeTimeout)))
+        .fallback(fallback)
+        .transactionAware(transactionAware);
+  }
+}

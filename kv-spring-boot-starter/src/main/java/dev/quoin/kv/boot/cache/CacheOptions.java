@@ -1,0 +1,51 @@
+package dev.quoin.kv.boot.cache;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Immutable options for a {@link QuoinCacheManager}. */
+public final class CacheOptions {
+  private static final CacheOptions DEFAULTS = new CacheOptions(null, false, false);
+
+  final @Nullable Duration timeout;
+  final boolean fallback;
+  final boolean transactionAware;
+
+  private CacheOptions(@Nullable Duration timeout, boolean fallback, boolean transactionAware) {
+    this.timeout = timeout;
+    this.fallback = fallback;
+    this.transactionAware = transactionAware;
+  }
+
+  /** Returns options with the keyspace's timeout, no fallback, and no regard for transactions. */
+  public static CacheOptions defaults() {
+    return DEFAULTS;
+  }
+
+  /**
+   * Returns a copy with a time limit for each read and write of an entry. The steps of clearing a
+   * cache keep the keyspace's timeout.
+   */
+  public CacheOptions timeout(Duration limit) {
+    if (limit.isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("timeout: " + limit + " (expected: > 0)");
+    }
+    return new CacheOptions(limit, fallback, transactionAware);
+  }
+
+  /**
+   * Returns a copy that says whether a failure of the store counts as a miss instead of being
+   * thrown. {@link QuoinCache#putIfAbsent} always throws it.
+   */
+  public CacheOptions fallback(boolean enabled) {
+    return new CacheOptions(timeout, enabled, transactionAware);
+  }
+
+  /**
+   * Returns a copy that says whether puts, evictions and clears wait until the thread's Spring
+   * transaction has committed. This needs {@code spring-tx}.
+   */
+  public CacheOptions transactionAware(boolean enabled) {
+    return new CacheOptions(timeout, fallback, enabled);
+  }
+}

@@ -1,0 +1,271 @@
+package dev.quoin.kv.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.jcache.QuoinCachingProvider;
+import dev.quoin.kv.opener.StoreOpener;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.Serializable;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.cache.JCachePropertiesCustomizer;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+final class CacheConfigurationTest {
+  @TempDir Path directory;
+
+  record Plain(String title) {}
+
+  record Book(String title) implements Serializable {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableCaching
+  @AutoConfigurationPackage
+  static class App {}
+
+  private ApplicationContextRunner with(String... properties) {
+    return new ApplicationContextRunner()
+        .withConfiguration(
+            AutoConfigurations.of(
+                QuoinAutoConfiguration.class,
+                QuoinCacheAutoConfiguration.class,
+                QuoinJCacheAutoConfiguration.class))
+        .withUserConfiguration(App.class)
+        .withPropertyValues("quoin.data=" + directory)
+        .withPropertyValues(properties);
+  }
+
+  private static Cache books(ApplicationContext context) {
+    return context.getBean(CacheManager.class).getCache("books");
+  }
+
+  private static List<String> warnings(Class<?> logger, Runnable action) {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(logger.getName());
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      action.run();
+    } finally {
+      log.setFilter(null);
+    }
+    return warnings;
+  }
+
+  @Test
+  void theJsonFormatCachesPlainRecordsAndTreatsTheOtherFormatAsAMiss() {
+    with().run(context -> books(context).put("a", new Book("Emma")));
+    with("quoin.cache.format=json")
+        .run(
+            context -> {
+              assertThat(books(context).get("a")).isNull();
+              books(context).put("a", List.of(new Plain("Emma")));
+              assertThat(books(context).get("a").get()).isEqualTo(List.of(new Plain("Emma")));
+              assertThat(context.getBean(Kv.class).keyspace("cache").scan(Scan.all()).entries())
+                  .singleElement()
+                  .matches(entry -> entry.value().toUtf8().contains("\"title\":\"Emma\""));
+            });
+    with().run(context -> assertThat(books(context).get("a")).isNull());
+  }
+
+  @Test
+  void invalidCachePropertiesFailStartupByName() {
+    for (String wrong :
+        List.of("quoin.cache.format=xml", "quoin.cache.timeout=0", "quoin.cache.fallback=maybe")) {
+      with(wrong)
+          .run(
+              context ->
+                  assertThat(context)
+                      .getFailure()
+                      .hasStackTraceContaining(wrong.substring(0, wrong.indexOf('='))));
+    }
+  }
+
+  @Test
+  void theFallbackPropertyLetsAnApplicationRunWithoutItsStore() {
+    with("quoin.cache.fallback=true", "quoin.cache.timeout=1.5 seconds")
+        .run(
+            context -> {
+              context.getBean(Kv.class).close();
+              assertThat(books(context).get("a", () -> "loaded")).isEqualTo("loaded");
+            });
+  }
+
+  @Test
+  void configuredCachesExistBeforeTheirFirstUse() {
+    with("spring.cache.cache-names=a,b", "quoin.cache.ttls.c=1m")
+        .run(
+            context ->
+                assertThat(context.getBean(CacheManager.class).getCacheNames())
+                    .containsExactlyInAnyOrder("a", "b", "c"));
+  }
+
+  @Test
+  void theConfigurationOfAnotherProviderCausesAWarning() {
+    ApplicationContextRunner other =
+        with("spring.cache.caffeine.spec=expireAfterWrite=1s")
+            .withBean("local", Cache.class, () -> new ConcurrentMapCache("local"));
+    assertThat(warnings(QuoinCacheAutoConfiguration.class, () -> other.run(context -> {})))
+        .singleElement()
+        .asString()
+        .contains("spring.cache.caffeine.spec", "the bean local");
+    assertThat(warnings(QuoinCacheAutoConfiguration.class, () -> with().run(context -> {})))
+        .isEmpty();
+  }
+
+  @Test
+  void springBootsJCacheManagerUsesTheApplicationsStoreUnlessItHasItsOwn() {
+    with()
+        .run(
+            context -> {
+              JCachePropertiesCustomizer customizer =
+                  context.getBean(JCachePropertiesCustomizer.class);
+              Properties settings = new Properties();
+              customizer.customize(settings);
+              try (var provider = new QuoinCachingProvider()) {
+                provider
+                    .getCacheManager(null, null, settings)
+                    .createCache("c", new MutableConfiguration<>())
+                    .put("a", new Book("Emma"));
+              }
+              assertThat(context.getBean(Kv.class).keyspaces()).contains("jcache");
+              Properties own = new Properties();
+              own.setProperty("quoin.data", "other");
+              customizer.customize(own);
+              assertThat(own).isEqualTo(Map.of("quoin.data", "other"));
+            });
+    for (String other :
+        List.of("spring.cache.jcache.provider=a.B", "spring.cache.jcache.config=c")) {
+      with(other)
+          .run(context -> assertThat(context).doesNotHaveBean(JCachePropertiesCustomizer.class));
+    }
+  }
+
+  @Test
+  void aJCacheManagerWithATemporaryStoreWarnsBesideTheStarter() {
+    assertThat(
+            warnings(
+                dev.quoin.kv.jcache.QuoinCache.class,
+                () -> new QuoinCachingProvider().getCacheManager().close()))
+        .singleElement()
+        .asString()
+        .contains("temporary store");
+  }
+
+  @Test
+  void cachesHaveMicrometersStandardMeters() {
+    with()
+        .run(
+            context -> {
+              MeterRegistry registry = new SimpleMeterRegistry();
+              context.getBean(MeterBinder.class).bindTo(registry);
+              Cache books = books(context);
+              books.get("a", () -> "loaded");
+              books.put("b", "put");
+              books.get("a");
+              books.get("b");
+              books.get("b");
+              books.evict("b");
+              String[] tags = {"cache", "books", "name", "books", "cache.manager", "cacheManager"};
+              assertThat(
+                      List.of(
+                          registry.get("cache.gets").tag("result", "miss"),
+                          registry.get("cache.puts"),
+                          registry.get("cache.gets").tag("result", "hit"),
+                          registry.get("cache.removals")))
+                  .extracting(search -> search.tags(tags).functionCounter().count())
+                  .containsExactly(1.0, 2.0, 3.0, 1.0);
+            });
+  }
+
+  /** Runs Spring's transaction logic without a resource. */
+  private static final class Transactions extends AbstractPlatformTransactionManager {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    protected Object doGetTransaction() {
+      return this;
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {}
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {}
+  }
+
+  @Test
+  void aTransactionAwareCacheChangesOnlyAfterACommit() {
+    TransactionTemplate transactions = new TransactionTemplate(new Transactions());
+    with("quoin.cache.transaction-aware=true")
+        .run(
+            context -> {
+              Cache books = books(context);
+              List<String> keys = List.of("put", "loaded", "evicted", "evicted later");
+              books.put("evicted", "old");
+              books.put("evicted later", "old");
+              for (boolean commits : List.of(false, true)) {
+                transactions.executeWithoutResult(
+                    status -> {
+                      books.put("put", "new");
+                      books.get("loaded", () -> "new");
+                      books.evict("evicted");
+                      TransactionSynchronizationManager.registerSynchronization(
+                          new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                              books.evict("evicted later");
+                            }
+                          });
+                      if (!commits) {
+                        books.clear();
+                        status.setRollbackOnly();
+                      }
+                    });
+                assertThat(keys.stream().filter(key -> books.get(key) != null))
+                    .isEqualTo(commits ? keys.subList(0, 2) : keys.subList(2, 4));
+              }
+            });
+  }
+
+  @Test
+  void contextsWithTheSameDirectoryShareAStoreUntilTheLastOneCloses() {
+    with()
+        .run(
+            first -> {
+              with().run(second -> books(second).put("a", "shared"));
+              assertThat(books(first).get("a", String.class)).isEqualTo("shared");
+            });
+    StoreOpener opener = new StoreOpener(name -> null);
+    try (Kv kv = opener.embed(directory, Map.of(), null).kv()) {
+      assertThat(kv.keyspaces()).contains("cache");
+    }
+  }
+}
