@@ -306,7 +306,9 @@ public final class RocksEngine implements StorageEngine {
     LIMITS.checkKey(key);
     int ticket = from.enter();
     try {
+      long sampledBytes = from.deletes.sample(key);
       writer.delete(from, key, durability);
+      from.deletes.add(sampledBytes);
     } finally {
       from.leave(ticket);
     }

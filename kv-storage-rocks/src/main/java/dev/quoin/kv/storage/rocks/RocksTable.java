@@ -24,6 +24,7 @@ final class RocksTable implements Table {
 
   final RocksEngine engine;
   final ColumnFamilyHandle handle;
+  final UnflushedDeletes deletes;
 
   private final String name;
   private volatile boolean essential;
@@ -32,10 +33,11 @@ final class RocksTable implements Table {
   /** The open cursors. The thread that removes a cursor from this set must free it. */
   private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
 
-  RocksTable(RocksEngine engine, String name, ColumnFamilyHandle handle) {
+  RocksTable(RocksEngine engine, RocksDB db, String name, ColumnFamilyHandle handle) {
     this.engine = engine;
     this.name = name;
     this.handle = handle;
+    this.deletes = new UnflushedDeletes(db, handle);
     this.gate = new CloseGate("table " + name);
   }
 

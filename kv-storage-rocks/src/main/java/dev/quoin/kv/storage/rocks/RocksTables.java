@@ -51,7 +51,7 @@ final class RocksTables {
       String family = new String(handle.getName(), StandardCharsets.US_ASCII);
       if (family.startsWith(PREFIX)) {
         String name = family.substring(PREFIX.length());
-        byName.put(name, new RocksTable(engine, name, handle));
+        byName.put(name, new RocksTable(engine, database.db(), name, handle));
       }
     }
   }
@@ -90,6 +90,7 @@ final class RocksTables {
     if (handles.isEmpty()) {
       return;
     }
+    byName.values().forEach(table -> table.deletes.clear());
     try (FlushOptions wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       database.db().flush(wait, handles);
     }
@@ -176,7 +177,7 @@ final class RocksTables {
           database
               .db()
               .createColumnFamily(new ColumnFamilyDescriptor(family, database.tableOptions()));
-      RocksTable created = new RocksTable(engine, name, handle);
+      RocksTable created = new RocksTable(engine, database.db(), name, handle);
       byName.put(name, created);
       return created;
     } catch (RocksDBException e) {

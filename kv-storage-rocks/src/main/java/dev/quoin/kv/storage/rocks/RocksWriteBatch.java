@@ -9,7 +9,9 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -31,13 +33,15 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
   /** The distinct tables that this batch writes to. */
   private final List<RocksTable> tables = new ArrayList<>(4);
 
+  /** The sampled size of the entries that this batch deletes, for each table with a delete. */
+  private final Map<RocksTable, Long> deletedBytes = new HashMap<>();
+
   private int count;
 
   /** Key and value bytes of all puts, except puts to essential tables. */
   private long addedBytes;
 
   private long payload;
-  private boolean hasDeletes;
   private boolean expiryChange;
   private boolean closed;
 
@@ -81,13 +85,13 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     int ticket = target.enter();
     try {
       writes.delete(target.handle, UnsafeBytes.exactArray(key));
+      deletedBytes.merge(target, target.deletes.sample(key), Long::sum);
     } catch (RocksDBException e) {
       throw RocksErrors.notApplied("cannot add a delete for " + target + " to the batch", e);
     } finally {
       target.leave(ticket);
     }
     added(target, key.length());
-    hasDeletes = true;
   }
 
   @Override
@@ -116,7 +120,7 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     count = 0;
     payload = 0;
     addedBytes = 0;
-    hasDeletes = false;
+    deletedBytes.clear();
     expiryChange = false;
   }
 
@@ -139,7 +143,8 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
       table.checkUsable();
     }
     target.apply(writes, addedBytes, expiryChange, durability);
-    if (hasDeletes) {
+    if (!deletedBytes.isEmpty()) {
+      deletedBytes.forEach((table, bytes) -> table.deletes.add(bytes));
       target.reclaimer().checkSoon();
     }
   }

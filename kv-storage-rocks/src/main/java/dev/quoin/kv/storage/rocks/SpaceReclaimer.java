@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ final class SpaceReclaimer {
   /** Five seconds, in which RocksDB usually finishes a compaction of the largest size. */
   private static final int MAX_POLLS_ON_CLOSE = 1_000;
 
-  private static final BooleanSupplier NO_LIMIT = () -> true;
+  private static final LongSupplier NO_LIMIT = () -> Long.MAX_VALUE;
 
   private final RocksEngine engine;
   private final RocksOptions options;
@@ -222,9 +222,10 @@ final class SpaceReclaimer {
     }
   }
 
-  private BooleanSupplier share() {
+  /** Returns a supplier of the time that is left of a share which starts now. */
+  private LongSupplier share() {
     long start = engine.clock().nanos();
-    return () -> engine.clock().nanos() - start < SHARE_NANOS;
+    return () -> SHARE_NANOS - (engine.clock().nanos() - start);
   }
 
   private void check() throws RocksDBException {
@@ -242,7 +243,7 @@ final class SpaceReclaimer {
         });
   }
 
-  private void compactGarbage(Rule rule, BooleanSupplier hasTime) throws RocksDBException {
+  private void compactGarbage(Rule rule, LongSupplier nanosLeft) throws RocksDBException {
     long minBytes = space.shape().minGarbageBytes();
     if (anyTable((table, files) -> hasUnflushedGarbage(table, files, rule, minBytes))
         && space.hasSpaceToFlush()) {
@@ -254,30 +255,19 @@ final class SpaceReclaimer {
             long oldest = oldestSnapshot();
             ToLongFunction<LiveFileMetaData> unpinned =
                 file -> file.largestSeqno() <= oldest ? rule.hiding(file) : 0;
-            compact(table, files.wasteful(unpinned, rule.ratio(), minBytes), hasTime);
+            compact(table, files.wasteful(unpinned, rule.ratio(), minBytes), nanosLeft);
             checkSoon(); // for what a snapshot has pinned
           }
         });
   }
 
-  /** Assumes that the memtables hide the table's largest entries. */
   private boolean hasUnflushedGarbage(RocksTable table, TableFiles files, Rule rule, long minBytes)
       throws RocksDBException {
-    long entries = inMemtables(table, "entries");
-    long hiding = rule.withOverwrites() ? entries : inMemtables(table, "deletes");
-    if (hiding == 0) {
-      return false;
+    long bytes = table.deletes.estimate();
+    if (rule.withOverwrites()) {
+      bytes += db.getLongProperty(table.handle, "rocksdb.cur-size-all-mem-tables");
     }
-    long memory = db.getLongProperty(table.handle, "rocksdb.cur-size-all-mem-tables");
-    long entryBytes = Math.max(files.maxBytesPerPut(), memory / Math.max(1, entries));
-    long bytes = files.bytes() + memory;
-    return Math.min(bytes, hiding * entryBytes)
-        >= Math.max(minBytes, (long) ((double) bytes * rule.ratio()));
-  }
-
-  private long inMemtables(RocksTable table, String what) throws RocksDBException {
-    return db.getLongProperty(table.handle, "rocksdb.num-" + what + "-active-mem-table")
-        + db.getLongProperty(table.handle, "rocksdb.num-" + what + "-imm-mem-tables");
+    return bytes >= Math.max(minBytes, (long) ((double) files.bytes() * rule.ratio()));
   }
 
   /** Waits while RocksDB's own compactions are far behind, because closing discards their work. */
@@ -344,20 +334,30 @@ final class SpaceReclaimer {
     return sequence == 0 ? Long.MAX_VALUE : sequence;
   }
 
-  private void compact(RocksTable table, List<LiveFileMetaData> files, BooleanSupplier hasTime)
+  private void compact(RocksTable table, List<LiveFileMetaData> files, LongSupplier nanosLeft)
       throws RocksDBException {
     for (LiveFileMetaData file : files) {
-      stepLock.lock();
+      if (!tryLockStep(nanosLeft.getAsLong())) {
+        return;
+      }
       try {
         // An earlier step may have consumed the file.
-        if (hasTime.getAsBoolean()
-            && table.files(db).all().stream()
-                .anyMatch(live -> live.fileName().equals(file.fileName()))) {
+        if (table.files(db).all().stream()
+            .anyMatch(live -> live.fileName().equals(file.fileName()))) {
           maintenance.compact(table, file.smallestKey(), file.largestKey());
         }
       } finally {
         stepLock.unlock();
       }
+    }
+  }
+
+  private boolean tryLockStep(long nanos) {
+    try {
+      return nanos > 0 && stepLock.tryLock(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 

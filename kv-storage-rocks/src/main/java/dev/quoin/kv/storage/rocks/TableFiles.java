@@ -17,15 +17,6 @@ record TableFiles(List<LiveFileMetaData> all) {
     return all.stream().mapToLong(LiveFileMetaData::size).sum();
   }
 
-  /** Returns the highest average size of a put in any file. */
-  long maxBytesPerPut() {
-    return all.stream()
-        .filter(file -> puts(file) > 0)
-        .mapToLong(file -> file.size() / file.numEntries())
-        .max()
-        .orElse(0);
-  }
-
   /** Assumes that each tombstone deletes one entry of average size. */
   long estimateLiveBytes() {
     long puts = all.stream().mapToLong(TableFiles::puts).sum();

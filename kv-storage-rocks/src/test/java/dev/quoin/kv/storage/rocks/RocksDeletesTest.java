@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +106,28 @@ class RocksDeletesTest {
       }
       time.advance(Duration.ofSeconds(10));
       assertThat(engine.tableFileBytes()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void shortLivedSmallEntriesAmongLargeOnesRewriteNoFile() throws Exception {
+    try (RocksEngine engine = open()) {
+      putDocuments(engine);
+      engine.compact();
+      Set<Path> before = tableFiles();
+      for (int i = 0; i < 10 * DOCUMENTS; i++) {
+        Bytes lock = key(i % DOCUMENTS).concat(utf8(":" + i));
+        engine.put(engine.table("t"), lock, Bytes.EMPTY, Durability.BUFFERED);
+        engine.delete(engine.table("t"), lock, Durability.BUFFERED);
+      }
+      time.advance(Duration.ofSeconds(10));
+      assertThat(tableFiles()).isSubsetOf(before);
+    }
+  }
+
+  private Set<Path> tableFiles() throws IOException {
+    try (Stream<Path> files = Files.list(dir)) {
+      return files.filter(file -> file.toString().endsWith(".sst")).collect(Collectors.toSet());
     }
   }
 
