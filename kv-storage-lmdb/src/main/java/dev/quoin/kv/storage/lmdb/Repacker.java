@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,11 @@ final class Repacker {
 
   private static final int MAX_DEPTH = 32;
 
-  /** The steps that a write takes before it is rejected. Each reads up to about 1 MiB. */
-  private static final int STEPS_PER_WRITE = 32;
+  /** How long a write looks for sparse pages before it is rejected. */
+  private static final long SHARE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** The number of transactions after which that write has made enough room. */
+  private static final int SHARE_COMMITS = 16;
 
   private final Store store;
   private final LmdbOptions options;
@@ -45,7 +49,7 @@ final class Repacker {
   private final BackgroundTask task;
 
   /** The pass that the background task and rejected writes share. Only the writer may use it. */
-  private final Pass owed = new Pass();
+  private final Pass owed = new Pass(true);
 
   Repacker(Store store, LmdbOptions options, DiskSpaceGuard space) {
     this.store = store;
@@ -69,13 +73,13 @@ final class Repacker {
 
   private void runInBackground() {
     if (!store.committer().isBroken()) {
-      run(owed, Long.MAX_VALUE);
+      run(owed, () -> true);
     }
   }
 
   /** Repacks all tables, and throws NO_SPACE if the disk is too full for that. */
   void run() {
-    run(new Pass(), Long.MAX_VALUE);
+    run(new Pass(false), () -> true);
   }
 
   /**
@@ -86,17 +90,23 @@ final class Repacker {
     if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
       throw failure;
     }
+    long start = options.platform.clock().nanos();
+    long commits = store.committer().commits();
     try {
-      run(owed, STEPS_PER_WRITE);
+      run(
+          owed,
+          () ->
+              options.platform.clock().nanos() - start < SHARE_NANOS
+                  && store.committer().commits() - commits < SHARE_COMMITS);
     } catch (KvException e) {
       failure.addSuppressed(e);
       throw failure;
     }
   }
 
-  private void run(Pass pass, long maxSteps) {
+  private void run(Pass pass, BooleanSupplier continues) {
     AtomicBoolean hasMore = new AtomicBoolean(true);
-    for (long steps = 0; steps < maxSteps && hasMore.get(); steps++) {
+    while (hasMore.get() && continues.getAsBoolean()) {
       store.queue().submit(WriteRequest.exclusive(() -> hasMore.set(pass.advance())));
     }
   }
@@ -104,29 +114,41 @@ final class Repacker {
   /** A walk through all tables. Once finished, it starts over only after another commit. */
   private final class Pass {
     private final Deque<LmdbTable> tables = new ArrayDeque<>();
-    private Bytes position = Bytes.EMPTY;
+    private @Nullable Bytes position;
     private long commitsAtStart = -1;
+
+    /** Whether the walk enters each table at a random key. A complete walk follows it. */
+    private boolean isPartial;
+
+    /** Starting at random lets a series of short processes reach every part of a large store. */
+    Pass(boolean startsAtRandom) {
+      this.isPartial = startsAtRandom;
+    }
 
     /** Takes one step, and returns whether the walk has more. */
     boolean advance() {
       if (tables.isEmpty() && commitsAtStart != store.committer().commits()) {
-        commitsAtStart = store.committer().commits();
+        commitsAtStart = isPartial ? -1 : store.committer().commits();
         tables.addAll(store.tables().all());
       }
       if (tables.isEmpty()) {
         return false;
       }
-      Bytes next = step(tables.element(), position);
-      if (next == null) {
+      position = step(tables.element(), position == null && !isPartial ? Bytes.EMPTY : position);
+      if (position == null) {
         tables.remove();
       }
-      position = next == null ? Bytes.EMPTY : next;
-      return !tables.isEmpty();
+      boolean hasMore = !tables.isEmpty() || isPartial;
+      isPartial &= !tables.isEmpty();
+      return hasMore;
     }
   }
 
-  /** Repacks the branch that holds {@code from}, and returns the start of the next one, if any. */
-  private @Nullable Bytes step(LmdbTable table, Bytes from) {
+  /**
+   * Repacks the branch that holds {@code from}, or a random one for null, and returns the start of
+   * the next one, if any.
+   */
+  private @Nullable Bytes step(LmdbTable table, @Nullable Bytes from) {
     store.environment().checkOpen();
     Path path = options.directory.resolve(DataFile.NAME);
     try (StorageFile file = options.platform.files().open(path, OpenMode.READ)) {
@@ -138,8 +160,11 @@ final class Repacker {
       Bytes next = null;
       Page page = new Page(file, meta, tree.root());
       for (int depth = 0; page.isBranch() && depth < MAX_DEPTH; depth++) {
-        int index = 1;
-        while (index < page.nodes() && page.key(index).compareTo(from) <= 0) {
+        int index =
+            from == null
+                ? 1 + Math.floorMod(options.platform.random().nextLong(), page.nodes())
+                : 1;
+        while (from != null && index < page.nodes() && page.key(index).compareTo(from) <= 0) {
           index++;
         }
         Page child = page.child(index - 1);

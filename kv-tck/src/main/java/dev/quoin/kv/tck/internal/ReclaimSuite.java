@@ -47,6 +47,11 @@ public abstract class ReclaimSuite {
 
   @BeforeEach
   void fillTheDisk() {
+    open();
+    fill();
+  }
+
+  private void open() {
     FileStore files =
         new ForwardingFiles(Platform.system().files()) {
           @Override
@@ -62,7 +67,6 @@ public abstract class ReclaimSuite {
                 StorageListener.NONE,
                 Map.of());
     table = engine.table("t");
-    fill();
   }
 
   @AfterEach
@@ -92,6 +96,14 @@ public abstract class ReclaimSuite {
   }
 
   @Test
+  void firstWriteAfterReopeningAFullStoreReclaimsDeletesAmongTheLastKeys() {
+    deleteEveryOtherKeyFrom(written / 2);
+    engine.close();
+    open();
+    assertThat(tryWrite()).isTrue();
+  }
+
+  @Test
   void engineMarkedAsAReplicaAcceptsWritesOnANearlyFullDisk() {
     engine.markAsReplica();
     for (int i = 0; i < 10; i++) {
@@ -100,7 +112,11 @@ public abstract class ReclaimSuite {
   }
 
   protected final void deleteEveryOtherKey() {
-    for (int i = 0; i < written; ) {
+    deleteEveryOtherKeyFrom(0);
+  }
+
+  private void deleteEveryOtherKeyFrom(int first) {
+    for (int i = first; i < written; ) {
       try (WriteBatch batch = engine.newBatch()) {
         for (; i < written && batch.count() < 200; i += 2) {
           batch.delete(table, key(i));
