@@ -133,6 +133,19 @@ public final class EmbeddedKv implements Kv {
   }
 
   /**
+   * Deletes the expired entries, then has the engine reclaim the space of all deleted and
+   * overwritten ones. Blocks until done; reads and writes can continue meanwhile.
+   *
+   * @throws dev.quoin.kv.KvException NO_SPACE if the disk is too full to compact; UNSUPPORTED if
+   *     the store is read-only
+   */
+  public void compact() {
+    store.checkOpen();
+    store.expiries.sweepAll();
+    store.engine.compact();
+  }
+
+  /**
    * Verifies the checksum of every entry, then has the engine verify its files. Blocks until done;
    * reads and writes can continue meanwhile. {@link Salvage} verifies a store that does not open.
    *

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,28 +165,45 @@ final class Expiries {
    */
   void keepUp(Deadline deadline) {
     if (backlog.get() >= MAX_BACKLOG) {
-      sweepWhileBacklogIsAtLeast(
-          MAX_BACKLOG,
+      sweepWhile(
+          () -> backlog.get() >= MAX_BACKLOG,
           new Deadline(store.clock, store.clock.nanos() + deadline.remainingNanos() / 2));
     }
   }
 
-  /** Sweeps on the calling thread, in proportion to the records that were added. Never throws. */
+  /** Sweeps on the calling thread, for the added records and the expired entries. Never throws. */
   private void clearBacklog() {
     try {
       if (backlog.get() > 0) {
-        sweepWhileBacklogIsAtLeast(1, new Deadline(store.clock, OPEN_OR_CLOSE_TIMEOUT));
+        sweepWhile(
+            () -> backlog.get() > 0 || sweeper.hasMoreDue(),
+            new Deadline(store.clock, OPEN_OR_CLOSE_TIMEOUT));
       }
     } catch (RuntimeException | Error e) {
       logFailure(e);
     }
   }
 
-  private void sweepWhileBacklogIsAtLeast(long records, Deadline deadline) {
+  /** Deletes all entries that have expired, on the calling thread. */
+  void sweepAll() {
+    if (index == null) {
+      return;
+    }
+    sweepLock.lock();
+    try {
+      do {
+        step(new Deadline(store.clock, LOCK_TIMEOUT));
+      } while (sweeper.hasMoreDue());
+    } finally {
+      sweepLock.unlock();
+    }
+  }
+
+  private void sweepWhile(BooleanSupplier isOwed, Deadline deadline) {
     try {
       if (sweepLock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
         try {
-          while (backlog.get() >= records && deadline.remainingNanos() > 0) {
+          while (isOwed.getAsBoolean() && deadline.remainingNanos() > 0) {
             step(deadline);
           }
         } finally {

@@ -83,6 +83,11 @@ final class ExpirySweeper {
     return hasMoreDue || stale.hasWork();
   }
 
+  /** Returns whether the last step left expired entries behind. */
+  boolean hasMoreDue() {
+    return hasMoreDue;
+  }
+
   private long nowMillis() {
     return HybridLogicalClock.millis(time.now());
   }

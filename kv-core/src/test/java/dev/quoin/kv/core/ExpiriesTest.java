@@ -108,6 +108,32 @@ class ExpiriesTest {
   }
 
   @Test
+  void openingAStoreDeletesMoreExpiredEntriesThanFitInOneStep() {
+    putMoreExpiringEntriesThanFitInTwoSteps();
+    kv.close();
+    time.advance(Duration.ofHours(2));
+    kv = open();
+    assertThat(recordCount(1)).isZero();
+  }
+
+  @Test
+  void compactDeletesAllExpiredEntriesWithoutBackgroundWork() {
+    putMoreExpiringEntriesThanFitInTwoSteps();
+    kv.close();
+    kv = open(new VirtualTime(1));
+    time.advance(Duration.ofHours(2));
+    assertThat(recordCount(1)).isPositive();
+    kv.compact();
+    assertThat(recordCount(1)).isZero();
+  }
+
+  private void putMoreExpiringEntriesThanFitInTwoSteps() {
+    for (int i = 0; i <= 2 * ExpirySweeper.RECORDS_PER_STEP; i++) {
+      kv.keyspace("users").put(utf8("user-" + i), VALUE, HOUR);
+    }
+  }
+
+  @Test
   void expiredEntriesDoNotAccumulateWhenEachProcessEndsBeforeBackgroundWorkRuns() {
     int perRun = ExpirySweeper.RECORDS_PER_STEP + 1_000;
     for (int run = 0; run < 3; run++) {

@@ -7,8 +7,8 @@ import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.message.ClusterStatus;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,15 +37,15 @@ public final class CompactCommand extends StoreAdminCommand {
 
   @Override
   protected void run(OpenStore opened) throws IOException {
-    StorageEngine engine = opened.engine();
-    if (engine == null) {
+    EmbeddedKv local = opened.embedded();
+    if (local == null) {
       compactNodes((KvClient) opened.kv());
       return;
     }
     if (node != null) {
       throw new UsageException("--node requires a cluster; omit it to compact a local store");
     }
-    engine.compact();
+    local.compact();
     // The field lists the names of nodes, and a local store has none.
     printer().result("OK", Map.of("compacted", ""));
   }
