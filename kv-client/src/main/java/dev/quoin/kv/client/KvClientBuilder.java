@@ -250,7 +250,8 @@ public final class KvClientBuilder {
                     hasAlternative,
                     retry.attempts() > 1));
     Router router = new Router(nodes, effective.name(), tokens, platform);
-    Bulkhead admission = new Bulkhead(chain(router, listener), bulkhead, platform);
+    Bulkhead admission =
+        new Bulkhead(chain(router, listener), bulkhead, router::lacksLeader, platform);
     Interceptor timed =
         listener == ClientListener.NONE
             ? admission

@@ -11,14 +11,19 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * Limits the number of in-flight calls, and rejects new calls once the client is closing.
+ *
+ * <p>Calls to a shard without a leader hold their slots until their deadlines. Some of them fail
+ * early when a call to another shard would otherwise be rejected.
  *
  * <p>It also enforces deadlines as a last resort. A transport times out a call on the I/O thread
  * that delivers its response. If that thread is blocked, this class fails the call shortly after
@@ -33,6 +38,7 @@ public final class Bulkhead implements Interceptor {
 
   private final Interceptor next;
   private final BulkheadOptions options;
+  private final Predicate<Request> lacksLeader;
   private final Platform platform;
   private final WaitingCalls waiting;
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -42,7 +48,15 @@ public final class Bulkhead implements Interceptor {
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
   private volatile boolean closing;
 
-  public Bulkhead(Interceptor next, BulkheadOptions options, Platform platform) {
+  /** False from a futile search for calls without a leader until the next check. */
+  private volatile boolean mayShed = true;
+
+  public Bulkhead(
+      Interceptor next,
+      BulkheadOptions options,
+      Predicate<Request> lacksLeader,
+      Platform platform) {
+    this.lacksLeader = lacksLeader;
     this.next = next;
     this.options = options;
     this.platform = platform;
@@ -59,7 +73,7 @@ public final class Bulkhead implements Interceptor {
     if (ahead == 0 && tryAcquire()) {
       return dispatch(context, request, reply);
     }
-    if (ahead >= options.maxWaiting()) {
+    if (ahead >= options.maxWaiting() && !shedFor(request)) {
       reply.failed(
           KvException.notApplied(
               ErrorCode.OVERLOADED,
@@ -73,6 +87,26 @@ public final class Bulkhead implements Interceptor {
     }
     admit.run();
     return pending;
+  }
+
+  /** Fails calls that lack a leader, in favor of one that does not. Returns whether it did. */
+  private boolean shedFor(Request request) {
+    if (!mayShed || lacksLeader.test(request)) {
+      return false;
+    }
+    // Many at once, because the search reads all calls.
+    List<Admitted> stuck =
+        calls.stream()
+            .filter(
+                call ->
+                    !call.shed
+                        && !RequestType.of(call.request).isLongPoll()
+                        && lacksLeader.test(call.request))
+            .limit(Math.max(1, options.maxCalls() / 8))
+            .toList();
+    mayShed = !stuck.isEmpty();
+    stuck.forEach(Admitted::shed);
+    return !stuck.isEmpty();
   }
 
   /** Returns an interceptor that sends calls straight to {@code node}, regardless of the limit. */
@@ -160,6 +194,7 @@ public final class Bulkhead implements Interceptor {
 
   private void expireOverdue() {
     checkScheduled.set(false);
+    mayShed = true;
     long now = platform.clock().nanos();
     for (Admitted call : calls) {
       if (call.context.remainingNanos(now) < -GRACE_NANOS) {
@@ -195,6 +230,7 @@ public final class Bulkhead implements Interceptor {
     private final Reply reply;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean evicted;
+    private volatile boolean shed;
 
     Admitted(RequestContext context, Request request, Reply reply) {
       this.context = context;
@@ -210,6 +246,11 @@ public final class Bulkhead implements Interceptor {
               request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
               "the deadline passed and the transport did not time out the call;"
                   + " the process is overloaded, or a listener or tracer blocks an I/O thread"));
+      cancel();
+    }
+
+    void shed() {
+      shed = true;
       cancel();
     }
 
@@ -235,12 +276,20 @@ public final class Bulkhead implements Interceptor {
       if (!end()) {
         return;
       }
-      boolean byClose = evicted && failure.code() == ErrorCode.CANCELLED;
-      reply.failed(
-          byClose
-              ? new KvException(
-                  ErrorCode.CLOSED, failure.outcome(), "the client was closed during the call")
-              : failure);
+      boolean cancelled = failure.code() == ErrorCode.CANCELLED;
+      if (cancelled && evicted) {
+        reply.failed(
+            new KvException(
+                ErrorCode.CLOSED, failure.outcome(), "the client was closed during the call"));
+      } else if (cancelled && shed) {
+        reply.failed(
+            new KvException(
+                ErrorCode.UNAVAILABLE,
+                failure.outcome(),
+                "the shard has no leader, and the client ended the call early to admit calls to other shards; see BulkheadOptions"));
+      } else {
+        reply.failed(failure);
+      }
     }
 
     private boolean end() {

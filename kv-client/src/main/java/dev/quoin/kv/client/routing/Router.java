@@ -105,11 +105,21 @@ public final class Router implements Interceptor {
    */
   public Object sessionKey(Request request) {
     ReplicaGroup group = groupOf(request);
-    if (group != null && group.leader() == null && group.isLeaderOverdue()) {
+    if (group != null && isLeaderless(group)) {
       return group;
     }
     Node leader = group == null ? null : group.lastLeader();
     return leader == null ? this : leader;
+  }
+
+  /** Returns whether a request needs the leader of a group that stays without one. */
+  public boolean lacksLeader(Request request) {
+    ReplicaGroup group = groupOf(request);
+    return group != null && !isForAnyReplica(request) && isLeaderless(group);
+  }
+
+  private static boolean isLeaderless(ReplicaGroup group) {
+    return group.leader() == null && group.isLeaderOverdue();
   }
 
   /** Returns whether a request may be a write that several shards apply independently. */

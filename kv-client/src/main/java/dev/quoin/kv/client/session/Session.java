@@ -15,14 +15,20 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SerialTask;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One client session, which assigns sequence numbers to writes. Writes wait while the session is
  * opening or its window is full. When the session expires, the waiting writes move to a new
- * session, as do writes that the node rejected without applying them.
+ * session, as do writes that the node rejected without applying them. The waiting writes also move
+ * when a stuck write keeps the window full, because they may be for other shards.
  */
 final class Session implements Interceptor {
+  /** How long a full window may stand still. Shorter would open sessions under ordinary load. */
+  private static final Duration MAX_STALL = Duration.ofMillis(500);
+
   private enum State {
     NEW,
     OPENING,
@@ -38,6 +44,7 @@ final class Session implements Interceptor {
   private final WaitingCalls waiting;
   private final SerialTask admit = new SerialTask(this::admitWaiting);
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
+  private final AtomicBoolean stallCheckScheduled = new AtomicBoolean();
   private volatile long number;
   private volatile long lastUsedNanos;
 
@@ -140,6 +147,9 @@ final class Session implements Interceptor {
       }
       long sequence = now == State.OPEN ? window.take() : 0;
       if (sequence == 0) {
+        if (now == State.OPEN) {
+          scheduleStallCheck();
+        }
         return;
       }
       if (!waiting.startFirst(
@@ -147,6 +157,24 @@ final class Session implements Interceptor {
         window.end(sequence);
       }
     }
+  }
+
+  /** Writes that were sent keep their numbers in this session, so none is applied twice. */
+  private void scheduleStallCheck() {
+    if (!stallCheckScheduled.compareAndSet(false, true)) {
+      return;
+    }
+    long acknowledged = window.acknowledged();
+    Runnable check =
+        () -> {
+          if (waiting.size() > 0 && window.acknowledged() == acknowledged) {
+            sessions.forget(this, false);
+            state.set(State.CLOSED);
+          }
+          stallCheckScheduled.set(false);
+          admit.run();
+        };
+    platform.scheduler().schedule(check, MAX_STALL);
   }
 
   private Pending send(long sequence, RequestContext context, Request request, Reply reply) {

@@ -1,0 +1,82 @@
+package dev.quoin.kv.client.routing;
+
+import static dev.quoin.kv.client.ClientFixture.assertAnswered;
+import static dev.quoin.kv.client.ClientFixture.failure;
+import static dev.quoin.kv.client.ClusterFixture.VALUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.client.BulkheadOptions;
+import dev.quoin.kv.client.ClusterFixture;
+import dev.quoin.kv.spi.message.Request;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Calls that are stuck on one shard must not use up what the calls to other shards need. */
+class LostShardTest {
+  private final ClusterFixture cluster = new ClusterFixture();
+  private final Bytes lost = cluster.key(1);
+  private final Bytes healthy = cluster.key(2);
+
+  private void ignoreCallsForTheLostKey() {
+    for (String name : cluster.members) {
+      cluster.node(name).behaviour =
+          call -> {
+            List<Request> parts =
+                call.request instanceof Request.Many many ? many.requests() : List.of(call.request);
+            if (parts.stream().noneMatch(part -> lost.equals(part.key()))) {
+              cluster.answer(name, call);
+            }
+          };
+    }
+  }
+
+  @Test
+  void oneStuckWriteDoesNotBlockThousandsOfLaterWritesToTheSameLeader() {
+    cluster.leaders.put(2L, "n1");
+    cluster.publish();
+    cluster.started();
+    ignoreCallsForTheLostKey();
+    CompletableFuture<?> stuck = cluster.keyspace().put(lost, VALUE);
+    cluster.advanceMillis(20);
+    CompletableFuture<?> last = stuck;
+    for (int i = 0; i < 2_000; i++) {
+      last = cluster.keyspace().put(healthy, VALUE);
+      cluster.advanceMillis(1);
+    }
+    cluster.advanceMillis(20);
+    assertAnswered(last);
+    assertThat(stuck).isNotDone();
+    assertThat(
+            cluster.node("n1").sessions.size()
+                + cluster.node("n2").sessions.size()
+                + cluster.node("n3").sessions.size())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void callsToAShardWithoutALeaderGiveWayOnlyWhenAnotherShardNeedsASlot() {
+    cluster.builder.bulkhead(new BulkheadOptions(16, 0));
+    cluster.started();
+    cluster.leaders.remove(1L);
+    cluster.publish();
+    cluster.node("n1").die();
+    ignoreCallsForTheLostKey();
+    List<? extends CompletableFuture<?>> stuck =
+        Stream.generate(() -> cluster.keyspace().get(lost)).limit(16).toList();
+    cluster.advanceMillis(2_000);
+    assertThat(failure(cluster.keyspace().get(lost)).code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(stuck).noneMatch(CompletableFuture::isDone);
+
+    CompletableFuture<?> other = cluster.keyspace().get(healthy);
+    cluster.advanceMillis(20);
+    assertAnswered(other);
+    assertThat(stuck)
+        .filteredOn(CompletableFuture::isDone)
+        .hasSize(2)
+        .allMatch(call -> failure(call).code() == ErrorCode.UNAVAILABLE);
+  }
+}
