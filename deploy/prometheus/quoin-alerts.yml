@@ -140,7 +140,7 @@ groups:
             restart. If your certificates are renewed later than 14 days before their end, lower the
             threshold of this rule.
       - alert: QuoinCertificateExpired
-        expr: quoin_server_certificate_expiry_timestamp_seconds <= time()
+        expr: quoin_server_certificate_expiry_timestamp_seconds{own="true"} <= time()
         labels:
           severity: critical
         annotations:
@@ -148,6 +148,15 @@ groups:
           description: >-
             Open connections continue, but new ones fail, so do not restart any node. Replace the
             certificate in the file of {{ $labels.setting }}; see entry 9 of the runbook.
+      - alert: QuoinTrustedCaExpired
+        expr: quoin_server_certificate_expiry_timestamp_seconds{own="false"} <= time()
+        labels:
+          severity: warning
+        annotations:
+          summary: "CA certificate {{ $labels.subject }}, which {{ $labels.instance }} trusts, has expired"
+          description: >-
+            It has not issued the node's own certificate. Replace it in the file of
+            {{ $labels.setting }}, or remove it if nothing uses it.
       - alert: QuoinNodeNotReady
         expr: quoin_server_ready == 0
         for: 5m

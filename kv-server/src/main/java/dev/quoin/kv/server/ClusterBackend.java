@@ -60,7 +60,7 @@ final class ClusterBackend implements NodeBackend {
       NodeCertificates certificates,
       Closers closers) {
     Tls tls = tls(clusterConfig, parts);
-    certificates.add("quoin.cluster.peer.tls", "ca", tls);
+    certificates.addPeer("quoin.cluster.peer.tls", tls, clusterConfig.peer().host());
     PeerTransport peers = peers(clusterConfig, parts, tls);
     // The cluster closes the transport too, but only if it has started.
     closers.add(peers::close);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.tls.LoadedCertificate;
@@ -34,6 +35,9 @@ final class NodeCertificates {
   private final Clock clock;
   private final List<Source> sources = new CopyOnWriteArrayList<>();
 
+  /** The peer files and the host that they must name; null on a standalone node. */
+  private volatile @Nullable PeerCheck peerCheck;
+
   NodeCertificates(String node, Clock clock) {
     this.node = node;
     this.clock = clock;
@@ -44,6 +48,12 @@ final class NodeCertificates {
     if (tls != null) {
       sources.add(new Source(block, caSetting, tls));
     }
+  }
+
+  /** Adds the files with which a cluster node connects to its peers, unless it has no TLS. */
+  void addPeer(String block, @Nullable Tls tls, String host) {
+    add(block, "ca", tls);
+    peerCheck = tls == null ? null : new PeerCheck(tls, host);
   }
 
   List<Used> all() {
@@ -77,6 +87,17 @@ final class NodeCertificates {
                 .formatted(node, source.block()));
       }
     }
+    PeerCheck peer = peerCheck;
+    boolean isExplained =
+        facts.keySet().stream()
+            .anyMatch(name -> name.startsWith(ClusterStatus.UNUSABLE_CERTIFICATE_FACT));
+    if (peer != null && !isExplained && peer.fails()) {
+      warn(
+          facts,
+          true,
+          "other nodes would reject the peer certificate of node %s; run \"kv server --check\" on it for the cause"
+              .formatted(node));
+    }
     return facts;
   }
 
@@ -99,5 +120,30 @@ final class NodeCertificates {
             state,
             loaded.isInLocalChain() ? "replace" : "replace or remove",
             used.setting());
+  }
+
+  /** Repeats the handshake only for new certificates, because it takes milliseconds. */
+  private static final class PeerCheck {
+    private final Tls tls;
+    private final String host;
+    private List<LoadedCertificate> accepted = List.of();
+
+    PeerCheck(Tls tls, String host) {
+      this.tls = tls;
+      this.host = host;
+    }
+
+    synchronized boolean fails() {
+      List<LoadedCertificate> current = tls.certificates();
+      try {
+        if (!current.equals(accepted)) {
+          tls.checkAsPeer(host);
+          accepted = current;
+        }
+        return false;
+      } catch (KvException rejected) {
+        return true; // The message has paths, which not every reader of the facts may see.
+      }
+    }
   }
 }

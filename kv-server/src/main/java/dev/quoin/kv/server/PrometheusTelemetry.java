@@ -155,6 +155,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     LoadedCertificate loaded = used.loaded();
     return MultiGauge.Row.of(
         Tags.of("setting", used.setting())
+            .and("own", Boolean.toString(loaded.isInLocalChain()))
             .and("subject", loaded.subject())
             .and("serial", loaded.certificate().getSerialNumber().toString(16)),
         loaded.validUntil().getEpochSecond());

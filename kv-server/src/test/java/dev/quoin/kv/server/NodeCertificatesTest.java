@@ -144,6 +144,15 @@ class NodeCertificatesTest {
     assertThat(warningsAt(start)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"localhost, 0", "other.example, 1"})
+  void peerCertificateForAnotherHostPreventsARestart(String named, int obstacles) throws Exception {
+    X509Bundle root = root("root", 90);
+    X509Bundle[] chain = {builder("leaf", 90).addSanDnsName(named).buildIssuedBy(root)};
+    certificates.addPeer("peer.tls", use(chain, root), "localhost");
+    assertThat(obstaclesAt(start)).hasSize(obstacles);
+  }
+
   @Test
   void filesThatCannotBeReloadedPreventARestartUntilTheyAreRepaired() throws Exception {
     useChain(90, 90, 90);
@@ -170,7 +179,7 @@ class NodeCertificatesTest {
     ProbedNodes nodes = new ProbedNodes();
     try (Node node = nodes.start("one", directory, security)) {
       String series =
-          "quoin_server_certificate_expiry_timestamp_seconds{node=\"one\",serial=\"%s\",setting=\"quoin.security.tokens.jwks.ca\",subject=\"CN=first\"}"
+          "quoin_server_certificate_expiry_timestamp_seconds{node=\"one\",own=\"false\",serial=\"%s\",setting=\"quoin.security.tokens.jwks.ca\",subject=\"CN=first\"}"
               .formatted(first.getCertificate().getSerialNumber().toString(16));
       assertThat(new Scrape(nodes.probe("one").metrics()).value(series))
           .isEqualTo((double) start.plus(5, DAYS).getEpochSecond());

@@ -108,7 +108,9 @@ class PrometheusTest {
         tests:
           - interval: 1m
             input_series:
-              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="expired"}
+              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="expired", own="true"}
+                values: 60x10
+              - series: quoin_server_certificate_expiry_timestamp_seconds{subject="other CA", own="false"}
                 values: 60x10
               - series: quoin_server_certificate_expiry_timestamp_seconds{subject="13 days"}
                 values: 1123200x10
@@ -119,6 +121,7 @@ class PrometheusTest {
                 eval_time: 10m
                 exp_samples:
                   - {labels: '{alertname="QuoinCertificateExpired", subject="expired"}', value: 1}
+                  - {labels: '{alertname="QuoinTrustedCaExpired", subject="other CA"}', value: 1}
                   - {labels: '{alertname="QuoinCertificateExpiring", subject="13 days"}', value: 1}
         """);
     assertThat(promtool("", "test", "rules", file.toString())).contains("SUCCESS");
