@@ -41,6 +41,35 @@ public interface Kv extends AutoCloseable {
   Set<String> keyspaces();
 
   /**
+   * Returns the capacity of a keyspace, which is {@link Capacity#UNLIMITED} unless one was set.
+   *
+   * @throws KvException with {@link ErrorCode#UNSUPPORTED} if the node is of a release without
+   *     capacities
+   */
+  default Capacity capacity(String keyspace) {
+    throw Unsupported.operation("capacity");
+  }
+
+  /**
+   * Durably sets the capacity of a keyspace, or removes it with {@link Capacity#UNLIMITED}. Setting
+   * one creates the keyspace if necessary, as a write would.
+   *
+   * <p>Above its capacity, the keyspace <b>deletes the entries that were written longest ago</b>,
+   * so use this only for data that can be recomputed. Entries that a {@link Lease} owns are neither
+   * counted nor evicted. Eviction runs in the background: a keyspace can exceed its capacity by
+   * about a fifth while it is being written. In a cluster, each shard of the keyspace gets an equal
+   * share, rounded up.
+   *
+   * @throws KvException with {@link ErrorCode#UNSUPPORTED} for a keyspace in an eventual pool, a
+   *     read-only store, or a node or cluster that has not been upgraded; {@link
+   *     ErrorCode#FORBIDDEN} without the admin permission on the keyspace; {@link
+   *     ErrorCode#INVALID_ARGUMENT} for the keyspaces of the locks and the users
+   */
+  default void setCapacity(String keyspace, Capacity capacity) {
+    throw Unsupported.operation("setCapacity");
+  }
+
+  /**
    * Runs a function as a strictly serializable transaction, which may span keys and keyspaces.
    *
    * <pre>{@code

@@ -1,6 +1,7 @@
 package dev.quoin.kv.client;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
@@ -139,6 +140,20 @@ public final class KvClient implements Kv, BackupSource {
         new Request.ListKeyspaces(),
         Response.Names.class,
         names -> Collections.unmodifiableSet(new TreeSet<>(names.names())));
+  }
+
+  @Override
+  public Capacity capacity(String keyspace) {
+    Arguments.checkKeyspace(keyspace);
+    return call(
+        new Request.GetCapacity(keyspace), Response.Bounded.class, Response.Bounded::capacity);
+  }
+
+  @Override
+  public void setCapacity(String keyspace, Capacity capacity) {
+    Arguments.checkKeyspace(keyspace);
+    var unused =
+        call(new Request.SetCapacity(keyspace, capacity), Response.Done.class, done -> done);
   }
 
   /**

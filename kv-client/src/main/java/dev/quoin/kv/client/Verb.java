@@ -53,5 +53,9 @@ public enum Verb {
   /** Reads data for a backup. */
   EXPORT,
   /** Executes an operator's command, such as a split. */
-  ADMINISTER
+  ADMINISTER,
+  /** Reads the capacity of a keyspace. */
+  GET_CAPACITY,
+  /** Sets or removes the capacity of a keyspace. */
+  SET_CAPACITY
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -118,6 +119,18 @@ public final class EmbeddedKv implements Kv {
   public Set<String> keyspaces() {
     store.checkOpen();
     return store.directory.names();
+  }
+
+  @Override
+  public Capacity capacity(String keyspace) {
+    store.checkOpen();
+    return store.evictions.capacity(keyspace);
+  }
+
+  @Override
+  public void setCapacity(String keyspace, Capacity capacity) {
+    store.checkOpen();
+    store.evictions.setCapacity(keyspace, capacity);
   }
 
   /**

@@ -22,6 +22,7 @@ final class EmbeddedStore {
   final RevisionSource revisions;
   final StripedLocks locks = new StripedLocks();
   final Expiries expiries;
+  final Evictions evictions;
   final BatchPool batches;
   final WriteFeed feed;
   private final BoundedExecutor executor;
@@ -46,12 +47,14 @@ final class EmbeddedStore {
     this.revisions = new RevisionSource(engine, meta, options.platform());
     this.feed = new WriteFeed(options.platform(), locks, revisions, this::expiryTime);
     this.expiries = new Expiries(this);
+    this.evictions = new Evictions(this, meta);
     this.batches = new BatchPool(engine);
     this.executor =
         new BoundedExecutor(options.platform().scheduler()::execute, options.asyncParallelism());
     this.maxAsyncCalls = (long) options.asyncParallelism() + options.asyncQueue();
     this.callbacks = new Callbacks(options.platform());
     expiries.start();
+    evictions.start();
   }
 
   /** Submits an asynchronous call, which must not throw. Returns false if the queue is full. */
@@ -87,6 +90,7 @@ final class EmbeddedStore {
   }
 
   void close() {
+    evictions.close();
     expiries.close();
     closed = true;
     revisions.close();

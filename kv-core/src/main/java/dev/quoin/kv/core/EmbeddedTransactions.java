@@ -51,14 +51,16 @@ final class EmbeddedTransactions implements TransactionalStore {
     final Map<Integer, LockedView> byNumber = new HashMap<>();
     private final Durability durability;
     private final WriteBatch batch;
+    private final Deadline deadline;
     private final BitSet stripes = new BitSet();
 
     /** The view that publishes the changes of all. */
     private @Nullable LockedView first;
 
-    Plan(Durability durability, WriteBatch batch) {
+    Plan(Durability durability, WriteBatch batch, Deadline deadline) {
       this.durability = durability;
       this.batch = batch;
+      this.deadline = deadline;
     }
 
     private LockedView keyspace(@Nullable String name) {
@@ -67,6 +69,7 @@ final class EmbeddedTransactions implements TransactionalStore {
           each -> {
             Arguments.checkKeyspace(each);
             KeyspaceTable table = store.directory.findOrCreate(each);
+            store.evictions.keepUp(table, deadline);
             LockedView created;
             if (first == null) {
               created = new LockedView(store, table, durability, batch);
@@ -77,6 +80,10 @@ final class EmbeddedTransactions implements TransactionalStore {
             byNumber.put(created.keyspace().number(), created);
             return created;
           });
+    }
+
+    void reportPuts() {
+      byNumber.values().forEach(LockedView::reportPuts);
     }
 
     Operation command(Request.Transact request) {
@@ -125,7 +132,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     store.expiries.keepUp(deadline);
     WriteBatch batch = store.batches.acquire();
     try {
-      Plan plan = new Plan(durability, batch);
+      Plan plan = new Plan(durability, batch, deadline);
       Operation command = plan.command(request);
       IndexView index = new IndexView(store, batch, store.revisions::stamp);
       store.locks.lock(plan.stripes, deadline);
@@ -147,6 +154,7 @@ final class EmbeddedTransactions implements TransactionalStore {
           plan.first.end(written);
         }
         store.locks.unlock(plan.stripes);
+        plan.reportPuts();
       }
     } finally {
       store.batches.release(batch);

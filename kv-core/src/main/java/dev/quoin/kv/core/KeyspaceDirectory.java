@@ -137,6 +137,10 @@ final class KeyspaceDirectory {
     return Collections.unmodifiableSet(new TreeSet<>(byName.keySet()));
   }
 
+  Collection<KeyspaceTable> all() {
+    return byNumber.values();
+  }
+
   List<KeyspaceRoute> routes() {
     return byName.values().stream().map(KeyspaceTable::route).toList();
   }
@@ -206,6 +210,9 @@ final class KeyspaceDirectory {
       }
       try (WriteBatch batch = engine.newBatch()) {
         batch.delete(meta, PREFIX.concat(Bytes.utf8(name)));
+        if (dropped.evictor() != null) {
+          batch.delete(meta, CapacityRecord.key(dropped.route().number()));
+        }
         engine.write(batch, Durability.SYNC);
       }
       lifetimes.dropped(dropped.route());

@@ -1,15 +1,22 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** A keyspace of an embedded store and the engine table that holds its entries. */
 final class KeyspaceTable {
+  /** Guards the steps and the replacement of the evictor. Fair, and acquired before key locks. */
+  final ReentrantLock evictionLock = new ReentrantLock(true);
+
   private final KeyspaceRoute route;
   private final KeyspaceReader reader;
   private volatile boolean dropped;
+  private volatile @Nullable Evictor evictor;
 
   KeyspaceTable(KeyspaceRoute route, StorageEngine engine, Table table) {
     this.route = route;
@@ -27,6 +34,15 @@ final class KeyspaceTable {
 
   Table table() {
     return reader.table();
+  }
+
+  /** Returns the evictor, or null unless the keyspace has a capacity. */
+  @Nullable Evictor evictor() {
+    return evictor;
+  }
+
+  void evictor(@Nullable Evictor other) {
+    evictor = other;
   }
 
   /** Marks the keyspace as dropped, so that callers that cached it look its name up again. */

@@ -76,6 +76,9 @@ final class KeyspaceWrites {
   Version put(Bytes key, Bytes value, long nanos) {
     KeyspaceTable keyspace = findOrCreate();
     KeyspaceLimits.checkEntry(keyspace.route(), key, value);
+    if (keyspace.evictor() != null) {
+      store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
+    }
     ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
     try {
       WriteFeed.Write feedWrite = store.feed.begin();
@@ -88,6 +91,7 @@ final class KeyspaceWrites {
       store.engine.put(keyspace.table(), key, head, value, durability);
       return new Version(revision, 0);
     } finally {
+      store.evictions.written(keyspace, 1, (long) key.length() + value.length());
       lock.unlock();
     }
   }
@@ -119,6 +123,9 @@ final class KeyspaceWrites {
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
     Operation operation =
         keyspace == null ? null : Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
+    if (keyspace != null && write.makesKeyspace()) {
+      store.evictions.keepUp(keyspace, deadline);
+    }
     if (keyspace != null && operation != null && receipt == null && operation.changesOneRecord()) {
       return execute(
           operation, new LockedView(store, keyspace, durability, null), null, null, deadline);

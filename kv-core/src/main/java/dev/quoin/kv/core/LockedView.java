@@ -35,6 +35,8 @@ final class LockedView implements WriteView {
   private final List<Bytes> removed = new ArrayList<>(0);
   private @Nullable Bytes missing;
   private @Nullable IndexView index;
+  private int puts;
+  private long putBytes;
   private WriteFeed.@Nullable Write feedWrite;
 
   /** The view that publishes this view's changes, if both belong to one transaction. */
@@ -78,8 +80,18 @@ final class LockedView implements WriteView {
     removed.forEach(key -> target.delete(keyspace.table(), key));
   }
 
+  /** Reports the puts so far to the keyspace's evictor, after the engine write. Never throws. */
+  void reportPuts() {
+    if (puts > 0) {
+      store.evictions.written(keyspace, puts, putBytes);
+      puts = 0;
+      putBytes = 0;
+    }
+  }
+
   /** Reports the changes to watches and sweeps. Call before unlocking the keys. Never throws. */
   void end(boolean written) {
+    reportPuts();
     if (index != null) {
       index.end();
     }
@@ -158,6 +170,8 @@ final class LockedView implements WriteView {
       index.put(number, key, value, header);
       return;
     }
+    puts++;
+    putBytes += (long) key.length() + value.length();
     Bytes head = header.encode(key, value);
     WriteFeed.Write changes = feedWrite();
     if (changes != null) {

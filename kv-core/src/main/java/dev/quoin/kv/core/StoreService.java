@@ -104,6 +104,9 @@ public final class StoreService implements AutoCloseable {
       case OPEN_SESSION -> openSession((Request.OpenSession) request, "");
       case CREATE_KEYSPACE -> create((Request.CreateKeyspace) request);
       case DROP_KEYSPACE -> drop((Request.DropKeyspace) request);
+      case GET_CAPACITY ->
+          new Response.Bounded(store.evictions.capacity(((Request.GetCapacity) request).name()));
+      case SET_CAPACITY -> setCapacity((Request.SetCapacity) request);
       case GET -> reads(request).found(((Request.Get) request).key());
       case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).execute(request, deadline(context));
       case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
@@ -150,6 +153,11 @@ public final class StoreService implements AutoCloseable {
     }
     store.directory.drop(drop.name());
     accessByName.remove(drop.name());
+    return Response.Done.INSTANCE;
+  }
+
+  private Response setCapacity(Request.SetCapacity set) {
+    store.evictions.setCapacity(set.name(), set.capacity());
     return Response.Done.INSTANCE;
   }
 

@@ -109,6 +109,7 @@ final class WriteGroup {
     try {
       Deadline deadline = new Deadline(store.clock, earliestNanos);
       store.expiries.keepUp(deadline);
+      store.evictions.keepUp(keyspace, deadline);
       WriteBatch batch = store.batches.acquire();
       try {
         write(batch, deadline);

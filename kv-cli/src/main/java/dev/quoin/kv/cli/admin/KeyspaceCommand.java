@@ -36,9 +36,13 @@ import picocli.CommandLine.Parameters;
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Drop.class,
-      KeyspaceCommand.Quota.class
+      KeyspaceCommand.Quota.class,
+      CapacityCommand.class
     })
 public final class KeyspaceCommand {
+  private static final Pattern SIZE =
+      Pattern.compile("(\\d{1,15}(?:\\.\\d{1,3})?) ?(?:([kmgt])(i?)(b?)|b?)");
+
   @Command(
       name = "create",
       description = {
@@ -146,9 +150,6 @@ public final class KeyspaceCommand {
         "Above it, writes that add data fail, while reads and deletes still work."
       })
   static final class Quota extends NodeAdminCommand {
-    private static final Pattern SIZE =
-        Pattern.compile("(\\d{1,15}(?:\\.\\d{1,3})?) ?(?:([kmgt])(i?)(b?)|b?)");
-
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";
 
@@ -185,23 +186,22 @@ public final class KeyspaceCommand {
     private static Object number(@Nullable String fact, String absent) {
       return fact == null ? absent : Long.valueOf(fact);
     }
+  }
 
-    /**
-     * Parses a size as the configuration does: kB and MB are decimal, while K, Ki and KiB are
-     * binary.
-     */
-    private static long bytes(String text) {
-      Matcher parts = SIZE.matcher(text.toLowerCase(Locale.ROOT));
-      double bytes = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
-      if (bytes > 0 && parts.group(2) != null) {
-        boolean isDecimal = parts.group(3).isEmpty() && !parts.group(4).isEmpty();
-        bytes *= Math.pow(isDecimal ? 1000 : 1024, "kmgt".indexOf(parts.group(2)) + 1);
-      }
-      if (bytes < 1 || bytes >= Long.MAX_VALUE / 2.0) {
-        throw new UsageException(
-            "size: " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
-      }
-      return (long) bytes;
+  /**
+   * Parses a size as the configuration does: kB and MB are decimal, while K, Ki and KiB are binary.
+   */
+  static long bytes(String text) {
+    Matcher parts = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+    double bytes = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
+    if (bytes > 0 && parts.group(2) != null) {
+      boolean isDecimal = parts.group(3).isEmpty() && !parts.group(4).isEmpty();
+      bytes *= Math.pow(isDecimal ? 1000 : 1024, "kmgt".indexOf(parts.group(2)) + 1);
     }
+    if (bytes < 1 || bytes >= Long.MAX_VALUE / 2.0) {
+      throw new UsageException(
+          "size: " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
+    }
+    return (long) bytes;
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,6 +168,54 @@ final class UpkeepCommandsTest {
               });
       assertThat(fail("pool create p --replicas 5")).contains("add nodes");
     }
+  }
+
+  private static void setShowAndRemoveCapacity(Function<String, Answer> kv) {
+    assertThat(kv.apply("keyspace capacity c").err()).contains("keyspace c does not exist");
+    assertThat(kv.apply("keyspace capacity c --entries 0").err()).contains("a positive number");
+    assertThat(kv.apply("keyspace capacity c --entries 1 --remove").code()).isNotZero();
+    assertThat(kv.apply("keyspace capacity c --entries 2 --bytes 1KiB").code()).isZero();
+    assertThat(kv.apply("keyspace capacity c").out()).containsPattern("c\\s+2\\s+1024");
+    assertThat(kv.apply("keyspace capacity c --bytes 2kB").code()).isZero();
+    assertThat(kv.apply("keyspace capacity c").out()).containsPattern("c\\s+none\\s+2000");
+    assertThat(kv.apply("keyspace capacity c --remove").code()).isZero();
+    assertThat(kv.apply("keyspace capacity c").out()).containsPattern("c\\s+none\\s+none");
+  }
+
+  @Test
+  void keyspaceCapacityIsSetShownAndRemovedInAClusterOverGrpc() throws Exception {
+    try (LocalNodes nodes = start(1, Map.of())) {
+      endpoints =
+          nodes.client.admin().map().nodes().get("n1").endpoints().get("grpc")
+              + " --transport grpc";
+      setShowAndRemoveCapacity(this::run);
+    }
+  }
+
+  @Test
+  void keyspaceCapacityIsSetShownAndRemovedOnAStandaloneNode() throws Exception {
+    String config =
+        "quoin.store.data = \"%s\"\nquoin.listeners.main.endpoint = \"localhost:0\""
+            .formatted(directory);
+    try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()))) {
+      endpoints = String.valueOf(node.endpoints().get("main"));
+      setShowAndRemoveCapacity(this::run);
+    }
+  }
+
+  @Test
+  void keyspaceCapacityBoundsALocalStoreAcrossCommands() {
+    Function<String, Answer> kv =
+        command ->
+            new CommandLineFixture()
+                .run((Object[]) (command + " --data " + directory).split(" ", -1));
+    assertThat(kv.apply("put a 1").code()).isZero();
+    setShowAndRemoveCapacity(kv);
+    assertThat(kv.apply("keyspace capacity default --entries 2").code()).isZero();
+    assertThat(kv.apply("put b 2").code()).isZero();
+    assertThat(kv.apply("put c 3").code()).isZero();
+    assertThat(kv.apply("count").out()).isEqualTo("2\n");
+    assertThat(kv.apply("get c").out()).isEqualTo("3\n");
   }
 
   @Test

@@ -21,6 +21,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.ResumeMoves;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
@@ -165,6 +166,8 @@ public final class Catalog {
       draft.pinned.clear();
     } else if (command instanceof SetQuota set) {
       ClusterCommands.setQuota(set, draft);
+    } else if (command instanceof SetCapacity set) {
+      ClusterCommands.setCapacity(set, draft);
     } else if (command instanceof JudgeQuota judge) {
       ClusterCommands.judgeQuota(judge, draft);
     } else if (command instanceof StartSplit start) {

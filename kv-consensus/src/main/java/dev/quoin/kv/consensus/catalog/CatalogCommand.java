@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.Placement;
@@ -171,6 +172,9 @@ public sealed interface CatalogCommand {
 
   /** Sets a keyspace's quota, or removes it if {@code bytes} is 0. */
   record SetQuota(String keyspace, long bytes) implements Elastic {}
+
+  /** Sets or removes a keyspace's capacity. Propose it only from {@link Feature#CAPACITIES} on. */
+  record SetCapacity(String keyspace, Capacity capacity) implements Elastic {}
 
   /**
    * Records whether a keyspace exceeds its quota, provided that the quota is still {@code bytes}.

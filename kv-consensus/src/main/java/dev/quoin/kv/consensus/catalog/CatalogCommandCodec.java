@@ -22,6 +22,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.ResumeMoves;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
@@ -67,6 +68,7 @@ final class CatalogCommandCodec {
   private static final int CANCEL_SPLIT = 26;
   private static final int END_SPLIT = 27;
   private static final int RECOVER_GROUP = 28;
+  private static final int SET_CAPACITY = 29;
 
   private CatalogCommandCodec() {}
 
@@ -130,6 +132,8 @@ final class CatalogCommandCodec {
       out.octet(RESUME_MOVES);
     } else if (command instanceof SetQuota set) {
       out.octet(SET_QUOTA).text(set.keyspace()).number(set.bytes());
+    } else if (command instanceof SetCapacity set) {
+      CatalogFields.capacity(set.capacity(), out.octet(SET_CAPACITY).text(set.keyspace()));
     } else if (command instanceof JudgeQuota judge) {
       out.octet(JUDGE_QUOTA)
           .number(judge.keyspace())
@@ -199,6 +203,8 @@ final class CatalogCommandCodec {
           case CANCEL_MOVE -> new CancelMove(in.number());
           case RESUME_MOVES -> new ResumeMoves();
           case SET_QUOTA -> new SetQuota(CatalogFields.text(in, "keyspace"), in.number());
+          case SET_CAPACITY ->
+              new SetCapacity(CatalogFields.text(in, "keyspace"), CatalogFields.capacity(in));
           case JUDGE_QUOTA ->
               new JudgeQuota(
                   in.number("keyspace", 1, Integer.MAX_VALUE), in.number(), in.flag("exceeded"));
@@ -216,7 +222,7 @@ final class CatalogCommandCodec {
           case RECOVER_GROUP ->
               new RecoverGroup(
                   in.number(), CatalogFields.text(in, "survivor"), CatalogFields.texts(in, "lost"));
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 28)");
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 29)");
         };
     in.end();
     return command;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.catalog;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -107,5 +108,19 @@ final class CatalogFields {
 
   private static @Nullable String orNull(String text) {
     return text.isEmpty() ? null : text;
+  }
+
+  static void capacity(Capacity capacity, BinaryWriter out) {
+    out.number(capacity.entries()).number(capacity.bytes());
+  }
+
+  static Capacity capacity(BinaryReader in) {
+    long entries = in.number();
+    long bytes = in.number();
+    if (entries < 1 || bytes < 1) {
+      throw in.malformed(
+          "capacity: %s entries, %s bytes (expected: >= 1)".formatted(entries, bytes));
+    }
+    return new Capacity(entries, bytes);
   }
 }

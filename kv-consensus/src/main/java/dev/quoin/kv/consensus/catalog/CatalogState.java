@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param moves the moves in progress by group; at most one before feature level 6
  * @param pinned the groups whose replicas must not move, because an operator cancelled a move
  * @param quotas the quotas by keyspace number
+ * @param capacities the capacities of the keyspaces that have one, by keyspace number
  */
 public record CatalogState(
     String clusterId,
@@ -53,6 +55,7 @@ public record CatalogState(
     Map<Long, ActiveMove> moves,
     Set<Long> pinned,
     Map<Integer, Quota> quotas,
+    Map<Integer, Capacity> capacities,
     Lineage lineage) {
   /** The number of the Raft group that replicates the catalog. */
   public static final long CATALOG_GROUP = 0;
@@ -74,6 +77,7 @@ public record CatalogState(
           0,
           Map.of(),
           Set.of(),
+          Map.of(),
           Map.of(),
           Lineage.NONE);
 
@@ -253,6 +257,7 @@ public record CatalogState(
     moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
     pinned = Collections.unmodifiableSortedSet(new TreeSet<>(pinned));
     quotas = Collections.unmodifiableSortedMap(new TreeMap<>(quotas));
+    capacities = Collections.unmodifiableSortedMap(new TreeMap<>(capacities));
   }
 
   public Bytes encode() {
@@ -279,6 +284,7 @@ public record CatalogState(
         moves,
         pinned,
         quotas,
+        capacities,
         lineage);
   }
 

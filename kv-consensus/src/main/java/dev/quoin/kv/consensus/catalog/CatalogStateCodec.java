@@ -22,12 +22,13 @@ import java.util.TreeMap;
  * Encodes a catalog snapshot as a format byte, the applied index, and the fields of {@link
  * CatalogState} in order, with maps sorted by key. An optional tail holds the names of the eventual
  * pools and then all moves but the first. A state that uses a feature of level 10 has format 2,
- * with those fields before the tail. Each state has exactly one encoding, so equal replicas have
- * equal snapshots.
+ * with those fields before the tail. One with capacities has format 3, in which they follow those
+ * fields. Each state has exactly one encoding, so equal replicas have equal snapshots.
  */
 final class CatalogStateCodec {
   private static final int FORMAT = 1;
   private static final int ELASTIC_FORMAT = 2;
+  private static final int CAPACITIES_FORMAT = 3;
 
   /** A catalog state and the log index of the last command that it includes. */
   record Snapshot(long appliedIndex, CatalogState state) {}
@@ -36,11 +37,11 @@ final class CatalogStateCodec {
 
   static Bytes encode(Snapshot snapshot) {
     CatalogState state = snapshot.state();
-    boolean isElastic = isElastic(state);
-    BinaryWriter out =
-        new BinaryWriter()
-            .octet(isElastic ? ELASTIC_FORMAT : FORMAT)
-            .number(snapshot.appliedIndex());
+    int format =
+        !state.capacities().isEmpty()
+            ? CAPACITIES_FORMAT
+            : isElastic(state) ? ELASTIC_FORMAT : FORMAT;
+    BinaryWriter out = new BinaryWriter().octet(format).number(snapshot.appliedIndex());
     out.text(state.clusterId()).number(state.epoch()).number(state.featureLevel());
     out.number(state.nodes().size());
     for (Node node : state.nodes().values()) {
@@ -72,8 +73,13 @@ final class CatalogStateCodec {
     } else {
       move(moves.get(0), out);
     }
-    if (isElastic) {
+    if (format >= ELASTIC_FORMAT) {
       elastic(state, out);
+    }
+    if (format >= CAPACITIES_FORMAT) {
+      out.list(
+          state.capacities().entrySet(),
+          each -> CatalogFields.capacity(each.getValue(), out.number(each.getKey())));
     }
     List<String> eventual =
         state.pools().values().stream()
@@ -138,6 +144,14 @@ final class CatalogStateCodec {
     return draft.in(state.epoch());
   }
 
+  private static CatalogState withCapacities(BinaryReader in, CatalogState state) {
+    Draft draft = new Draft(state);
+    for (int left = CatalogFields.count(in, "capacities"); left > 0; left--) {
+      draft.capacities.put(in.number("keyspace", 1, Integer.MAX_VALUE), CatalogFields.capacity(in));
+    }
+    return draft.in(state.epoch());
+  }
+
   private static void move(ActiveMove move, BinaryWriter out) {
     CatalogFields.move(move.move(), out.number(move.stage().number()));
     out.number(move.number());
@@ -145,7 +159,7 @@ final class CatalogStateCodec {
 
   static Snapshot decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "catalog snapshot");
-    in.format(ELASTIC_FORMAT);
+    in.format(CAPACITIES_FORMAT);
     long appliedIndex = in.number();
     CatalogState state =
         new CatalogState(
@@ -161,9 +175,13 @@ final class CatalogStateCodec {
             firstMove(in),
             Set.of(),
             Map.of(),
+            Map.of(),
             Lineage.NONE);
-    if (input.byteAt(0) == ELASTIC_FORMAT) {
+    if (input.byteAt(0) >= ELASTIC_FORMAT) {
       state = withElastic(in, state);
+    }
+    if (input.byteAt(0) >= CAPACITIES_FORMAT) {
+      state = withCapacities(in, state);
     }
     if (in.remaining() > 0) {
       state = withTail(in, state);
@@ -213,6 +231,7 @@ final class CatalogStateCodec {
         moves,
         state.pinned(),
         state.quotas(),
+        state.capacities(),
         state.lineage());
   }
 

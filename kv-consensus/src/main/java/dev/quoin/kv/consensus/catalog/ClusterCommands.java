@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
@@ -22,6 +23,7 @@ import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -150,11 +152,7 @@ final class ClusterCommands {
    * first number in a cluster that was created from a store.
    */
   static long dropKeyspace(DropKeyspace drop, Draft draft) {
-    KeyspaceRoute dropped = draft.keyspaces.get(drop.name());
-    if (dropped == null) {
-      throw new RefusedException(
-          Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(drop.name()));
-    }
+    KeyspaceRoute dropped = existing(drop.name(), draft);
     if (drop.name().equals(Kv.DEFAULT_KEYSPACE)) {
       throw new RefusedException(
           Refusal.INVALID,
@@ -163,15 +161,32 @@ final class ClusterCommands {
     }
     draft.keyspaces.remove(drop.name());
     draft.quotas.remove(dropped.number());
+    draft.capacities.remove(dropped.number());
     return dropped.number();
   }
 
-  static void setQuota(SetQuota set, Draft draft) {
-    KeyspaceRoute keyspace = draft.keyspaces.get(set.keyspace());
+  private static KeyspaceRoute existing(String name, Draft draft) {
+    KeyspaceRoute keyspace = draft.keyspaces.get(name);
     if (keyspace == null) {
-      throw new RefusedException(
-          Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(set.keyspace()));
+      throw new RefusedException(Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(name));
     }
+    return keyspace;
+  }
+
+  static void setCapacity(SetCapacity set, Draft draft) {
+    KeyspaceRoute keyspace = existing(set.keyspace(), draft);
+    if (set.capacity().isUnlimited()) {
+      draft.capacities.remove(keyspace.number());
+    } else if (Objects.requireNonNull(draft.pools.get(keyspace.pool())).mode() == PoolMode.RAFT) {
+      draft.capacities.put(keyspace.number(), set.capacity());
+    } else {
+      throw new RefusedException(
+          Refusal.WRONG_STATE, "keyspace %s is in an eventual pool".formatted(set.keyspace()));
+    }
+  }
+
+  static void setQuota(SetQuota set, Draft draft) {
+    KeyspaceRoute keyspace = existing(set.keyspace(), draft);
     if (set.bytes() < 0) {
       throw new RefusedException(
           Refusal.INVALID, "quota: " + set.bytes() + " bytes (expected: >= 0)");

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.catalog;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
@@ -27,6 +28,7 @@ final class Draft {
   final Map<Long, ActiveMove> moves;
   final Set<Long> pinned;
   final Map<Integer, Quota> quotas;
+  final Map<Integer, Capacity> capacities;
 
   /** The splits, by the number of their first child. */
   final Map<Long, Split> splits = new TreeMap<>();
@@ -46,6 +48,7 @@ final class Draft {
     this.moves = new TreeMap<>(before.moves());
     this.pinned = new TreeSet<>(before.pinned());
     this.quotas = new TreeMap<>(before.quotas());
+    this.capacities = new TreeMap<>(before.capacities());
     this.recoveries = new TreeMap<>(before.lineage().recoveries());
     before.lineage().splits().forEach(split -> splits.put(split.firstChild(), split));
   }
@@ -112,6 +115,7 @@ final class Draft {
         moves,
         pinned,
         quotas,
+        capacities,
         new Lineage(List.copyOf(splits.values()), recoveries));
   }
 }

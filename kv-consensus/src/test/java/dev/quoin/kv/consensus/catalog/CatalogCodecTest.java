@@ -165,8 +165,8 @@ class CatalogCodecTest {
   @CsvSource({
     "'', unexpected end of input",
     "0001, format: 0",
-    "0100, kind: 0 (expected: 1 to 28)",
-    "011d, kind: 29 (expected: 1 to 28)",
+    "0100, kind: 0 (expected: 1 to 29)",
+    "011e, kind: 30 (expected: 1 to 29)",
     "0103016e00, 1 unexpected trailing bytes",
     "0104016e02, force: 2 (expected: 0 to 1)",
     "01090500" + "00, a move adds and removes the same node \"\"",
@@ -199,7 +199,7 @@ class CatalogCodecTest {
       {good + "00", "eventual pools: [] (expected: some of [catalog, p], in order)"},
       {good + "01" + "0171", "eventual pools: [q]"},
       {good + "01" + "0170" + "00", "stage: 0 (expected: 1 to 2)"},
-      {"03" + good.substring(2), "catalog snapshot has format 3"},
+      {"04" + good.substring(2), "catalog snapshot has format 4"},
     };
     for (String[] damaged : wrong) {
       assertThat(damaged[0]).isNotEqualTo(good);

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.catalog;
 import static dev.quoin.kv.consensus.catalog.Samples.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
@@ -12,6 +13,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
@@ -24,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The catalog commands of feature level 10. After each, the state must survive a snapshot. */
+/** The catalog commands from feature level 10 on. After each, the state must survive a snapshot. */
 class ElasticCommandsTest {
   private static final List<String> NODES = List.of("n1#1", "n2#1", "n3#1");
   private static final StartSplit START =
@@ -121,5 +123,18 @@ class ElasticCommandsTest {
     assertThat(catalog.state().quotas().get(2).isExceeded()).isFalse();
     apply(new DropKeyspace("events"));
     assertThat(catalog.state().quotas()).isEmpty();
+  }
+
+  @Test
+  void capacityLastsUntilItIsRemovedOrItsKeyspaceIsDropped() {
+    apply(Samples.keyspace("cache"));
+    Capacity capacity = new Capacity(100, 1L << 40);
+    for (CatalogCommand end :
+        List.of(new SetCapacity("cache", Capacity.UNLIMITED), new DropKeyspace("cache"))) {
+      apply(new SetCapacity("cache", capacity));
+      assertThat(catalog.state().capacities()).isEqualTo(Map.of(2, capacity));
+      apply(end);
+      assertThat(catalog.state().capacities()).isEmpty();
+    }
   }
 }

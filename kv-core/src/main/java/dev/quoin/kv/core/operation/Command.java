@@ -126,6 +126,28 @@ public interface Command {
   }
 
   /**
+   * Deletes those of the given entries that still have their version and are not locked. The result
+   * says whether any were left for lack of room or because of a lock. Needs {@link
+   * Feature#CAPACITIES}.
+   */
+  record Evict(int keyspace, List<Evictor.Victim> victims) implements Command {
+    public Evict {
+      victims = List.copyOf(victims);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.EVICT).number(keyspace);
+      out.list(victims, victim -> out.bytes(victim.key()).version(victim.version()));
+    }
+
+    @Override
+    public int rewrittenBytes() {
+      return victims.size() * ExpirySweep.MAX_REMOVAL_BYTES;
+    }
+  }
+
+  /**
    * Removes the first entries of a dropped keyspace. The removals stay out of the change history,
    * where another node's clock could order them before the drop.
    */

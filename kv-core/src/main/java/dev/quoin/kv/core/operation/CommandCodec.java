@@ -46,6 +46,7 @@ public final class CommandCodec {
   static final int RESUME_FILL = 27;
   static final int FILL = 28;
   static final int REMOVE_STALE = 29;
+  static final int EVICT = 30;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -102,6 +103,10 @@ public final class CommandCodec {
       case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number());
       case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
       case REMOVE_STALE -> new Command.RemoveStale(in.list("records", CommandCodec::key));
+      case EVICT ->
+          new Command.Evict(
+              keyspace(in),
+              in.list("victims", each -> new Evictor.Victim(key(each), each.version())));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case ADVANCE -> new Command.Advance(in.number());
       case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.history.ChangeBlock;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Operation;
@@ -86,6 +87,7 @@ public final class KeyspaceStateMachine {
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
   private volatile boolean keepsPrevious;
+  private volatile Map<Integer, Evictor> evictors = Map.of();
 
   /** The role as of the last log entry that was executed. Only for the applying thread. */
   private SplitState split;
@@ -260,6 +262,21 @@ public final class KeyspaceStateMachine {
     return search.next(engine, tables.of(ExpiryIndex.KEYSPACE), tables::stored, nowMillis, limit);
   }
 
+  /** Returns the evictors to which puts are reported, by keyspace number. Initially empty. */
+  public Map<Integer, Evictor> evictors() {
+    return evictors;
+  }
+
+  /** Replaces the {@link #evictors}. They are no part of the replicated state. */
+  public void evictors(Map<Integer, Evictor> others) {
+    evictors = Map.copyOf(others);
+  }
+
+  /** Performs one {@link Evictor#step} on a keyspace. May block on disk. */
+  public List<Evictor.Victim> findVictims(Evictor evictor, int keyspace, long hybridTime) {
+    return evictor.step(tables.reader(keyspace), Math.max(hybridTime, appliedTimestamp));
+  }
+
   /**
    * Applies log entries, given in index order, in as few engine batches as possible. Entries at or
    * below {@link #appliedIndex} are skipped.
@@ -346,6 +363,9 @@ public final class KeyspaceStateMachine {
     }
     unwritten = null;
     addedRecords.addAndGet(overlay.addedRecords());
+    if (!evictors.isEmpty()) {
+      overlay.reportPuts(evictors);
+    }
     appliedTimestamp = executedTimestamp;
     appliedIndex = executedIndex;
     visibleRole = split.role();
@@ -509,6 +529,8 @@ public final class KeyspaceStateMachine {
       return overlay.removeExpired(expired.from(), transactions);
     } else if (command instanceof Command.RemoveStale stale) {
       return overlay.removeStale(stale.records());
+    } else if (command instanceof Command.Evict evict) {
+      return overlay.evict(evict, transactions);
     } else if (command instanceof Command.Advance) {
       return new Result.Done();
     } else if (command instanceof Command.Purge purge) {

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.CopyPage;
+import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.Result;
@@ -188,7 +189,7 @@ final class Overlay implements WriteView {
   /**
    * Deletes expired entries and their index records.
    *
-   * @param from see {@link dev.quoin.kv.core.operation.Command.RemoveExpired}
+   * @param from see {@link Command.RemoveExpired}
    * @param prepared the prepared transactions, whose locked entries are skipped
    * @return the number of entries deleted, and whether more are due
    */
@@ -235,6 +236,30 @@ final class Overlay implements WriteView {
       }
     }
     return new Result.Deleted(count, false);
+  }
+
+  /** Executes {@link Command.Evict}. */
+  Result evict(Command.Evict evict, PreparedTransactions prepared) {
+    int count = 0;
+    boolean more = false;
+    for (Evictor.Victim victim : evict.victims()) {
+      if (!hasRoom(1, victim.key().length()) || prepared.isLocked(evict.keyspace(), victim.key())) {
+        more = true;
+      } else if (victim.removeFrom(this, evict.keyspace())) {
+        count++;
+      }
+    }
+    return new Result.Deleted(count, more);
+  }
+
+  /** Reports the puts to the evictors of their keyspaces, which are given by number. */
+  void reportPuts(Map<Integer, Evictor> evictors) {
+    for (Change change : changes) {
+      Evictor evictor = change.header() == null ? null : evictors.get(change.keyspace());
+      if (evictor != null) {
+        evictor.written(1, (long) change.key().length() + change.value().length());
+      }
+    }
   }
 
   /** Returns the number of puts to the expiry index. */

@@ -103,6 +103,9 @@ class CodecTest {
         "01001409ffffffffffffffffff0100000000000007",
         of(new Command.Decide(ID, List.of(), -1, List.of(), List.of(), List.of(), List.of(), 7)));
     golden.put("01001d010161", of(new Command.RemoveStale(List.of(Bytes.utf8("a")))));
+    golden.put(
+        "01001e070101610902",
+        of(new Command.Evict(7, List.of(new Evictor.Victim(Bytes.utf8("a"), new Version(9, 2))))));
     golden.put("0100150305", of(new Command.Purge(3, 5)));
     golden.put("01000f02", of(new Command.Decline(2)));
     golden.put("01001009ffffffffffffffffff01", of(new Command.Abort(ID)));

@@ -2,6 +2,7 @@ package dev.quoin.kv.server.access;
 
 import com.typesafe.config.ConfigUtil;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
@@ -208,6 +209,10 @@ final class AuditLog implements AutoCloseable {
       fields.put("action", command.action().name().toLowerCase(Locale.ROOT));
       fields.put("target", command.target());
       fields.put("number", Long.toString(command.number()));
+    } else if (type == RequestType.SET_CAPACITY) {
+      Capacity capacity = ((Request.SetCapacity) request).capacity();
+      fields.put("entries", Long.toString(capacity.entries()));
+      fields.put("bytes", Long.toString(capacity.bytes()));
     } else if (type == RequestType.CHANGE_NODE) {
       fields.put("node", ((Request.ChangeNode) request).node());
     } else if (type.scope() == RequestType.Scope.KEYS) {

@@ -6,6 +6,9 @@ public enum Permission {
   READ,
   /** Allows writing and deleting entries. */
   WRITE,
-  /** Allows creating and dropping keyspaces and, on {@code *}, managing the cluster and users. */
+  /**
+   * Allows creating, dropping and bounding keyspaces and, on {@code *}, managing the cluster and
+   * users.
+   */
   ADMIN
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.cluster;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
@@ -12,6 +13,7 @@ import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -144,6 +146,18 @@ final class CatalogOperations {
 
   CompletableFuture<Answer> drop(RoutingContext routing, Request.DropKeyspace drop) {
     return change(routing, new CatalogCommand.DropKeyspace(drop.name()));
+  }
+
+  Answer capacity(Request.GetCapacity get) {
+    Arguments.checkKeyspace(get.name());
+    CatalogState state = cluster.catalog();
+    ShardMap.KeyspaceRoute keyspace = state.keyspaces().get(get.name());
+    Capacity capacity = keyspace == null ? null : state.capacities().get(keyspace.number());
+    return Answer.of(new Response.Bounded(capacity == null ? Capacity.UNLIMITED : capacity));
+  }
+
+  CompletableFuture<Answer> setCapacity(RoutingContext routing, Request.SetCapacity set) {
+    return change(routing, new CatalogCommand.SetCapacity(set.name(), set.capacity()));
   }
 
   CompletableFuture<Answer> changeNode(RoutingContext routing, Request.ChangeNode change) {

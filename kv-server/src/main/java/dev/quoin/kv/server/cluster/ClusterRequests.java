@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
+import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
@@ -224,6 +225,14 @@ public final class ClusterRequests implements RequestService {
       case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
       case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
       case ADMINISTER -> administer(routing, (Request.Administer) request);
+      case GET_CAPACITY ->
+          barrier
+              .pass(routing.deadlineNanos())
+              .thenApply(current -> catalog.capacity((Request.GetCapacity) request));
+      case SET_CAPACITY ->
+          barrier
+              .pass(routing.deadlineNanos())
+              .thenCompose(current -> setCapacity(routing, (Request.SetCapacity) request));
       case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
       case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
       case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
@@ -243,6 +252,23 @@ public final class ClusterRequests implements RequestService {
               shards.checkFeatures(command);
               return catalog.administer(routing, command);
             });
+  }
+
+  private CompletableFuture<Answer> setCapacity(RoutingContext routing, Request.SetCapacity set) {
+    Evictor.check(set.name(), set.capacity());
+    KeyspaceRoute keyspace = cluster.catalog().keyspaces().get(set.name());
+    if (set.capacity().isUnlimited()
+        && (keyspace == null || !cluster.catalog().capacities().containsKey(keyspace.number()))) {
+      return completed(Response.Done.INSTANCE);
+    }
+    shards.checkFeatures(set);
+    if (keyspace == null) {
+      return unknown
+          .create(routing, set.name())
+          .thenCompose(created -> catalog.setCapacity(routing, set));
+    }
+    shards.checkOrdered(keyspace, "capacities");
+    return catalog.setCapacity(routing, set);
   }
 
   private CompletableFuture<Answer> readKey(RoutingContext routing, Request read) {

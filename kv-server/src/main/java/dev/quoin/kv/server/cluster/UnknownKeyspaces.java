@@ -72,9 +72,11 @@ final class UnknownKeyspaces {
   CompletableFuture<Boolean> find(RoutingContext routing, Request request) {
     String name = String.valueOf(request.keyspace());
     Arguments.checkKeyspace(name);
-    if (!request.makesKeyspace()) {
-      return lookUp(routing, name);
-    }
+    return request.makesKeyspace() ? create(routing, name) : lookUp(routing, name);
+  }
+
+  /** Creates a keyspace as its first write does, unless it exists. Fails with NOT_APPLIED. */
+  CompletableFuture<Boolean> create(RoutingContext routing, String name) {
     CompletableFuture<Boolean> creation = new CompletableFuture<>();
     CompletableFuture<Boolean> earlier = creating.putIfAbsent(name, creation);
     if (earlier != null) {

@@ -37,7 +37,9 @@ public enum RequestKind {
   CHANGE_NODE,
   FINISH_UPGRADE,
   EXPORT,
-  ADMINISTER;
+  ADMINISTER,
+  GET_CAPACITY,
+  SET_CAPACITY;
 
   /** The kinds that read entries. */
   public static final Set<RequestKind> READS =

@@ -34,7 +34,9 @@ public enum Feature {
   /** Splits, zones, pools with five replicas, self-repair, quotas and the operator's commands. */
   ELASTIC_POOLS(10, 256, "splits, quotas, five replicas and the commands for maintenance"),
   /** Shards remove the expiry records of deleted and rewritten entries before they are due. */
-  STALE_RECORDS(11, 0, "removals of stale expiry records");
+  STALE_RECORDS(11, 0, "removals of stale expiry records"),
+  /** Keyspaces that evict entries above a capacity. */
+  CAPACITIES(12, 512, "capacities");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

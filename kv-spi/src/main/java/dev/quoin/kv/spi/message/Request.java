@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.KeyRange;
@@ -386,6 +387,27 @@ public sealed interface Request {
    * @param name the name of the keyspace
    */
   record DropKeyspace(String name) implements Write {}
+
+  /**
+   * Reads the capacity of a keyspace. The response is {@link Response.Bounded}.
+   *
+   * @param name the name of the keyspace, which need not exist
+   */
+  record GetCapacity(String name) implements Request {}
+
+  /**
+   * Sets or removes a capacity, as {@link dev.quoin.kv.Kv#setCapacity} does. The response is {@link
+   * Response.Done}.
+   *
+   * @param name the name of the keyspace
+   * @param capacity the new capacity
+   */
+  record SetCapacity(String name, Capacity capacity) implements Write {
+    @Override
+    public boolean isRepeatable() {
+      return true;
+    }
+  }
 
   /** A change to a node's cluster membership. The ordinals are stable. */
   enum NodeChange {

@@ -49,7 +49,11 @@ public enum RequestType {
       Request.FinishUpgrade.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.UPDATES),
   EXPORT(Request.Export.class, Scope.STORE, Access.ADMIN, Cost.LONG, Feature.EXPORTS),
   ADMINISTER(
-      Request.Administer.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.ELASTIC_POOLS);
+      Request.Administer.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.ELASTIC_POOLS),
+  GET_CAPACITY(
+      Request.GetCapacity.class, Scope.STORE, Access.ANY_USER, Cost.SHORT, Feature.CAPACITIES),
+  SET_CAPACITY(
+      Request.SetCapacity.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG, Feature.CAPACITIES);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -177,11 +181,13 @@ public enum RequestType {
     };
   }
 
-  /** Returns the keyspace that a request accesses, creates or drops, or null if there is none. */
+  /** Returns the keyspace that a request accesses or manages, or null if there is none. */
   public static @Nullable String keyspace(Request request) {
     return switch (of(request)) {
       case CREATE_KEYSPACE -> ((Request.CreateKeyspace) request).name();
       case DROP_KEYSPACE -> ((Request.DropKeyspace) request).name();
+      case GET_CAPACITY -> ((Request.GetCapacity) request).name();
+      case SET_CAPACITY -> ((Request.SetCapacity) request).name();
       default -> request.keyspace();
     };
   }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -314,6 +315,13 @@ public sealed interface Response {
    * @param overview the state of the cluster or standalone node
    */
   record Told(Overview overview) implements Response {}
+
+  /**
+   * The response to {@link Request.GetCapacity}.
+   *
+   * @param capacity the capacity, which is unlimited for an ordinary keyspace
+   */
+  record Bounded(Capacity capacity) implements Response {}
 
   /** The response to {@link Request.Export}; {@code answer} is opaque to transports. */
   record Exported(Bytes answer) implements Response {}

@@ -1,6 +1,7 @@
 package dev.quoin.kv.tck.transport;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
@@ -80,6 +81,7 @@ final class RandomResponses {
       case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
       case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
+      case GET_CAPACITY -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
       case PING,
           OPEN_SESSION,
           CREATE_POOL,
@@ -87,7 +89,8 @@ final class RandomResponses {
           DROP_KEYSPACE,
           CHANGE_NODE,
           FINISH_UPGRADE,
-          ADMINISTER ->
+          ADMINISTER,
+          SET_CAPACITY ->
           Response.Done.INSTANCE;
       case SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalArgumentException("cannot generate a response to " + request);

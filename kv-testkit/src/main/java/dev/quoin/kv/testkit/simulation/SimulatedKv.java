@@ -2,6 +2,7 @@ package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -115,6 +116,20 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
     return cluster.shardMap().keyspaces().keySet();
   }
 
+  @Override
+  public Capacity capacity(String keyspace) {
+    return ((Response.Bounded) execute(new Request.GetCapacity(keyspace))).capacity();
+  }
+
+  @Override
+  public void setCapacity(String keyspace, Capacity capacity) {
+    execute(new Request.SetCapacity(keyspace, capacity));
+  }
+
+  private Response execute(Request request) {
+    return cluster.await(cluster.call(request, UnaryOperator.identity()));
+  }
+
   /** Does nothing, because simulated clients end with their simulation. */
   @Override
   public void close() {}
@@ -150,8 +165,6 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
   @Override
   public Bytes export(Bytes call) {
-    return ((Response.Exported)
-            cluster.await(cluster.call(new Request.Export(call), UnaryOperator.identity())))
-        .answer();
+    return ((Response.Exported) execute(new Request.Export(call))).answer();
   }
 }

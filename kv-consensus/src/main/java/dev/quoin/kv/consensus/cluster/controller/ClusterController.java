@@ -45,6 +45,7 @@ public final class ClusterController {
   private final MoveExecutor moves;
   private final LeaderBalancer balancer;
   private final KeyspacePurger purger;
+  private final CapacityKeeper capacities;
   private final LostNodes lost;
   private final UsageReports usage;
   private final SplitPlanner planner;
@@ -76,6 +77,7 @@ public final class ClusterController {
     Duration stablePeriod = options.heartbeat().multipliedBy(STABLE_HEARTBEATS);
     this.balancer = new LeaderBalancer(clock, stablePeriod, peerNodes, calls, replication, self);
     this.purger = new KeyspacePurger(clock, replication.groups());
+    this.capacities = new CapacityKeeper(parts.platform(), replication.groups(), view);
     Remote remote = new Remote(parts.platform(), view, catalog, shards);
     this.lost =
         new LostNodes(clock, options.upkeep().repairDelay(), options.node(), peerNodes, catalog);
@@ -90,6 +92,7 @@ public final class ClusterController {
       moves.tick(state);
       balancer.tick(state);
       purger.tick(state);
+      capacities.tick(state);
       CatalogReplica own = replication.catalog();
       boolean leads = own != null && own.member().leads();
       lost.tick(state, leads);

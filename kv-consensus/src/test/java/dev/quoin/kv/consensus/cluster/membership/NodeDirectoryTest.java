@@ -80,6 +80,7 @@ class NodeDirectoryTest {
             Map.of(),
             Set.of(),
             Map.of(),
+            Map.of(),
             CatalogState.EMPTY.lineage());
     copy.save(state);
     assertThat(new CatalogFile(FILES, file).load()).isEqualTo(state);

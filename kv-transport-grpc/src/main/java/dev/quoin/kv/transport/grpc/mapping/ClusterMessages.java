@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.routing.ShardMap.Pool;
 import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.v1.AdministerRequest;
+import dev.quoin.kv.transport.grpc.v1.Capacity;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest.Change;
 import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
@@ -158,6 +159,23 @@ final class ClusterMessages {
           "action: %s (expected: 1 to %s)".formatted(number, actions.length));
     }
     return new Request.Administer(actions[number - 1], request.getTarget(), request.getNumber());
+  }
+
+  static Capacity capacity(dev.quoin.kv.Capacity capacity) {
+    Capacity.Builder sent = Capacity.newBuilder();
+    if (capacity.entries() != Long.MAX_VALUE) {
+      sent.setEntries(capacity.entries());
+    }
+    if (capacity.bytes() != Long.MAX_VALUE) {
+      sent.setBytes(capacity.bytes());
+    }
+    return sent.build();
+  }
+
+  static dev.quoin.kv.Capacity capacity(Capacity capacity) {
+    return new dev.quoin.kv.Capacity(
+        capacity.hasEntries() ? Values.saturated(capacity.getEntries()) : Long.MAX_VALUE,
+        capacity.hasBytes() ? Values.saturated(capacity.getBytes()) : Long.MAX_VALUE);
   }
 
   private static RouteRule rule(String text) {

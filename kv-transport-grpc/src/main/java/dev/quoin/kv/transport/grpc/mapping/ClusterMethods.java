@@ -16,10 +16,14 @@ import dev.quoin.kv.transport.grpc.v1.DropKeyspaceRequest;
 import dev.quoin.kv.transport.grpc.v1.DropKeyspaceResponse;
 import dev.quoin.kv.transport.grpc.v1.FinishUpgradeRequest;
 import dev.quoin.kv.transport.grpc.v1.FinishUpgradeResponse;
+import dev.quoin.kv.transport.grpc.v1.GetCapacityRequest;
+import dev.quoin.kv.transport.grpc.v1.GetCapacityResponse;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapRequest;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasRequest;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
+import dev.quoin.kv.transport.grpc.v1.SetCapacityRequest;
+import dev.quoin.kv.transport.grpc.v1.SetCapacityResponse;
 import java.util.List;
 
 /** The RPC methods that inspect and administer a cluster. */
@@ -114,6 +118,38 @@ final class ClusterMethods {
               ClusterMessages::administer,
               AdministerRequest::getContext,
               response -> Responses.done(response, AdministerResponse.getDefaultInstance()),
+              message -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.GetCapacity.class,
+              GetCapacityRequest.getDefaultInstance(),
+              GetCapacityResponse.getDefaultInstance(),
+              encoder(
+                  request -> GetCapacityRequest.newBuilder().setName(request.name()),
+                  GetCapacityRequest.Builder::setContext),
+              message -> new Request.GetCapacity(message.getName()),
+              GetCapacityRequest::getContext,
+              response ->
+                  GetCapacityResponse.newBuilder()
+                      .setCapacity(
+                          ClusterMessages.capacity(
+                              Responses.expect(Response.Bounded.class, response).capacity()))
+                      .build(),
+              message -> new Response.Bounded(ClusterMessages.capacity(message.getCapacity()))),
+          RpcMethods.unary(
+              Request.SetCapacity.class,
+              SetCapacityRequest.getDefaultInstance(),
+              SetCapacityResponse.getDefaultInstance(),
+              encoder(
+                  request ->
+                      SetCapacityRequest.newBuilder()
+                          .setName(request.name())
+                          .setCapacity(ClusterMessages.capacity(request.capacity())),
+                  SetCapacityRequest.Builder::setContext),
+              message ->
+                  new Request.SetCapacity(
+                      message.getName(), ClusterMessages.capacity(message.getCapacity())),
+              SetCapacityRequest::getContext,
+              response -> Responses.done(response, SetCapacityResponse.getDefaultInstance()),
               message -> Response.Done.INSTANCE));
 
   private ClusterMethods() {}

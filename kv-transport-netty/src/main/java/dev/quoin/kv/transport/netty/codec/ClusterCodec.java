@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * 26 administer        action (from 1, in the order of Request.Action), target (text), number
  *                      (64-bit varint)
  * 27 create pool       as 24, then replicas (varint)
+ * 28 get capacity      name
+ * 29 set capacity      name, entries, bytes (64-bit varints)
  *
  * response             fields
  * 14 moved             group (64-bit varint), leader (optional text), epoch (64-bit varint)
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *                      last index, commit index, applied index, snapshot index, data bytes,
  *                      catching up (0 or 1)
  * 21 exported          result (bytes)
+ * 22 bounded           entries, bytes (64-bit varints)
  * </pre>
  *
  * An optional text is the byte 0, or the byte 1 followed by the text.
@@ -54,11 +58,14 @@ final class ClusterCodec {
   static final int EXPORT = 25;
   static final int ADMINISTER = 26;
   static final int CREATE_POOL_OF_REPLICAS = 27;
+  static final int GET_CAPACITY = 28;
+  static final int SET_CAPACITY = 29;
 
   private static final int MOVED = 14;
   private static final int MAPPED = 15;
   private static final int REPLICAS = 16;
   private static final int EXPORTED = 21;
+  private static final int BOUNDED = 22;
 
   /** The minimum encoded size of a replica: eleven fields of at least one byte each. */
   private static final int MIN_REPLICA_BYTES = 11;
@@ -93,6 +100,12 @@ final class ClusterCodec {
         out.varLong(command.number());
       }
       case DROP_KEYSPACE -> out.text(((Request.DropKeyspace) request).name());
+      case GET_CAPACITY -> out.text(((Request.GetCapacity) request).name());
+      case SET_CAPACITY -> {
+        Request.SetCapacity set = (Request.SetCapacity) request;
+        out.text(set.name());
+        write(out, set.capacity());
+      }
       case CHANGE_NODE -> {
         Request.ChangeNode change = (Request.ChangeNode) request;
         out.text(change.node());
@@ -119,12 +132,29 @@ final class ClusterCodec {
           new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text(), in.varInt());
       case ADMINISTER -> new Request.Administer(action(in), in.text(), in.varLong());
       case DROP_KEYSPACE -> new Request.DropKeyspace(in.text());
+      case GET_CAPACITY -> new Request.GetCapacity(in.text());
+      case SET_CAPACITY -> new Request.SetCapacity(in.text(), capacity(in));
       case CHANGE_NODE ->
           new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
       case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 27)");
+      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 29)");
     };
+  }
+
+  private static void write(FrameWriter out, Capacity capacity) {
+    out.varLong(capacity.entries());
+    out.varLong(capacity.bytes());
+  }
+
+  private static Capacity capacity(FrameReader in) {
+    long entries = in.varLong();
+    long bytes = in.varLong();
+    if (entries < 1 || bytes < 1) {
+      throw Frame.malformed(
+          "capacity: %s entries, %s bytes (expected: >= 1)".formatted(entries, bytes));
+    }
+    return new Capacity(entries, bytes);
   }
 
   private static Request.Action action(FrameReader in) {
@@ -170,6 +200,9 @@ final class ClusterCodec {
     } else if (response instanceof Response.Exported exported) {
       out.unsignedByte(EXPORTED);
       out.bytes(exported.answer());
+    } else if (response instanceof Response.Bounded bounded) {
+      out.unsignedByte(BOUNDED);
+      write(out, bounded.capacity());
     } else if (response instanceof Response.Replicas replicas) {
       out.unsignedByte(REPLICAS);
       out.varInt(replicas.replicas().size());
@@ -185,10 +218,11 @@ final class ClusterCodec {
       case MOVED -> new Response.Moved(in.varLong(), optionalText(in), in.varLong());
       case MAPPED -> new Response.Mapped(map(in.bytes()));
       case EXPORTED -> new Response.Exported(in.bytes());
+      case BOUNDED -> new Response.Bounded(capacity(in));
       case REPLICAS ->
           new Response.Replicas(
               in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica));
-      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 21)");
+      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 22)");
     };
   }
 

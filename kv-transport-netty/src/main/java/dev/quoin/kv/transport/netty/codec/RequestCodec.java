@@ -122,6 +122,8 @@ public final class RequestCodec {
               ? ClusterCodec.CREATE_POOL
               : ClusterCodec.CREATE_POOL_OF_REPLICAS;
       case ADMINISTER -> ClusterCodec.ADMINISTER;
+      case GET_CAPACITY -> ClusterCodec.GET_CAPACITY;
+      case SET_CAPACITY -> ClusterCodec.SET_CAPACITY;
       case CREATE_KEYSPACE -> ClusterCodec.CREATE_KEYSPACE;
       case DROP_KEYSPACE -> ClusterCodec.DROP_KEYSPACE;
       case CHANGE_NODE -> ClusterCodec.CHANGE_NODE;

@@ -34,7 +34,7 @@ import java.util.Map;
  * 11 many              count (varint), then for each: type and fields (not many or seen)
  * 12 failed            the same fields as a failure frame; only inside many
  * 13 seen              read token (bytes), then type and fields (not seen or failed)
- * 14 to 16, 21         cluster administration: see {@code ClusterCodec}
+ * 14 to 16, 21, 22     cluster administration: see {@code ClusterCodec}
  * 17, 18               expiry and updates: see {@code UpdateCodec}
  * 19                   transactions: see {@code TransactionCodec}
  * 20                   watches: see {@code WatchCodec}

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import static dev.quoin.kv.Bytes.utf8;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
@@ -52,6 +53,8 @@ final class ClusterSamples {
     }
     all.put("administer", new Request.Administer(Request.Action.SET_QUOTA, "users", 1L << 33));
     all.put("create-pool-of-five", new Request.CreatePool("ledger", PoolMode.RAFT, 2, "", 5));
+    all.put("get-capacity", new Request.GetCapacity("users"));
+    all.put("set-capacity", new Request.SetCapacity("users", new Capacity(300, 1L << 33)));
     return all;
   }
 
@@ -70,6 +73,7 @@ final class ClusterSamples {
     all.put("moved-to-nobody", new Response.Moved(1L << 40, null, 1));
     all.put("mapped", new Response.Mapped(MAP));
     all.put("replicas", new Response.Replicas(replicas()));
+    all.put("bounded", new Response.Bounded(Capacity.ofEntries(300)));
     return all;
   }
 

@@ -79,7 +79,11 @@ final class Samples {
             "cluster-7",
             "",
             ""));
-    all.put("welcome-elastic-pools", Welcome.of(20 << 20, "cluster-7"));
+    int elastic = leases | Feature.EXPIRING_BATCHES.bit() | Feature.ELASTIC_POOLS.bit();
+    all.put(
+        "welcome-elastic-pools",
+        new Welcome(0, Hello.VERSION, elastic, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-capacities", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
