@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.lease.SharedLease;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,18 +36,21 @@ public final class QuoinCacheManager implements CacheManager {
 
   private final QuoinCachingProvider provider;
   private final Settings settings;
+  private final BoundedCaches bounded;
   private final Stores.Store store;
   private final SharedLease lease;
   private final Map<String, QuoinCache<?, ?>> caches = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Shared by all caches, and created with the first. */
-  private @Nullable OutageGuard guard;
+  /** One for each keyspace, shared by its caches. */
+  private final Map<String, OutageGuard> guards = new HashMap<>();
 
-  QuoinCacheManager(QuoinCachingProvider provider, Settings settings, Stores.Store store) {
+  QuoinCacheManager(QuoinCachingProvider provider, Settings settings) {
     this.provider = provider;
     this.settings = settings;
-    this.store = store;
+    this.bounded = BoundedCaches.of(settings);
+    this.store = Stores.open(settings);
+    bounded.prepare(store.kv());
     this.lease = new SharedLease(store.kv(), LEASE_TIME);
   }
 
@@ -104,10 +108,9 @@ public final class QuoinCacheManager implements CacheManager {
 
   private synchronized <K, V> StoredEntries<K, V> entries(
       String name, Class<K> keyType, Class<V> valueType) {
-    Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(settings.keyspace()));
-    if (guard == null) {
-      guard = new OutageGuard(keyspace);
-    }
+    String where = bounded.contains(name) ? bounded.keyspace() : settings.keyspace();
+    Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(where));
+    OutageGuard guard = guards.computeIfAbsent(where, absent -> new OutageGuard(keyspace));
     return new StoredEntries<>(
         keyspace,
         guard,

@@ -44,7 +44,7 @@ public final class QuoinCachingProvider implements CachingProvider {
     if (manager == null || manager.isClosed()) {
       Settings settings =
           Settings.of(id.uri(), id.loader(), properties == null ? new Properties() : properties);
-      manager = new QuoinCacheManager(this, settings, Stores.open(settings));
+      manager = new QuoinCacheManager(this, settings);
       managers.put(id, manager);
     }
     return manager;

@@ -36,6 +36,9 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
           "quoin.default-ttl-seconds",
           "quoin.endpoints",
           "quoin.keyspace",
+          BoundedCaches.NAMES,
+          BoundedCaches.MAX_ENTRIES,
+          BoundedCaches.MAX_BYTES,
           QuoinCachingProvider.KV,
           TRUSTED_CLASSES);
 

@@ -85,6 +85,39 @@ final class SharedCacheTest {
     return new MutableConfiguration<String, Long>().setTypes(String.class, Long.class);
   }
 
+  @Test
+  void onlyListedCachesAreEvictedAndNeverHibernatesTimestamps() {
+    CacheManager manager =
+        newManager(null, Map.of("quoin.bounded-caches", "v1.*, prices", "quoin.max-entries", "10"));
+    List<Cache<String, Long>> kept =
+        Stream.of("v1.default-update-timestamps-region", "buckets", "v1-other")
+            .map(name -> manager.createCache(name, counters()))
+            .toList();
+    List<Cache<String, Long>> evicted =
+        Stream.of("v1.Book", "prices").map(name -> manager.createCache(name, counters())).toList();
+    for (long i = 0; i < 100; i++) {
+      for (Cache<String, Long> cache : Stream.concat(kept.stream(), evicted.stream()).toList()) {
+        cache.put("key" + i, i);
+      }
+    }
+    kept.forEach(cache -> assertThat(cache.iterator()).toIterable().hasSize(100));
+    for (Cache<String, Long> cache : evicted) {
+      assertThat(cache.get("key0")).isNull();
+      assertThat(cache.get("key99")).isEqualTo(99);
+    }
+  }
+
+  @Test
+  void capacityWithoutAListOfCachesOrWithAMalformedLimitIsRejected() {
+    assertThatThrownBy(() -> newManager(null, Map.of("quoin.max-entries", "10")))
+        .isInstanceOf(CacheException.class)
+        .hasMessageContaining("quoin.bounded-caches");
+    assertThatThrownBy(
+            () -> newManager(null, Map.of("quoin.bounded-caches", "*", "quoin.max-bytes", "-1")))
+        .isInstanceOf(CacheException.class)
+        .hasMessageContaining("quoin.max-bytes: -1");
+  }
+
   private static void incrementEverywhere(List<Cache<String, Long>> caches, int times) {
     caches.stream()
         .map(

@@ -1,6 +1,8 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.boot.cache.CacheOptions;
+import dev.quoin.kv.opener.Capacities;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -21,7 +23,9 @@ record CacheProperties(
     @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration timeout,
     boolean fallback,
     boolean transactionAware,
-    @DefaultValue("java") Format format) {
+    @DefaultValue("java") Format format,
+    @Nullable String maxEntries,
+    @Nullable String maxBytes) {
   enum Format {
     JAVA,
     JSON
@@ -39,6 +43,15 @@ record CacheProperties(
             "quoin.cache",
             Bindable.of(CacheProperties.class),
             new DurationProperties(BindHandler.DEFAULT));
+  }
+
+  /** Returns the configured capacity, or null if neither limit is set. */
+  @Nullable Capacity capacity() {
+    try {
+      return Capacities.parse("quoin.cache.", maxEntries, maxBytes, CacheCapacity.DEFAULT);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(String.valueOf(e.getMessage()), "Correct the property.", e);
+    }
   }
 
   CacheOptions options(Duration storeTimeout) {

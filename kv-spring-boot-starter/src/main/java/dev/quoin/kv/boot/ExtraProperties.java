@@ -27,6 +27,8 @@ final class ExtraProperties extends AbstractBindHandler {
           "quoin.tls.key",
           "quoin.cache.timeout",
           "quoin.cache.fallback",
+          "quoin.cache.max-entries",
+          "quoin.cache.max-bytes",
           "quoin.cache.transaction-aware",
           "quoin.cache.format");
 

@@ -58,13 +58,19 @@ public final class QuoinCacheAutoConfiguration {
     OtherCacheProviders.warnIfConfigured(context);
     Keyspace keyspace =
         Keyspaces.spread(kv, properties, "quoin.cache.keyspace", settings.keyspace());
+    CacheCapacity capacity = new CacheCapacity(kv, properties, more.capacity());
+    capacity.start();
+    StoreObserver metrics = observer.getIfAvailable(() -> StoreObserver.NONE);
     QuoinCacheManager manager =
         new QuoinCacheManager(
             keyspace,
             codec(codec.getIfAvailable(), more.format(), properties, context),
             settings::ttlOf,
             settings.cacheNulls(),
-            observer.getIfAvailable(() -> StoreObserver.NONE)::created,
+            cache -> {
+              capacity.request();
+              metrics.created(cache);
+            },
             more.options(keyspace.timeout()));
     // Actuator lists and clears only the caches that exist, and their entries outlive a restart.
     Binder.get(context.getEnvironment())

@@ -73,7 +73,7 @@ public record QuoinProperties(
    *
    * @param enabled Whether to provide a CacheManager if caching is enabled.
    * @param keyspace Keyspace of all caches.
-   * @param ttl Time to live of cache entries. Quoin does not evict entries, so it must be positive.
+   * @param ttl Time to live of cache entries. It must be positive.
    * @param ttls Time to live by cache name, for the caches that differ.
    * @param cacheNulls Whether to cache null results.
    */

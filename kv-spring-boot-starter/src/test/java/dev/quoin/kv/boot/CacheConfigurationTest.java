@@ -2,6 +2,9 @@ package dev.quoin.kv.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.jcache.QuoinCachingProvider;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import javax.cache.configuration.MutableConfiguration;
@@ -92,10 +96,105 @@ final class CacheConfigurationTest {
     with().run(context -> assertThat(books(context).get("a")).isNull());
   }
 
+  private void assertCapacity(String keyspace, Capacity expected, String... properties) {
+    with(properties)
+        .run(
+            context ->
+                assertThat(context.getBean(Kv.class).capacity(keyspace)).isEqualTo(expected));
+  }
+
+  @Test
+  void theDefaultCapacityYieldsToAnExistingOneAndThatToTheProperties() {
+    assertCapacity("cache", CacheCapacity.DEFAULT);
+    with().run(context -> context.getBean(Kv.class).setCapacity("cache", Capacity.ofEntries(7)));
+    assertCapacity("cache", Capacity.ofEntries(7));
+    assertCapacity("cache", new Capacity(100_000, 2048), "quoin.cache.max-bytes=2KiB");
+    assertCapacity(
+        "cache", Capacity.UNLIMITED, "quoin.cache.max-bytes=none", "quoin.cache.max-entries=none");
+    assertCapacity("own", CacheCapacity.DEFAULT, "quoin.cache.keyspace=own");
+  }
+
+  @Test
+  void aFullCacheEvictsItsOldestEntries() {
+    with("quoin.cache.max-entries=10")
+        .run(
+            context -> {
+              for (int i = 0; i < 200; i++) {
+                books(context).put(i, "title");
+              }
+              assertThat(books(context).get(0)).isNull();
+              assertThat(books(context).get(199)).isNotNull();
+            });
+  }
+
+  @Test
+  void aKeyspaceThatMayHoldOtherDataGetsNoDefaultCapacity() {
+    with()
+        .run(
+            context ->
+                context.getBean(Kv.class).keyspace("orders").put(Bytes.utf8("a"), Bytes.EMPTY));
+    for (String keyspace : List.of("orders", "sessions", "shedlock", "default")) {
+      assertThat(
+              warnings(
+                  CacheCapacity.class,
+                  () ->
+                      assertCapacity(
+                          keyspace, Capacity.UNLIMITED, "quoin.cache.keyspace=" + keyspace)))
+          .singleElement()
+          .asString()
+          .contains("keyspace " + keyspace);
+    }
+    with("quoin.cache.keyspace=sessions", "quoin.cache.max-entries=5")
+        .run(
+            context ->
+                assertThat(context).getFailure().hasStackTraceContaining("must not be evicted"));
+  }
+
+  @Test
+  void cachesWorkAndWarnOnceIfTheStoreRefusesACapacity() {
+    record WithoutCapacities(Kv store) implements Kv {
+      @Override
+      public Keyspace keyspace(String name) {
+        return store.keyspace(name);
+      }
+
+      @Override
+      public Set<String> keyspaces() {
+        return store.keyspaces();
+      }
+
+      @Override
+      public void close() {}
+    }
+    with()
+        .run(
+            outer -> {
+              ApplicationContextRunner old =
+                  with().withBean(Kv.class, () -> new WithoutCapacities(outer.getBean(Kv.class)));
+              Runnable use =
+                  () ->
+                      old.run(
+                          context -> {
+                            books(context).put("a", "Emma");
+                            context.getBean(CacheManager.class).getCache("films").put("a", "Up");
+                            assertThat(books(context).get("a", String.class)).isEqualTo("Emma");
+                          });
+              assertThat(warnings(CacheCapacity.class, use))
+                  .singleElement()
+                  .asString()
+                  .contains("does not support");
+            });
+  }
+
   @Test
   void invalidCachePropertiesFailStartupByName() {
     for (String wrong :
-        List.of("quoin.cache.format=xml", "quoin.cache.timeout=0", "quoin.cache.fallback=maybe")) {
+        List.of(
+            "quoin.cache.format=xml",
+            "quoin.cache.timeout=0",
+            "quoin.cache.fallback=maybe",
+            "quoin.cache.max-entries=0",
+            "quoin.cache.max-bytes=lots")) {
       with(wrong)
           .run(
               context ->
