@@ -79,11 +79,13 @@ final class CacheOutageTest {
 
   @Test
   void afterOneTimeoutAllCachesFailAtOnceUntilTheStoreIsBack() throws Exception {
-    QuoinCacheManager manager = manager(BRIEF);
+    // An outage needs half a timeout of silence, and the client gives up as much as one retry pause
+    // (500 ms) before the deadline.
+    QuoinCacheManager manager = manager(PATIENT.timeout(Duration.ofSeconds(1)));
     node.close();
     assertThatThrownBy(() -> manager.getCache("other").get("a")).isInstanceOf(KvException.class);
     Cache cache = manager.getCache("c");
-    // With a timeout each, these would take 25 minutes.
+    // With a timeout each, these would take 50 minutes.
     for (int i = 0; i < 3_000; i++) {
       assertThatThrownBy(() -> cache.get("kept"))
           .hasMessageContaining("fail at once")
