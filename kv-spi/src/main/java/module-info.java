@@ -12,6 +12,7 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.event;
   exports dev.quoin.kv.spi.internal.connect;
   exports dev.quoin.kv.spi.internal;
+  exports dev.quoin.kv.spi.internal.disk;
   exports dev.quoin.kv.spi.internal.range;
   exports dev.quoin.kv.spi.internal.retry;
   exports dev.quoin.kv.spi.lease;

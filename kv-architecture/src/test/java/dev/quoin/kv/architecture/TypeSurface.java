@@ -52,6 +52,7 @@ final class TypeSurface {
       Set.of(
           "dev.quoin.kv.spi.internal",
           "dev.quoin.kv.spi.internal.connect",
+          "dev.quoin.kv.spi.internal.disk",
           "dev.quoin.kv.spi.internal.range",
           "dev.quoin.kv.spi.internal.retry",
           "dev.quoin.kv.tck.aging",

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.internal;
+package dev.quoin.kv.spi.internal.disk;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
