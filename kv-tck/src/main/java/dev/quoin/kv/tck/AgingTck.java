@@ -121,7 +121,7 @@ public abstract class AgingTck {
       @TempDir(factory = MemoryDirectories.class) Path directory) throws Exception {
     Random random = new Random(1);
     VirtualTime time = new VirtualTime(1);
-    int entries = (int) (6 * diskToleranceBytes() >> 10);
+    int entries = (int) (6 * diskToleranceBytes() / 1024);
     try (Kv kv = open(directory, time.platform())) {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(Bytes.utf8("kept"), noise(random));

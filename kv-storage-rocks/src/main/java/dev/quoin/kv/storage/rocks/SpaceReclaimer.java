@@ -62,8 +62,6 @@ final class SpaceReclaimer {
   /** Five seconds, in which RocksDB usually finishes a compaction of the largest size. */
   private static final int MAX_POLLS_ON_CLOSE = 1_000;
 
-  private static final LongSupplier NO_LIMIT = () -> Long.MAX_VALUE;
-
   private final RocksEngine engine;
   private final RocksOptions options;
   private final RocksDB db;
@@ -228,8 +226,12 @@ final class SpaceReclaimer {
     return () -> SHARE_NANOS - (engine.clock().nanos() - start);
   }
 
+  private static long noLimit() {
+    return Long.MAX_VALUE;
+  }
+
   private void check() throws RocksDBException {
-    compactGarbage(Rule.USUAL, NO_LIMIT);
+    compactGarbage(Rule.USUAL, SpaceReclaimer::noLimit);
     // RocksDB moves files that overlap no other to its last level as they are, so a queue would
     // leave one with every flush.
     int lastLevel = db.numberLevels() - 1;
@@ -238,7 +240,7 @@ final class SpaceReclaimer {
           compact(
               table,
               unpinned(files, f -> f.level() == lastLevel && isMostlyTombstones(f)),
-              NO_LIMIT);
+              SpaceReclaimer::noLimit);
           maintenance.mergeIfFragmented(table);
         });
   }
@@ -291,8 +293,11 @@ final class SpaceReclaimer {
       }
       forEachTable(
           (table, files) ->
-              compact(table, unpinned(files, file -> file.numDeletions() > 0), NO_LIMIT));
-      compactGarbage(Rule.FULL_DISK, NO_LIMIT);
+              compact(
+                  table,
+                  unpinned(files, file -> file.numDeletions() > 0),
+                  SpaceReclaimer::noLimit));
+      compactGarbage(Rule.FULL_DISK, SpaceReclaimer::noLimit);
     } finally {
       running = false;
     }
@@ -304,7 +309,10 @@ final class SpaceReclaimer {
     forEachTable(
         (table, files) -> {
           if (table == slow) {
-            compact(table, unpinned(files, SpaceReclaimer::isMostlyTombstones), NO_LIMIT);
+            compact(
+                table,
+                unpinned(files, SpaceReclaimer::isMostlyTombstones),
+                SpaceReclaimer::noLimit);
           }
         });
   }

@@ -41,7 +41,7 @@ final class UnflushedDeletes {
       exactLeft--;
       return storedBytes(key);
     }
-    boolean isSampled = (key.hashCode() * 0x9E37_79B9 >>> 16) % SAMPLE_PERIOD == 0;
+    boolean isSampled = ((key.hashCode() * 0x9E37_79B9) >>> 16) % SAMPLE_PERIOD == 0;
     return isSampled ? SAMPLE_PERIOD * storedBytes(key) : 0;
   }
 
