@@ -1,34 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2034
-# Sourced by "kv server" and "kv dev". Sets node_flags to JVM flags that suit this machine, and
-# node_archive or node_class_list for class data sharing. The flags come before KV_JAVA_OPTS, and
-# those that would conflict with the user's are left out. docs/reference/command.md lists them.
-
-# In the order in which the JVM reads them.
-user_flags="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${KV_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
-node_flags=
-node_archive=
-node_class_list=
-
-# Returns whether the user has passed a flag that contains any of the arguments.
-is_set() {
-  for text in "$@"; do
-    case $user_flags in *"$text"*) return 0 ;; esac
-  done
-  return 1
-}
-
-# Returns whether the user has named a file of flags, with which a default might conflict.
-has_flag_file() { is_set " @" VMOptionsFile -XX:Flags; }
-
-# Adds flags, except those that the user has set. JAVA_TOOL_OPTIONS could not override them.
-add() {
-  for flag in "$@"; do
-    flag_name=${flag#-XX:}
-    flag_name=${flag_name#[+-]}
-    case $flag in *Unlock*) ;; *) ! is_set "${flag_name%%=*}" || continue ;; esac
-    node_flags="$node_flags $flag"
-  done
-}
+# Sourced by "kv server" and "kv dev". Adds JVM flags that suit this machine, and sets node_archive
+# or node_class_list for class data sharing. docs/reference/command.md lists the flags.
+# This script only sizes the JVM. The node derives its own limits from what the JVM then has.
 
 min() { echo $(($1 < $2 ? $1 : $2)); }
 max() { echo $(($1 > $2 ? $1 : $2)); }
@@ -36,7 +9,7 @@ max() { echo $(($1 > $2 ? $1 : $2)); }
 heap_flags=
 for flag in $user_flags; do
   case $flag in
-    -Xm[sx]* | -XX:*HeapSize=* | -XX:*RAM* | -XX:ActiveProcessorCount=*)
+    -Xm[sx]* | -XX:*HeapSize=* | -XX:*RAM* | -XX:ActiveProcessorCount=* | -XX:?UseContainerSupport)
       heap_flags="$heap_flags $flag" ;;
   esac
 done
@@ -62,7 +35,7 @@ cpus=$(echo "$machine" | sed -n 's/.* CPUs: .* \([0-9][0-9]*\) available.*/\1/p'
 memory=$(mebibytes Memory)
 heap=$(mebibytes 'Heap Max Capacity')
 
-if [ -n "$cpus" ] && [ -n "$memory" ] && [ -n "$heap" ]; then
+if [ -n "$cpus" ] && [ -n "$memory" ] && [ -n "$heap" ] && ! has_unread_flags; then
   # The heap may grow to a quarter of the memory, which leaves the rest to the page cache. On a small
   # machine it gets most of what the JVM itself does not need.
   if ! is_set -Xmx MaxHeapSize MaxRAM MinRAM -Xms InitialHeapSize MinHeapSize InitialRAM; then
@@ -75,12 +48,12 @@ if [ -n "$cpus" ] && [ -n "$memory" ] && [ -n "$heap" ]; then
   if ! is_set UseZGC UseShenandoahGC UseParallelGC; then
     if ! is_set -Xms InitialHeapSize MinHeapSize InitialRAM; then
       # A smaller start would keep the collector busy while the node warms up.
-      has_flag_file || add "-Xms$(min $((heap * 3 / 4)) 192)m"
+      add "-Xms$(min $((heap * 3 / 4)) 192)m"
       young=$(min $((cpus * 20)) "$(min $((heap / 4)) 512)")
       is_set -Xmn NewSize NewRatio || add "-XX:NewSize=${young}m" "-XX:MaxNewSize=${young}m"
     fi
     # The JVM chooses G1 on all but the smallest machines. Large values fragment a small G1 heap.
-    if [ "$heap" -lt 256 ] && ! is_set UseG1GC && ! has_flag_file; then
+    if [ "$heap" -lt 256 ] && ! is_set UseG1GC; then
       add -XX:+UseSerialGC
     elif is_set UseG1GC || { [ "$cpus" -ge 2 ] && [ "$memory" -ge 1792 ] && ! is_set UseSerialGC; }; then
       # G1 would trade memory for fewer pauses until it has used the whole heap.
@@ -128,7 +101,7 @@ create_node_archive() {
   mv -f "$work/made-of" "$cache/node-made-of"
 }
 
-if is_set -Xshare SharedArchiveFile DumpLoadedClassList ArchiveClassesAtExit AOT; then
+if sets_class_sharing; then
   :
 elif [ -s "$home/lib/node-classes" ]; then
   node_archive=$home/lib/node-classes

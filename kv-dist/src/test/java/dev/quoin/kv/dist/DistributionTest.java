@@ -22,6 +22,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the unpacked archive as a user with only a Java runtime would run it. */
 class DistributionTest {
@@ -154,6 +156,42 @@ class DistributionTest {
         .containsEntry("MaxNewSize", Long.toString(16 << 20));
     assertThat(flagsOfANode("KV_JAVA_OPTS", "-Xms1g -Xmx1g"))
         .containsEntry("InitialHeapSize", Long.toString(1 << 30));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KV_JAVA_OPTS, @%s",
+    "JDK_JAVA_OPTIONS, \"@%s\"",
+    "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=%s"
+  })
+  void flagsInAFileOverrideTheDefaultsAndSizeTheOthers(String variable, String reference)
+      throws Exception {
+    String flags = "\"-Xmx100m\"\t-XX:+UseG1GC\r\n-XX:MaxInlineLevel=7";
+    String comment = reference.contains("@") ? "# Don't set -Xmn1g\n" : "";
+    Path file = Files.writeString(directory.resolve("jvm.options"), comment + flags);
+    assertThat(flagsOfANode(variable, reference.formatted(file)))
+        .containsEntry("MaxHeapSize", Long.toString(100 << 20))
+        .containsEntry("MaxInlineLevel", "7")
+        .containsEntry("MaxNewSize", Long.toString(25 << 20))
+        .containsEntry("MaxDirectMemorySize", Long.toString(75 << 20));
+  }
+
+  @Test
+  void flagsInAHotSpotSettingsFileOverrideTheDefaults() throws Exception {
+    Path file = Files.writeString(directory.resolve("hotspotrc"), "MaxHeapSize=100m\n+UseG1GC\n");
+    assertThat(flagsOfANode("KV_JAVA_OPTS", "-XX:Flags=" + file))
+        .containsEntry("MaxHeapSize", Long.toString(100 << 20))
+        .containsEntry("MaxDirectMemorySize", Long.toString(75 << 20));
+  }
+
+  @Test
+  void flagsInAFileOverrideTheDefaultsOfAShortCommand() throws Exception {
+    String flags = "-XX:+UseG1GC -XX:TieredStopAtLevel=3 -XX:-ExitOnOutOfMemoryError";
+    Path file = Files.writeString(directory.resolve("short.options"), flags);
+    ProcessBuilder version =
+        kv.builder(kv.home().resolve("bin/kv"), "version").redirectErrorStream(true);
+    version.environment().put("JDK_JAVA_OPTIONS", "@" + file + " -XX:+PrintCommandLineFlags");
+    assertThat(Distribution.text(version.start())).contains(flags.split(" ", -1));
   }
 
   private static Map<String, String> flagsOfANode(String variable, String flags) throws Exception {
