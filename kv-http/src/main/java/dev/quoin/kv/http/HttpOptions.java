@@ -80,8 +80,9 @@ public final class HttpOptions {
 
     /**
      * Sets the memory limit in bytes for the incomplete requests and unsent responses of all
-     * connections of a listener. The default, 0, means a quarter of the maximum heap size. The
-     * effective limit is never less than twice the listener's maximum frame size.
+     * connections of a listener. The default, 0, means a quarter of the heap or of the direct
+     * memory, whichever is smaller. The effective limit is at least twice the listener's maximum
+     * frame size, if that is within two thirds of the direct memory.
      */
     public Builder heldBytes(long bytes) {
       heldBytes = SettingsReader.inRange("heldBytes", bytes, 0, Long.MAX_VALUE);

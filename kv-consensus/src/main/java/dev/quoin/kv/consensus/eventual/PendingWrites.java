@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The writes that a replica has accepted but not yet made visible to reads. Thread-safe. */
 final class PendingWrites {
   /** The maximum total size of the pending writes. A single write may be larger. */
-  static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64);
+  static final long MAX_BYTES = HeapShare.of(64, 64 << 20);
 
   record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
 

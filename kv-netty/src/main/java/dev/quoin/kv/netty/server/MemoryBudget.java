@@ -1,5 +1,6 @@
 package dev.quoin.kv.netty.server;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,11 +14,8 @@ public final class MemoryBudget {
    */
   static final int SMALL_BYTES = 4 << 10;
 
-  /**
-   * The default limit is the maximum heap size divided by this. Direct memory, which holds the
-   * buffers, is by default as large as the heap.
-   */
-  private static final int HEAP_DIVISOR = 4;
+  /** The default limit is the memory for buffers divided by this. */
+  private static final int DIVISOR = 4;
 
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
@@ -29,13 +27,14 @@ public final class MemoryBudget {
   /**
    * Returns a budget for a listener.
    *
-   * @param limitBytes the limit, or 0 for a quarter of the maximum heap size
-   * @param maxRequestBytes the size of the largest request; the limit is at least twice this
+   * @param limitBytes the limit, or 0 for a quarter of the heap or of the direct memory, whichever
+   *     is smaller
+   * @param maxRequestBytes the size of the largest request; the limit is at least twice this if the
+   *     direct memory allows
    */
   public static MemoryBudget of(long limitBytes, int maxRequestBytes) {
-    long defaultLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
-    return new MemoryBudget(
-        Math.max(2L * maxRequestBytes, limitBytes == 0 ? defaultLimit : limitBytes));
+    long wanted = limitBytes == 0 ? HeapShare.ofBuffers(DIVISOR) : limitBytes;
+    return new MemoryBudget(Math.max(HeapShare.minListenerBytes(maxRequestBytes), wanted));
   }
 
   long limitBytes() {

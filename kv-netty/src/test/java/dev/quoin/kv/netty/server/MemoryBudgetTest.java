@@ -9,8 +9,12 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.internal.TestJvm;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MemoryBudgetTest {
   private static KvException refusal() {
@@ -67,5 +71,32 @@ final class MemoryBudgetTest {
                 MemoryBudgetTest::refusal))
         .as("a transaction that also wrote")
         .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // heap, direct memory (0 for the JVM's default), largest request and limit, all in MiB
+    "256,   0,  1, 64",
+    "256, 512,  1, 64",
+    "256,  64,  1, 16",
+    "256,  64, 20, 40",
+    "256,  30, 20, 20"
+  })
+  void defaultLimitFitsBothTheHeapAndTheDirectMemory(int heap, int direct, int request, int limit)
+      throws Exception {
+    List<String> flags = new ArrayList<>(List.of("-XX:+UseG1GC", "-Xmx" + heap + "m"));
+    if (direct > 0) {
+      flags.add("-XX:MaxDirectMemorySize=" + direct + "m");
+    }
+    assertThat(new TestJvm(flags, PrintLimit.class, request << 20).run(0).lines())
+        .contains(Integer.toString(limit << 20));
+  }
+
+  static final class PrintLimit {
+    private PrintLimit() {}
+
+    public static void main(String[] arguments) {
+      System.out.println(MemoryBudget.of(0, Integer.parseInt(arguments[0])).limitBytes());
+    }
   }
 }

@@ -1,6 +1,12 @@
 package dev.quoin.kv.spi.internal;
 
-/** Sizes buffers and queues by the heap, so that a node with little memory keeps less in flight. */
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
+/**
+ * Sizes buffers and queues by the memory that the JVM has, so that a node with little memory keeps
+ * less in flight.
+ */
 public final class HeapShare {
   /** The maximum size of the commands that a node logs, sends or applies in one step. */
   public static final int BATCH_BYTES = of(128, 4 << 20);
@@ -9,6 +15,47 @@ public final class HeapShare {
 
   /** Returns the maximum heap size divided by {@code divisor}, but at most {@code maxBytes}. */
   public static int of(int divisor, int maxBytes) {
-    return (int) Math.min(maxBytes, Runtime.getRuntime().maxMemory() / divisor);
+    return (int) Math.min(maxBytes, heapBytes() / divisor);
+  }
+
+  /**
+   * Returns a share for data in network buffers. Such data passes through both the heap and direct
+   * memory, so the result is the smaller of the two divided by {@code divisor}.
+   */
+  public static long ofBuffers(int divisor) {
+    return Math.min(heapBytes(), Direct.BYTES) / divisor;
+  }
+
+  /**
+   * Returns the least that a listener may buffer: two requests of the maximum size, if they leave a
+   * third of the direct memory to the allocator's overhead and to other buffers.
+   */
+  public static long minListenerBytes(int maxRequestBytes) {
+    return Math.min(2L * maxRequestBytes, Direct.BYTES / 3 * 2);
+  }
+
+  private static long heapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
+  /** Read on first use, because the management classes would slow down a short program. */
+  private static final class Direct {
+    static final long BYTES = read();
+
+    private static long read() {
+      boolean canAsk = ModuleLayer.boot().findModule("jdk.management").isPresent();
+      long flag = canAsk ? flag() : 0;
+      // Without the flag, the JVM allows as much direct memory as heap.
+      return flag > 0 ? flag : heapBytes();
+    }
+
+    private static long flag() {
+      try {
+        var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return vm == null ? 0 : Long.parseLong(vm.getVMOption("MaxDirectMemorySize").getValue());
+      } catch (IllegalArgumentException notHotSpot) {
+        return 0;
+      }
+    }
   }
 }

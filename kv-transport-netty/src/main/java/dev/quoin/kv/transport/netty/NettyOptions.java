@@ -99,7 +99,8 @@ public final class NettyOptions {
 
   /** Returns the maximum number of bytes queued on a peer link. */
   public int maxQueuedBytes() {
-    return maxQueuedBytes;
+    // Clients build options too, and need not pay for looking up the direct memory.
+    return maxQueuedBytes > 0 ? maxQueuedBytes : (int) Math.min(HeapShare.ofBuffers(16), 32 << 20);
   }
 
   /** Returns the keyspace for RESP and JSON-lines requests that do not specify one. */
@@ -114,7 +115,7 @@ public final class NettyOptions {
 
   /**
    * Returns the memory limit in bytes for the incomplete requests and unsent responses of all
-   * connections of a listener, or 0 for a quarter of the maximum heap size.
+   * connections of a listener, or 0 for the default.
    */
   public long heldBytes() {
     return heldBytes;
@@ -135,7 +136,7 @@ public final class NettyOptions {
     private Duration keepAlive = Duration.ofSeconds(15);
     private Duration connectTimeout = Duration.ofSeconds(2);
     private Duration longestPause = Duration.ofSeconds(1);
-    private int maxQueuedBytes = HeapShare.of(16, 32 << 20);
+    private int maxQueuedBytes;
     private String defaultKeyspace = Kv.DEFAULT_KEYSPACE;
     private Duration textTimeout = TextConnection.REQUEST_TIMEOUT;
     private long heldBytes;
@@ -213,8 +214,8 @@ public final class NettyOptions {
 
     /**
      * Sets how many bytes may be queued on a peer link before further messages are dropped. The
-     * default is 1/16 of the maximum heap size, and at most 32 MiB. An empty queue accepts a
-     * message of any size.
+     * default is 1/16 of the heap or of the direct memory, whichever is smaller, and at most 32
+     * MiB. An empty queue accepts a message of any size.
      */
     public Builder maxQueuedBytes(int bytes) {
       maxQueuedBytes =
@@ -240,8 +241,9 @@ public final class NettyOptions {
 
     /**
      * Sets the memory limit in bytes for the incomplete requests and unsent responses of all
-     * connections of a listener. The default is a quarter of the maximum heap size. The effective
-     * limit is never less than twice the listener's maximum frame size.
+     * connections of a listener. The default is a quarter of the heap or of the direct memory,
+     * whichever is smaller. The effective limit is at least twice the listener's maximum frame
+     * size, if that is within two thirds of the direct memory.
      */
     public Builder heldBytes(long bytes) {
       heldBytes = SettingsReader.inRange("heldBytes", bytes, 1, Long.MAX_VALUE);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -11,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemoryBudget {
   /**
-   * The budget is the maximum heap size divided by this. It is conservative because gRPC copies
+   * The budget is the memory for buffers divided by this. It is conservative because gRPC copies
    * each response into off-heap buffers whose sizes are powers of two.
    */
-  private static final int HEAP_DIVISOR = 6;
+  private static final int DIVISOR = 6;
 
   private final long limit;
   private final AtomicLong taken = new AtomicLong();
@@ -24,10 +25,10 @@ public final class MemoryBudget {
     this.limit = limit;
   }
 
-  /** Returns a budget sized for this JVM that fits at least two requests of the maximum size. */
+  /** Returns a budget sized for this JVM and for requests of up to {@code maxFrameBytes}. */
   public static MemoryBudget of(int maxFrameBytes) {
     return new MemoryBudget(
-        Math.max(2L * maxFrameBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
+        Math.max(HeapShare.minListenerBytes(maxFrameBytes), HeapShare.ofBuffers(DIVISOR)));
   }
 
   /** Returns a share for a new connection. Close it when the connection closes. */
