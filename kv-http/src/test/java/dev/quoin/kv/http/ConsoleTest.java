@@ -1,6 +1,7 @@
 package dev.quoin.kv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -91,6 +92,28 @@ final class ConsoleTest {
         "writes to be counted",
         () -> put("first", "2") == 204 && browser.text(".chart dd").matches("[0-9.]+/s"));
     assertThat(browser.text("#alarms")).contains("fewer than 3 copies");
+  }
+
+  @Test
+  void consoleCountsNeitherTheCatalogNorTheParentsOfASplitAsShards(@TempDir Path directory)
+      throws Exception {
+    String cluster =
+        """
+        }, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
+          founders.n1 = "localhost:%s", shards = 2, heartbeat = 50 ms
+        """;
+    try (WebNode split = WebNode.start(directory, cluster.formatted(FreePorts.next(1)))) {
+      Awaits.until(
+          "the cluster to accept a write",
+          () -> split.send("PUT", ENTRIES + "key", "1").statusCode() == 204);
+      split.change(
+          new CatalogCommand.StartSplit("default", nCopies(4, List.of("n1#1")), 1L << 40, 0));
+      browser.open("http://localhost:" + split.port() + "/console");
+      browser.awaitText("#summary", "· 4 shards");
+      assertThat(browser.text("#shards")).contains("default (not serving)");
+      assertThat(browser.text("#nodes")).containsPattern("replicas\\s+5\\b");
+      browser.open("about:blank");
+    }
   }
 
   @Test

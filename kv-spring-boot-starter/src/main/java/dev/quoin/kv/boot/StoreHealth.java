@@ -36,7 +36,7 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
     }
     ClusterStatus status = ClusterStatus.of(map, client.admin().replicas());
     List<Long> unavailable =
-        status.groups().values().stream()
+        status.servingGroups().stream()
             .filter(group -> !isAvailable(group))
             .map(ClusterStatus.Group::number)
             .toList();

@@ -97,10 +97,11 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       long replicas = 0;
       long bytes = 0;
       for (Group group : status.groups().values()) {
-        leads += node.name().equals(group.leader()) ? 1 : 0;
+        boolean isServing = status.isServing(group);
+        leads += isServing && node.name().equals(group.leader()) ? 1 : 0;
         ReplicaStatus replica = group.replicas().get(node.name());
         if (replica != null) {
-          replicas++;
+          replicas += isServing ? 1 : 0;
           bytes += replica.dataBytes();
         }
       }

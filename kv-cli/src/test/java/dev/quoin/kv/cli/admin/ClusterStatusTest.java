@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,6 +130,26 @@ class ClusterStatusTest {
         .contains("\u001b[31mnode n2 does not answer\u001b[0m", "\u001b[31mmissing\u001b[0m");
     assertThat(print(OutputFormat.SIMPLE, false)).doesNotContain("\u001b[31m");
     assertThat(print(OutputFormat.JSON, false)).contains("\"leader\":null");
+  }
+
+  @Test
+  void groupThatASplitHasReplacedIsListedButNotCounted() throws IOException {
+    reportAllHealthy();
+    List<ReplicaStatus> first = new ArrayList<>(answers.get("n1").orElseThrow());
+    // The other nodes have already discarded their replicas of the two parents.
+    first.add(replica(8, Role.LEADER, "n1", 2, 100));
+    first.add(replica(9, Role.CANDIDATE, null, 2, 100));
+    answers.put("n1", Optional.of(first));
+    ClusterStatus status = ClusterStatus.of(map(), answers);
+    assertThat(status.isReady()).isTrue();
+    assertThat(status.alarms()).isEmpty();
+    assertThat(print(OutputFormat.SIMPLE, false))
+        .containsPattern("n1 +1 +2 +12.0 ")
+        .containsPattern("8 +default \\(not serving\\)");
+
+    answers.put("n3", Optional.of(List.of(replica(1, Role.FOLLOWER, "n1", 2, 100))));
+    assertThat(ClusterStatus.of(map(), answers).alarms())
+        .containsExactly("1 of 2 groups is missing a replica");
   }
 
   @Test

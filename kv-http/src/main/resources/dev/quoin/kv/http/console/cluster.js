@@ -9,6 +9,9 @@ const MAX_KEY_BYTES = 256;
 /** The lag at which a replica is highlighted. A small lag is normal under write load. */
 const HIGH_LAG = 100;
 
+/** The number of the catalog's group, which is not a shard. */
+const CATALOG = 0;
+
 const rate = (number) => `${count(number)}/s`;
 
 const charts = [
@@ -30,7 +33,7 @@ export async function refresh() {
   const points = cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)}));
   charts.forEach((chart) => chart.show(points));
   summary(cluster);
-    const warnings = reported(cluster, 'warning_').map(([, warning]) => warning);
+  const warnings = reported(cluster, 'warning_').map(([, warning]) => warning);
   list('alarms', [...cluster.alarms, ...warnings]);
   list('notes', notes(cluster));
   replace(byId('nodes'), cluster.nodes.map((node) => card(node, cluster)));
@@ -71,13 +74,17 @@ function zoneOf(node, cluster) {
 
 function summary(cluster) {
   const {nodes, groups} = cluster;
+  const shardCount = serving(groups).filter((group) => group.group !== CATALOG).length;
   byId('cluster-title').textContent = groups.length > 0 ? 'Cluster' : `Node ${cluster.answeredBy}`;
   byId('summary').textContent = groups.length > 0
-    ? `${cluster.cluster} · ${plural(nodes.length, 'node')} · ${plural(groups.length, 'shard')}`
+    ? `${cluster.cluster} · ${plural(nodes.length, 'node')} · ${plural(shardCount, 'shard')}`
       + ` · reported by ${cluster.answeredBy}`
     : nodes.length > 0 ? 'Standalone node.'
       : 'Waiting for the other nodes to form the cluster.';
 }
+
+/** Leaves out the groups that a split is filling or has replaced. */
+const serving = (groups) => groups.filter((group) => group.serving !== false);
 
 const plural = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
@@ -88,19 +95,20 @@ function state(node) {
 function card(node, cluster) {
   const {groups} = cluster;
   const zone = zoneOf(node, cluster);
-
-  const replicas = groups.flatMap((group) => group.replicas).filter((its) => its.node === node.node);
-  const leads = groups.filter((group) => group.leader === node.node).length;
+  const replicasOf = (some) => some.flatMap((group) => group.replicas).filter((its) => its.node === node.node);
+  const replicas = replicasOf(groups);
+  const leads = serving(groups).filter((group) => group.leader === node.node).length;
   const {facts, traffic} = node;
   const figures = [
-    ...groups.length > 0 ? [['leads', leads], ['replicas', node.answers ? replicas.length : '?']] : [],
+    ...groups.length > 0
+      ? [['leads', leads], ['replicas', node.answers ? replicasOf(serving(groups)).length : '?']] : [],
     ['reads', traffic ? rate(traffic.readsPerSecond) : '–'],
     ['writes', traffic ? rate(traffic.writesPerSecond) : '–'],
     ['p99', traffic ? latency(traffic.p99Seconds) : '–'],
     ['clients', facts.connections ?? '–'],
     ...replicas.length > 0
       ? [['data', bytes(replicas.reduce((sum, its) => sum + its.dataBytes, 0))]] : [],
-        ...zone ? [['zone', zone]] : [],
+    ...zone ? [['zone', zone]] : [],
     ...facts.compaction ? [['compaction', facts.compaction]] : [],
     ['uptime', facts.uptime_seconds ? uptime(Number(facts.uptime_seconds)) : '–'],
   ];
@@ -131,8 +139,7 @@ const uptime = (seconds) => seconds < 60 ? '< 1 min' : duration(seconds - second
 function shards({nodes, groups}) {
   const rows = groups.map((group) => [
     String(group.group),
-        group.serving === false ? `${group.pool} (not serving)` : group.pool,
-
+    group.serving === false ? `${group.pool} (not serving)` : group.pool,
     ...nodes.map((node) => replica(group, node)),
   ]);
   return table(['shard', 'pool', ...nodes.map((node) => node.node)], rows);

@@ -163,11 +163,19 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
         || pool.shards().stream().anyMatch(shard -> shard.group() == group.number());
   }
 
-  /** Returns whether every node responded, the cluster has a pool, and every group has a leader. */
+  /** Returns the catalog's group and the groups that {@linkplain #isServing serve} a shard. */
+  public List<Group> servingGroups() {
+    return groups.values().stream().filter(this::isServing).toList();
+  }
+
+  /**
+   * Returns whether every node responded, the cluster has a pool, and every serving group has a
+   * leader.
+   */
   public boolean isReady() {
     return silent.isEmpty()
         && !map.pools().isEmpty()
-        && groups.values().stream().allMatch(group -> group.leader() != null);
+        && servingGroups().stream().allMatch(group -> group.leader() != null);
   }
 
   /** Returns one sentence for each problem that needs an operator's attention. */
@@ -192,10 +200,11 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
 
   private void count(
       List<String> alarms, String singular, String plural, Predicate<Group> hasProblem) {
-    long count = groups.values().stream().filter(hasProblem).count();
+    List<Group> serving = servingGroups();
+    long count = serving.stream().filter(hasProblem).count();
     if (count > 0) {
       alarms.add(
-          "%s of %s groups %s".formatted(count, groups.size(), count == 1 ? singular : plural));
+          "%s of %s groups %s".formatted(count, serving.size(), count == 1 ? singular : plural));
     }
   }
 }
