@@ -36,7 +36,11 @@ public enum Feature {
   /** Shards remove the expiry records of deleted and rewritten entries before they are due. */
   STALE_RECORDS(11, 0, "removals of stale expiry records"),
   /** Keyspaces that evict entries above a capacity. */
-  CAPACITIES(12, 512, "capacities");
+  CAPACITIES(12, 512, "capacities"),
+  /**
+   * Shards without a survivor are recreated, and a dead voter leaves before its successor votes.
+   */
+  SHARD_REPAIR(13, 0, "recreated shards");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -71,6 +71,63 @@ class RepairTest {
     }
   }
 
+  private static String spare(VirtualCluster cluster) {
+    return cluster.nodes().stream()
+        .filter(node -> !holders(cluster, 1).contains(node))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void shardServesAndItsRepairCanBeCancelledWhileTheNewReplicaHasNoRoom() {
+    try (VirtualCluster cluster = start(4, 1)) {
+      Keyspace keyspace = keyspace(cluster);
+      fill(keyspace, 300);
+      String spare = spare(cluster);
+      List<String> holders = holders(cluster, 1);
+      // Less than a snapshot transfer leaves free.
+      cluster.node(spare).fillDisk(60 << 20);
+      cluster.kill(
+          holders.stream().min(Comparator.comparing(holders(cluster, 0)::contains)).orElseThrow());
+      cluster.until("the repair", () -> cluster.catalog().moves().containsKey(1L));
+      cluster.run(Duration.ofSeconds(10));
+      assertThat(holders(cluster, 1)).isEqualTo(holders);
+      assertThat(fill(keyspace, 310)).hasSize(310);
+      administer(cluster, Action.CANCEL_MOVE, "", 1);
+      cluster.until("the move to end", () -> !cluster.catalog().moves().containsKey(1L));
+      assertThat(holders(cluster, 1)).isEqualTo(holders);
+      assertThat(fill(keyspace, 320)).hasSize(320);
+    }
+  }
+
+  @Test
+  void shardServesIfTheSuccessorOfADeadReplicaFailsRightAfterItsPromotion() {
+    try (VirtualCluster cluster = start(6, 1)) {
+      Keyspace keyspace = keyspace(cluster);
+      fill(keyspace, 10);
+      cluster.kill(
+          holders(cluster, 1).stream()
+              .min(Comparator.comparing(holders(cluster, 0)::contains))
+              .orElseThrow());
+      cluster.until("the promotion", () -> holders(cluster, 1).size() == 4);
+      cluster.kill(holders(cluster, 1).get(3));
+      assertThat(fill(keyspace, 20)).hasSize(20);
+    }
+  }
+
+  @Test
+  void eventualShardsOfALostNodeAreRebuiltWithoutWaitingForIt() {
+    try (VirtualCluster cluster = start(4, 1)) {
+      call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 8, ""));
+      cluster.until("placement to settle", cluster::isSettled);
+      long began = cluster.world().time().nanos();
+      cluster.kill("n1");
+      cluster.until("the repair", () -> allGroupsSatisfy(cluster, nodes -> !nodes.contains("n1")));
+      assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
+          .isLessThan(Duration.ofSeconds(20));
+    }
+  }
+
   @Test
   void deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt() {
     try (VirtualCluster cluster = start(5, 2)) {
@@ -181,11 +238,7 @@ class RepairTest {
   @Test
   void cancelledReplicaMoveIsNotRetriedUntilAnAdministratorResumesMoves() {
     try (VirtualCluster cluster = start(4, 1)) {
-      String target =
-          cluster.nodes().stream()
-              .filter(node -> !holders(cluster, 1).contains(node))
-              .findFirst()
-              .orElseThrow();
+      String target = spare(cluster);
       String source = holders(cluster, 1).get(0);
       assertThat(failure(() -> administer(cluster, Action.CANCEL_MOVE, "", 1)))
           .hasMessageContaining("no replica of group 1 is moving");

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * writes. Not thread-safe.
  */
 final class EventualMoveTracker {
-  /** How long a move waits for an unreachable node. */
+  /** How long a move waits for an unreachable node that the catalog has not marked as lost. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   private final EventualRing ring;
@@ -57,7 +57,7 @@ final class EventualMoveTracker {
     String add = active.move().add();
     String remove = active.move().remove();
     if (active.stage() == Stage.ADDING && add != null) {
-      boolean isLost = isLost(add) || state.pinned().contains(group);
+      boolean isLost = isLost(add, state) || state.pinned().contains(group);
       if (!isLost
           && ring.self().equals(add)
           && isCurrent(group, state)
@@ -69,7 +69,7 @@ final class EventualMoveTracker {
     if (remove != null) {
       repair.prioritize(group, remove, epoch);
     }
-    boolean isDrained = remove == null || isLost(remove) || hasSynced(group, remove, epoch);
+    boolean isDrained = remove == null || isLost(remove, state) || hasSynced(group, remove, epoch);
     return isFirstLive(members.after()) && isDrained ? new FinishStep(group, Stage.REMOVING) : null;
   }
 
@@ -82,9 +82,12 @@ final class EventualMoveTracker {
     return replica != null && replica.member().equals(state.member(group, ring.self()));
   }
 
-  private boolean isLost(String id) {
+  private boolean isLost(String id, CatalogState state) {
+    CatalogState.Node node = state.nodes().get(Members.name(id));
     if (ring.isLive(id)) {
       lastLiveNanos = clock.nanos();
+    } else if (node != null && node.traits().isLost()) {
+      return true;
     }
     // An unknown id means that the node has restarted with an empty disk, as a new incarnation.
     return ring.name(id) == null || clock.nanos() - lastLiveNanos >= LOST_AFTER.toNanos();

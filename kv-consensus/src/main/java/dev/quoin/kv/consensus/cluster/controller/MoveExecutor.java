@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
+import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
@@ -14,12 +15,12 @@ import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves replicas to match the desired placement. The catalog's leader starts a move, and the leader
@@ -32,11 +33,8 @@ final class MoveExecutor {
   /** How long the target node may be unreachable before the move is abandoned. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
-  /** The maximum lag, in log entries, at which a learner is promoted. */
-  private static final long MAX_LAG_ENTRIES = 2_000;
-
   /** Limits the copying that competes with clients. Groups without a majority do not count. */
-  private static final int MAX_RUNNING = 2;
+  private static final int MAX_COPYING = 2;
 
   private static final System.Logger LOG = System.getLogger(MoveExecutor.class.getName());
 
@@ -54,6 +52,7 @@ final class MoveExecutor {
   /** This node's in-memory state for one move. */
   private final class Progress {
     final EventualMoveTracker eventual = new EventualMoveTracker(replication.eventual(), clock);
+    final CatchUp catchUp = new CatchUp();
     CompletableFuture<?> step = CompletableFuture.completedFuture(null);
 
     /** When the target node was last live. */
@@ -92,9 +91,13 @@ final class MoveExecutor {
       balancedEpoch = state.epoch();
       return;
     }
-    long running =
-        state.moves().keySet().stream().filter(group -> hasMajority(state, group)).count();
-    if (running < MAX_RUNNING) {
+    long copying =
+        state.moves().values().stream()
+            .filter(
+                active ->
+                    active.stage() == Stage.ADDING && hasMajority(state, active.move().group()))
+            .count();
+    if (copying < MAX_COPYING) {
       state
           .nextMove(
               move ->
@@ -115,7 +118,7 @@ final class MoveExecutor {
     Group group = state.groups().get(active.move().group());
     if (member != null && member.leads() && !member.isChanging() && group != null) {
       var unused = member.refresh();
-      stepRaftMove(active, progress, group, member, state.pinned().contains(group.number()));
+      stepRaftMove(active, progress, group, member, state);
     }
   }
 
@@ -142,7 +145,7 @@ final class MoveExecutor {
   }
 
   private void stepRaftMove(
-      ActiveMove active, Progress progress, Group group, GroupMember member, boolean isCancelled) {
+      ActiveMove active, Progress progress, Group group, GroupMember member, CatalogState state) {
     Move move = active.move();
     NodeId added = move.add() == null ? null : new NodeId(move.add()).joined(active.number());
     NodeId removed = move.remove() == null ? null : group.member(move.remove());
@@ -151,7 +154,12 @@ final class MoveExecutor {
             active.stage(),
             added,
             removed,
-            isCancelled ? new MoveStep.NewReplica(false, true) : newReplica(move, progress, member),
+            isRemovedDead(active, state),
+            added == null
+                ? new MoveStep.NewReplica(false, false)
+                : new MoveStep.NewReplica(
+                    hasCaughtUp(added, progress, member, state),
+                    isGivenUp(active, added, progress, state)),
             member.self(),
             member.members(),
             member.voters());
@@ -178,17 +186,51 @@ final class MoveExecutor {
         : member.transferLeadership(successor);
   }
 
-  private MoveStep.NewReplica newReplica(Move move, Progress progress, GroupMember member) {
-    for (NodeHeartbeat heartbeat : peerNodes.live().values()) {
-      if (heartbeat.identity().id().text().equals(move.add())) {
-        progress.lastLiveNanos = clock.nanos();
-        @Nullable Long applied = heartbeat.catchingUp().get(move.group());
-        boolean ready = applied != null && applied + MAX_LAG_ENTRIES >= member.commitIndex();
-        return new MoveStep.NewReplica(ready, false);
-      }
+  private boolean isRemovedDead(ActiveMove active, CatalogState state) {
+    String node = active.move().remove();
+    if (node == null || isLive(node)) {
+      return false;
     }
-    return new MoveStep.NewReplica(
-        false, clock.nanos() - progress.lastLiveNanos >= LOST_AFTER.toNanos());
+    // A leader of an earlier release might abandon a move whose old replica is already removed.
+    return active.stage() == Stage.REMOVING
+        || (state.featureLevel() >= Feature.SHARD_REPAIR.level()
+            && !state.usable().contains(node)
+            && hasMajority(state, active.move().group()));
+  }
+
+  private boolean hasCaughtUp(
+      NodeId added, Progress progress, GroupMember leader, CatalogState state) {
+    if (added.equals(leader.self())) {
+      return true;
+    }
+    NodeHeartbeat heartbeat = peerNodes.live().get(added.name());
+    // A node that is shutting down or has a full disk is about to fall behind.
+    if (heartbeat == null
+        || !heartbeat.identity().id().equals(added.node())
+        || (heartbeat.leaving() && !state.isInMaintenance(added.name()))) {
+      return false;
+    }
+    long reached = leader.matchIndex(added);
+    if (!leader.voters().contains(added)) {
+      // Only a learner reports what it has applied.
+      reached = Math.min(reached, heartbeat.catchingUp().getOrDefault(leader.group().id(), 0L));
+    }
+    return progress.catchUp.isDone(
+        reached, leader.group().commitIndexAsLeader(leader.term()), clock.nanos());
+  }
+
+  private boolean isGivenUp(
+      ActiveMove active, NodeId added, Progress progress, CatalogState state) {
+    String node = added.node().text();
+    if (active.stage() == Stage.REMOVING) {
+      // The move must end before placement can replace its new replica.
+      return !state.usable().contains(node);
+    }
+    if (isLive(node)) {
+      progress.lastLiveNanos = clock.nanos();
+    }
+    return state.pinned().contains(active.move().group())
+        || clock.nanos() - progress.lastLiveNanos >= LOST_AFTER.toNanos();
   }
 
   private CompletableFuture<?> submit(CatalogCommand command) {

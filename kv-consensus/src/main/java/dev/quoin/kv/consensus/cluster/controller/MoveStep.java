@@ -42,6 +42,7 @@ sealed interface MoveStep {
    *
    * @param added the member to add, or null
    * @param removed the member to remove, or null
+   * @param isRemovedDead whether the member to remove is down, and the others are a live majority
    * @param self the group's leader, which is the caller
    * @param members all members of the group, including learners
    */
@@ -49,23 +50,33 @@ sealed interface MoveStep {
       Stage stage,
       @Nullable NodeId added,
       @Nullable NodeId removed,
+      boolean isRemovedDead,
       NewReplica newReplica,
       NodeId self,
       Collection<NodeId> members,
       Collection<NodeId> voters) {
     if (stage == Stage.ADDING && added != null) {
+      boolean isVacant = removed != null && !members.contains(removed);
       if (voters.contains(added)) {
         return new Report(stage);
-      } else if (newReplica.lost()) {
-        return members.contains(added) ? new RemoveMember(added) : new Abandon();
       } else if (!members.contains(added)) {
-        return new AddLearner(added);
+        return newReplica.lost() ? new Abandon() : new AddLearner(added);
+      } else if (newReplica.lost()) {
+        // Abandoning the move now would leave the catalog with a replica that is no member.
+        return isVacant ? new Promote(added) : new RemoveMember(added);
+      } else if (!newReplica.ready()) {
+        return new Await();
       }
-      return newReplica.ready() ? new Promote(added) : new Await();
+      // Beside a dead voter, a further one would raise the majority, and so be needed for it.
+      return removed != null && isRemovedDead && !isVacant
+          ? new RemoveMember(removed)
+          : new Promote(added);
     }
     if (stage == Stage.REMOVING && removed != null) {
       if (!members.contains(removed)) {
         return new Report(stage);
+      } else if (added != null && !isRemovedDead && !newReplica.ready() && !newReplica.lost()) {
+        return new Await();
       }
       return removed.equals(self) ? new StepDown() : new RemoveMember(removed);
     }

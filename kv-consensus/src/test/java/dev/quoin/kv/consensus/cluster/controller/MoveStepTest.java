@@ -21,8 +21,10 @@ class MoveStepTest {
   private final List<NodeId> members = new ArrayList<>(List.of(A, B, C));
   private final List<NodeId> voters = new ArrayList<>(List.of(A, B, C));
 
+  private boolean isRemovedDead;
+
   private MoveStep next(Stage stage, NewReplica newcomer, NodeId removed) {
-    return MoveStep.next(stage, NEW, removed, newcomer, A, members, voters);
+    return MoveStep.next(stage, NEW, removed, isRemovedDead, newcomer, A, members, voters);
   }
 
   @Test
@@ -37,6 +39,27 @@ class MoveStepTest {
     members.remove(B);
     voters.remove(B);
     assertThat(next(Stage.REMOVING, LOST, B)).isEqualTo(new MoveStep.Report(Stage.REMOVING));
+  }
+
+  @Test
+  void deadVoterIsRemovedAfterItsSuccessorHasCaughtUpAndBeforeThatVotes() {
+    isRemovedDead = true;
+    members.add(NEW);
+    assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.Await());
+    assertThat(next(Stage.ADDING, READY, B)).isEqualTo(new MoveStep.RemoveMember(B));
+    members.remove(B);
+    voters.remove(B);
+    assertThat(next(Stage.ADDING, READY, B)).isEqualTo(new MoveStep.Promote(NEW));
+    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.Promote(NEW));
+  }
+
+  @Test
+  void liveReplicaIsKeptWhileItsPromotedSuccessorIsBehind() {
+    members.add(NEW);
+    voters.add(NEW);
+    assertThat(next(Stage.REMOVING, BEHIND, B)).isEqualTo(new MoveStep.Await());
+    isRemovedDead = true;
+    assertThat(next(Stage.REMOVING, BEHIND, B)).isEqualTo(new MoveStep.RemoveMember(B));
   }
 
   @Test

@@ -1,0 +1,35 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import java.time.Duration;
+
+/**
+ * Decides whether a new replica keeps up with its leader. A round lasts until the replica has the
+ * entries that were committed when the round began, and a short round shows that it has caught up
+ * (Ongaro, 2014, section 4.2.1). A distance in entries would not: a replica without any data is
+ * close to a leader whose log is short. Not thread-safe.
+ */
+final class CatchUp {
+  /** Leaves time for the replica's progress to arrive with the heartbeat of an idle node. */
+  static final Duration SHORT_ROUND = Duration.ofSeconds(3);
+
+  /** The index that ends the current round, or 0 before the first. */
+  private long target;
+
+  private long beganNanos;
+
+  /**
+   * Returns whether the replica has just completed a short round.
+   *
+   * @param reached the index up to which the replica is known to have the entries
+   * @param committed the leader's commit index, or 0 if it has committed nothing in its term
+   */
+  boolean isDone(long reached, long committed, long nowNanos) {
+    if (reached < target || committed == 0) {
+      return false;
+    }
+    boolean wasShort = target != 0 && nowNanos - beganNanos <= SHORT_ROUND.toNanos();
+    target = committed;
+    beganNanos = nowNanos;
+    return wasShort || reached >= committed;
+  }
+}
