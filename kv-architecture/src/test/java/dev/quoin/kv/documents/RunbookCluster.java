@@ -23,11 +23,13 @@ import java.util.stream.Stream;
 
 /** Three founders and later nodes in this process, with a clock and a disk that a test controls. */
 final class RunbookCluster implements AutoCloseable {
+  private static final int MAX_NODES = 6;
+
   final FakeClock clock = new FakeClock(Platform.system().clock());
   volatile boolean diskFull;
 
   private final Path directory;
-  private final int port = FreePorts.next(8);
+  private final int port = FreePorts.next(2 * MAX_NODES);
   private final Map<Integer, Node> running = new TreeMap<>();
   private volatile CompletableFuture<Boolean> newReplicas = CompletableFuture.completedFuture(true);
 
@@ -59,12 +61,16 @@ final class RunbookCluster implements AutoCloseable {
                 node,
                 directory.resolve(parent).resolve("n" + node),
                 port + node - 1,
-                port + 3 + node,
-                port + 4,
-                port + 5,
-                port + 6,
+                peerPort(node),
+                peerPort(1),
+                peerPort(2),
+                peerPort(3),
                 settings);
     return Files.writeString(config(node), text);
+  }
+
+  private int peerPort(int node) {
+    return port + MAX_NODES + node - 1;
   }
 
   Path config(int node) {
@@ -111,6 +117,11 @@ final class RunbookCluster implements AutoCloseable {
     return running.values().stream()
         .flatMap(node -> Stream.ofNullable(node.facts().get(name)))
         .toList();
+  }
+
+  /** Returns whether every running node knows that no move is in progress or needed. */
+  boolean isSettled() {
+    return running.values().stream().allMatch(node -> node.cluster().catalog().isSettled());
   }
 
   String endpoints() {

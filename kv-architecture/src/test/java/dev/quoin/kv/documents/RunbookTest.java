@@ -2,6 +2,7 @@ package dev.quoin.kv.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.cli.Commands;
 import dev.quoin.kv.cli.Commands.Result;
 import dev.quoin.kv.client.KvClient;
@@ -59,7 +60,7 @@ final class RunbookTest {
 
   @Test
   void everyRunbookEntryHasATest() {
-    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(14);
+    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(15);
   }
 
   @Test
@@ -263,6 +264,63 @@ final class RunbookTest {
     assertDone();
   }
 
+  @Test
+  void documentedProcedureRecreatesAndRestoresAShardThatLostAllReplicas() throws Exception {
+    open(15, backups());
+    for (int node = 4; node <= 6; node++) {
+      cluster.start(node, cluster.configure(node, "old", backups()));
+      repeat("node add n" + node, result -> result.code() == 0);
+    }
+    succeed("keyspace drop users");
+    succeed("pool create wide --shards 4");
+    succeed("keyspace create users --pool wide");
+    for (int i = 0; i < 40; i++) {
+      succeed("put user:" + i + " Alice --keyspace users");
+    }
+    awaitArchive();
+    List<ShardMap.Shard> before;
+    List<String> catalog;
+    try (KvClient client = cluster.client()) {
+      Awaits.until("placement to settle", cluster::isSettled);
+      before = shards(client, "wide");
+      catalog = shards(client, "catalog").get(0).replicas();
+    }
+    ShardMap.Shard lost =
+        before.stream()
+            .filter(shard -> shard.replicas().stream().filter(catalog::contains).count() < 2)
+            .findFirst()
+            .orElseThrow();
+    List<Integer> nodes =
+        lost.replicas().stream().map(node -> Integer.parseInt(node.substring(1))).toList();
+    Instant archived = Instant.ofEpochMilli(cluster.clock.wallMillis());
+    awaitArchive();
+    nodes.forEach(cluster::stop);
+    next();
+    String recover = remaining.remove().replace("7", "" + lost.group());
+    assertThat(runCommand(recover.replace(" --force", "")).text()).contains("--force");
+    repeat(recover, result -> result.code() == 0 && result.text().contains("recreated group"));
+    for (int node : nodes) {
+      cluster.start(node, cluster.config(node));
+    }
+    repeatNext(result -> result.code() == 0);
+    long recreated;
+    try (KvClient client = cluster.client()) {
+      recreated = shards(client, "wide").get(before.indexOf(lost)).group();
+      Awaits.until("the other shards", cluster::isSettled);
+      assertThat(client.keyspace("users").count(KeyRange.all())).isBetween(1L, 39L);
+      String restore =
+          remaining
+              .remove()
+              .replace("--shard 9", "--shard " + recreated)
+              .replaceFirst("--at \\S+", "--at " + archived);
+      succeed(restore);
+      assertThat(client.keyspace("users").count(KeyRange.all())).isEqualTo(40);
+      assertThat(runCommand(restore).text()).contains("is not empty");
+    }
+    awaitArchive();
+    assertDone();
+  }
+
   private static List<ShardMap.Shard> shards(KvClient client, String pool) {
     return client.admin().map().pools().get(pool).shards();
   }
@@ -425,6 +483,6 @@ final class RunbookTest {
     if (command.matches(ASKS_NODES)) {
       words.addAll(List.of("--endpoints", cluster.endpoints()));
     }
-    return Commands.run("yes\n", words);
+    return Commands.run("yes\nyes\n", words);
   }
 }

@@ -158,14 +158,33 @@ public final class Restore implements Image {
    *     did not exist at the restored moment
    */
   public void into(Keyspace target, String keyspace) {
+    into(target, keyspace, key -> true);
+  }
+
+  /**
+   * Like {@link #into(Keyspace, String)}, but restores only the keys that {@code keys} accepts.
+   *
+   * @throws KvException CONDITION_FAILED if {@code target} has such a key; it may have others
+   */
+  public void into(Keyspace target, String keyspace, Predicate<Bytes> keys) {
     KeyspaceRoute route = keyspace(keyspace);
-    if (new ScanIterator(target, Scan.all().keysOnly().limit(1)).hasNext()) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED,
-          "keyspace %s is not empty; restore under another name".formatted(target.name()));
+    for (ScanIterator all = new ScanIterator(target, Scan.all().keysOnly()); all.hasNext(); ) {
+      Bytes key = all.next().key();
+      if (keys.test(key)) {
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED,
+            "keyspace %s is not empty (it has the key %s); restore under another name"
+                .formatted(target.name(), key));
+      }
     }
     KeyspaceWriter writer = new KeyspaceWriter(target);
-    replay(Set.of(route.number()), writer::add);
+    replay(
+        Set.of(route.number()),
+        row -> {
+          if (keys.test(row.key())) {
+            writer.add(row);
+          }
+        });
     writer.flush();
   }
 

@@ -167,11 +167,25 @@ public final class ClusterAdmin {
    * Continues a shard that has lost its majority from the replica on one node. <b>Acknowledged
    * writes that this replica lacks are lost</b>, even if the other nodes return.
    *
+   * <p>First make sure that the shard's unreachable nodes are <b>stopped</b>. If they are only cut
+   * off, they keep acknowledging writes, all of which are lost.
+   *
    * @throws KvException {@code CONDITION_FAILED} if the shard has a majority, or no replica on that
    *     node
    */
   public void recoverGroup(long group, String survivor) {
     administer(Request.Action.RECOVER_GROUP, survivor, group);
+  }
+
+  /**
+   * Replaces a shard that has no reachable replica with an empty one. <b>Its entries are lost</b>,
+   * even if its nodes return. As for {@link #recoverGroup}, those must be stopped.
+   *
+   * @throws KvException {@code CONDITION_FAILED} if a replica is reachable; {@code UNSUPPORTED}
+   *     below feature level 13
+   */
+  public void recreateGroup(long group) {
+    administer(Request.Action.RECOVER_GROUP, Request.Administer.NO_SURVIVOR, group);
   }
 
   /**

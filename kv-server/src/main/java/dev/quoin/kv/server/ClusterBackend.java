@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
+import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.core.export.Export;
@@ -17,6 +18,7 @@ import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -82,10 +84,17 @@ final class ClusterBackend implements NodeBackend {
 
   /** Implements {@link Node#createFrom}. */
   static List<String> create(
-      NodeConfig config, ClusterConfig clusterConfig, NodeParts parts, Path store) {
+      NodeConfig config,
+      ClusterConfig clusterConfig,
+      NodeParts parts,
+      Path store,
+      Map<String, RouteRule> routes) {
     try (PeerTransport unused = peers(clusterConfig, parts, tls(clusterConfig, parts))) {
       return ClusterNode.create(
-          options(config, clusterConfig), parts(config, parts, unused), store);
+          options(config, clusterConfig),
+          parts(config, parts, unused),
+          store,
+          new RouteChanges(routes));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -125,8 +126,11 @@ final class LayoutFacts {
         .forEach((pool, progress) -> facts.put(ClusterStatus.SPLIT_FACT + pool, progress));
     List<ReplicaStatus> replicas = cluster.replicas();
     int nodes = catalog.usable().size();
+    String confined = RouteChanges.advice(catalog.keyspaces().values());
+    if (confined != null && nodes > 1) {
+      note("confined", confined);
+    }
     for (CatalogState.Pool pool : pools) {
-
       // A keyspace that is confined to one shard gains nothing from a split.
       boolean canGain =
           catalog.lineage().pending(pool.name()) == null

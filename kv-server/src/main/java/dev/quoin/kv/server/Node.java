@@ -18,6 +18,7 @@ import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -127,6 +128,19 @@ public final class Node implements AutoCloseable {
    * @throws KvException as for {@link #start(NodeConfig, NodeParts)}; the call may then be retried
    */
   public static List<String> createFrom(Path store, NodeConfig config, NodeParts parts) {
+    return createFrom(store, config, parts, Map.of());
+  }
+
+  /**
+   * Like {@link #createFrom(Path, NodeConfig, NodeParts)}, but gives keyspaces other route rules,
+   * so that splitting the pool {@code store} spreads them over its shards.
+   *
+   * @param routes the rules by keyspace name. The rule under {@code *} is for all other keyspaces
+   *     that have the rule {@code single}, except {@code locks}
+   * @throws KvException {@code NOT_FOUND} if the store lacks a named keyspace
+   */
+  public static List<String> createFrom(
+      Path store, NodeConfig config, NodeParts parts, Map<String, RouteRule> routes) {
     ClusterConfig cluster = config.cluster();
     if (cluster == null) {
       throw KvException.notApplied(
@@ -134,7 +148,7 @@ public final class Node implements AutoCloseable {
           "quoin.cluster.founders is empty; it must list at least this node, %s"
               .formatted(config.name()));
     }
-    return ClusterBackend.create(config, cluster, parts, store);
+    return ClusterBackend.create(config, cluster, parts, store, routes);
   }
 
   private static Node open(NodeConfig config, NodeParts supplied, Closers closers) {

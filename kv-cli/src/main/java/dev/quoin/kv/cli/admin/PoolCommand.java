@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -165,6 +166,14 @@ public final class PoolCommand {
         return;
       }
       client.admin().splitPool(name, before);
+      String confined =
+          RouteChanges.advice(
+              client.admin().map().keyspaces().values().stream()
+                  .filter(keyspace -> keyspace.pool().equals(name))
+                  .toList());
+      if (confined != null) {
+        terminal().err().println("kv: " + confined);
+      }
       if (!noWait) {
         Polling.await(terminal(), () -> progress(client, before));
       }

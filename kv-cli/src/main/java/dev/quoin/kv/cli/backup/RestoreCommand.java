@@ -1,7 +1,8 @@
 package dev.quoin.kv.cli.backup;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Restore;
@@ -10,15 +11,19 @@ import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
+import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
@@ -31,7 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -85,6 +92,15 @@ public final class RestoreCommand extends AdminCommand {
       description = "Report and skip damaged files. Their keys will be missing or out of date.")
   boolean skipDamaged;
 
+  @Option(
+      names = "--shard",
+      paramLabel = "GROUP",
+      description =
+          "Restore only the keys of --keyspace that now belong to this group, which was recreated empty. Needs --at.")
+  @Nullable Long shard;
+
+  @Mixin RouteOption route = new RouteOption();
+
   @Mixin StoreOptions store = new StoreOptions();
 
   private int skipped;
@@ -102,6 +118,14 @@ public final class RestoreCommand extends AdminCommand {
               ? "--as requires --keyspace"
               : "no restore target; use --data with a new directory, or --keyspace");
     }
+    RouteChanges routes = route.changes();
+    if (shard != null && (keyspace == null || at == null || store.data != null)) {
+      throw new UsageException(
+          "--shard requires a running cluster, --keyspace, and --at with a time before the shard was lost");
+    }
+    if (keyspace != null && store.data != null && !routes.rules().isEmpty()) {
+      throw new UsageException("--route does not apply to one keyspace of a local store");
+    }
     try (Backups backups = BackupCommand.open(from, terminal())) {
       Restore restore = at == null ? latest(backups, timeout) : backups.at(at);
       if (nodes != null && (keyspace != null || !restore.layout().isCluster())) {
@@ -117,8 +141,8 @@ public final class RestoreCommand extends AdminCommand {
       }
       String destination =
           keyspace == null
-              ? restoreAll(restore, Objects.requireNonNull(store.data))
-              : restoreKeyspace(restore, keyspace, as == null ? keyspace : as, timeout);
+              ? restoreAll(routes.applyTo(restore), Objects.requireNonNull(store.data))
+              : restoreKeyspace(restore, keyspace, as == null ? keyspace : as, routes, timeout);
       warnAboutEventualPools(restore);
       if (at == null) {
         terminal()
@@ -154,13 +178,13 @@ public final class RestoreCommand extends AdminCommand {
     }
   }
 
-  private String restoreAll(Restore restore, Path directory) {
-    Layout layout = restore.layout();
+  private String restoreAll(Image image, Path directory) {
+    Layout layout = image.layout();
     List<String> names = nodes == null ? layout.nodes() : nodes;
     NodeStorage storage =
         Engines.storage(store.engine == null ? layout.engine() : store.engine, store.settings);
     try (NewDirectory target = new NewDirectory(storage.platform().files(), directory)) {
-      target.fill(restore, names, storage);
+      target.fill(image, names, storage);
       target.keep();
     }
     return layout.isCluster() ? describe(directory, names, storage) : "into " + directory;
@@ -178,43 +202,83 @@ public final class RestoreCommand extends AdminCommand {
             storage.engine().name());
   }
 
-  private String restoreKeyspace(Restore restore, String source, String name, Duration timeout) {
-    KeyspaceRoute route = restore.keyspace(source);
+  private String restoreKeyspace(
+      Restore restore, String source, String name, RouteChanges routes, Duration timeout) {
+    KeyspaceRoute original = restore.keyspace(source);
+    routes.check(List.of(source, name));
+    RouteRule rule =
+        Stream.of(name, source, RouteChanges.SINGLE_SHARD)
+            .flatMap(key -> Stream.ofNullable(routes.rules().get(key)))
+            .findFirst()
+            .orElse(null);
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
-      Keyspace target = opened.kv().keyspace(name);
-      boolean isNew = !opened.kv().keyspaces().contains(name);
-      if (isNew && opened.kv() instanceof KvClient client) {
-        create(client.admin(), name, route);
+      Predicate<Bytes> keys = key -> true;
+      if (opened.kv() instanceof KvClient client) {
+        if (shard != null) {
+          keys = keysOf(shard, client.admin().map(), source);
+        }
+        prepare(client, name, original, rule);
       }
       try {
-        restore.into(target, source);
+        restore.into(opened.kv().keyspace(name), source, keys);
       } catch (KvException e) {
         if (e.code() == ErrorCode.CONDITION_FAILED) {
           throw new Failures.WithAdvice(e, "use --as NAME to restore under another name");
         }
         terminal()
             .err()
-            .println("kv: keyspace %s is incomplete; drop it before you try again".formatted(name));
+            .printf(
+                "kv: keyspace %s is incomplete; %s%n",
+                name,
+                shard != null && name.equals(source)
+                    ? "try again with --as NAME, and copy the entries from there"
+                    : "drop it before you try again");
         throw e;
       }
     }
     return "into keyspace " + name;
   }
 
+  private static Predicate<Bytes> keysOf(long group, ShardMap map, String keyspace) {
+    KeyspaceRoute route = map.keyspace(keyspace);
+    List<Long> groups =
+        map.shards(route, KeyRange.all()).stream().map(ShardMap.Shard::group).toList();
+    if (!groups.contains(group)) {
+      throw new UsageException(
+          "--shard: %s (expected: one of the groups that hold keyspace %s now, %s)"
+              .formatted(group, keyspace, groups));
+    }
+    return key -> map.shard(route, key).group() == group;
+  }
+
   /**
-   * Creates the keyspace in its original pool, or in the first pool if that pool does not exist.
+   * Creates a missing keyspace in its original pool, or in the first pool if that does not exist.
+   *
+   * @param rule the rule that the keyspace must have, or null for its existing or original one
    */
-  private static void create(ClusterAdmin admin, String name, KeyspaceRoute route) {
-    boolean hasPool;
+  private static void prepare(
+      KvClient client, String name, KeyspaceRoute original, @Nullable RouteRule rule) {
+    ShardMap map;
     try {
-      hasPool = admin.map().pools().containsKey(route.pool());
+      map = client.admin().map();
     } catch (KvException e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      hasPool = false;
+      map = null;
     }
-    admin.createKeyspace(name, hasPool ? route.pool() : "", route.rule());
+    if (!client.keyspaces().contains(name)) {
+      boolean hasPool = map != null && map.pools().containsKey(original.pool());
+      client
+          .admin()
+          .createKeyspace(
+              name, hasPool ? original.pool() : "", rule == null ? original.rule() : rule);
+    } else if (rule != null && (map == null || !rule.equals(map.keyspace(name).rule()))) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "keyspace %s exists, and its route cannot change; use --as NAME to restore under another name"
+              .formatted(name));
+    }
   }
 
   private void warnAboutEventualPools(Restore restore) {

@@ -1,9 +1,6 @@
 package dev.quoin.kv.cli.command;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Set;
 
@@ -15,8 +12,11 @@ public final class Confirmation {
   public static boolean ask(Terminal terminal, String question) throws IOException {
     terminal.out().println(question + " (yes/no)");
     terminal.out().flush();
-    String answer =
-        new BufferedReader(new InputStreamReader(terminal.in(), StandardCharsets.UTF_8)).readLine();
-    return answer != null && Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
+    // Unbuffered, so that the answers to later questions stay in the input.
+    StringBuilder answer = new StringBuilder();
+    for (int next = terminal.in().read(); next >= 0 && next != '\n'; next = terminal.in().read()) {
+      answer.append((char) next);
+    }
+    return Set.of("y", "yes").contains(answer.toString().strip().toLowerCase(Locale.ROOT));
   }
 }

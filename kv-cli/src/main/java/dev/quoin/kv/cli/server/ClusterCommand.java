@@ -2,16 +2,20 @@ package dev.quoin.kv.cli.server;
 
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -44,24 +48,33 @@ public final class ClusterCommand {
             "Configuration file of the node. Its quoin.store.data directory must be empty.")
     Path config = Path.of("");
 
+    @Mixin RouteOption route = new RouteOption();
+
     Create(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     public Integer call() throws Exception {
+      Map<String, RouteRule> routes = route.changes().rules();
       NodeConfig node = ServerCommand.read(config);
       Engines.check(node.store().engine());
       NodeParts parts =
           NodeParts.discovered(
               Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal()));
-      List<String> keyspaces = Node.createFrom(from, node, parts);
+      List<String> keyspaces = Node.createFrom(from, node, parts, routes);
       terminal()
           .out()
           .println(
               "created %s with keyspaces %s; start it with: %s server --config %s"
                   .formatted(
                       node.name(), String.join(", ", keyspaces), Terminal.commandName(), config));
+      terminal()
+          .err()
+          .println(
+              routes.isEmpty()
+                  ? "kv: keyspaces with the route single will stay on one shard; to let them spread, empty the new directory and add --route"
+                  : "kv: the keyspaces start on one shard; spread them with: kv pool split store");
       return 0;
     }
   }

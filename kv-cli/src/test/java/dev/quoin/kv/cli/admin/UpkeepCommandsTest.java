@@ -72,6 +72,17 @@ final class UpkeepCommandsTest {
   }
 
   @Test
+  void statusAndSplitNameTheKeyspacesThatCannotSpread() throws Exception {
+    try (LocalNodes unused = start(3, Map.of())) {
+      assertThat(succeed("status")).doesNotContain("cannot spread");
+      succeed("put a 1 --keyspace users");
+      assertThat(succeed("status")).contains("keyspace users cannot spread");
+      assertThat(run("pool split default --no-wait").err())
+          .contains("keyspace users cannot spread");
+    }
+  }
+
+  @Test
   @Tag("campaign")
   void clusterSplitsShardsAndReplacesReplicasOfAStoppedNode() throws Exception {
     try (LocalNodes nodes = start(5, Map.of("QUOIN_CLUSTER_REPAIR_DELAY", "5s"))) {
@@ -125,10 +136,14 @@ final class UpkeepCommandsTest {
         if (shard.replicas().containsAll(stopped)) {
           String recover = "shard recover " + shard.group();
           Awaits.until("the question", () -> run(recover).out().contains("will be lost"));
-          assertThat(fail(recover)).contains("--yes");
+          assertThat(fail(recover + " --yes")).contains("partition", "--stopped");
+          assertThat(fail(recover + " --yes --force --stopped " + stopped.get(0)))
+              .contains("may still be serving on " + stopped.get(1));
+          String confirmed = recover + " --stopped " + String.join(",", stopped);
+          assertThat(fail(confirmed)).contains("--yes");
           // The cluster refuses until it has noticed that the nodes are down.
           Awaits.until(
-              "the recovery", () -> run(recover + " --yes").out().contains("recovered group"));
+              "the recovery", () -> run(confirmed + " --yes").out().contains("recovered group"));
         }
       }
       Awaits.until("all entries", () -> run("count").out().equals("20\n"));

@@ -23,6 +23,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
@@ -154,6 +155,37 @@ final class ClusterBackupTest {
   @Tag("campaign")
   void pointInTimeRestoreRecoversAKeyspaceAndAThreeNodeCluster() throws Exception {
     restoreKeyspaceAndCluster("n1", "n2", "n3");
+  }
+
+  @Test
+  void restoreWithARouteSpreadsAKeyspaceThatWasInOneShard() throws Exception {
+    Map<String, String> users;
+    try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 1, 0, Map.of())) {
+      for (int i = 0; i < 30; i++) {
+        nodes.client.keyspace("users").put(utf8("key-" + i), utf8("value"));
+      }
+      users = content(nodes.client.keyspace("users"));
+      Object[] cluster = {"--endpoints", nodes.endpoints()};
+      kv.succeed("backup", "create", "--to", backupDirectory(), cluster);
+      assertThat(kv.run(restore("--keyspace", "users", "--route", "tag", cluster)).err())
+          .contains("its route cannot change");
+      kv.succeed(restore("--keyspace", "users", "--as", "spread", "--route", "tag", cluster));
+      assertSpread(nodes.client, "spread", users);
+    }
+    Object[] target = {"--data", directory.resolve("new")};
+    assertThat(kv.run(restore("--route", "user=tag", target)).err()).contains("not among");
+    kv.succeed(restore("--route", "prefix:6", target));
+    try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 1, 0, Map.of())) {
+      assertSpread(nodes.client, "users", users);
+      assertThat(nodes.client.admin().map().keyspace("default").rule()).isEqualTo(RouteRule.tag());
+    }
+  }
+
+  private static void assertSpread(KvClient client, String name, Map<String, String> entries) {
+    ShardMap map = client.admin().map();
+    assertThat(map.shards(map.keyspace(name), KeyRange.all())).hasSize(3);
+    assertThat(content(client.keyspace(name))).isEqualTo(entries);
+    entries.keySet().forEach(key -> assertThat(client.keyspace(name).get(utf8(key))).isPresent());
   }
 
   private void restoreKeyspaceAndCluster(String... names) throws Exception {

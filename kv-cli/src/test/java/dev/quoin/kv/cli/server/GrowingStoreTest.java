@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.TestNodes;
@@ -78,7 +79,11 @@ class GrowingStoreTest {
 
     int port = FreePorts.next(3);
     Path first = config("n1", port, port);
-    assertThat(kv.run("cluster", "create", "--from", store, "--config", first).out())
+    Object[] create = {"cluster", "create", "--from", store, "--config", first, "--route"};
+    assertThat(kv.run(create, "user=tag").err()).contains("keyspace user, which is not among");
+    assertThat(kv.run(create, "all").err()).contains("expected: whole, tag");
+    assertThat(kv.run(create, "tag,whole").err()).contains("one rule for each keyspace");
+    assertThat(kv.run(create, "tag").out())
         .contains("created n1 with keyspaces users")
         .contains("kv server --config");
     try (Node n1 = start(first);
@@ -91,6 +96,11 @@ class GrowingStoreTest {
             () -> kv.run("node", "add", node, "--endpoints", endpoint).code() == 0);
       }
       Awaits.until("three replicas of every shard", () -> isFullyReplicated(n1));
+      kv.succeed("pool", "split", "store", "--endpoints", endpoint);
+      ShardMap map = n1.cluster().shardMap();
+      assertThat(map.shards(map.keyspace("users"), KeyRange.all())).hasSize(2);
+      assertThat(kv.succeed("get", "late", "--keyspace", "users", "--endpoints", endpoint).out())
+          .isEqualTo("1\n");
       n1.close();
       String rest = n2.endpoints().get("main") + "," + n3.endpoints().get("main");
       assertThat(dump("--endpoints", rest)).isEqualTo(served);

@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
@@ -178,6 +179,8 @@ public final class Catalog {
       SplitCommands.cancel(cancel.pool(), draft);
     } else if (command instanceof EndSplit end) {
       SplitCommands.end(end, draft);
+    } else if (command instanceof RecreateGroup recreate) {
+      MoveCommands.recreate(recreate, draft);
     } else {
       MoveCommands.recover((RecoverGroup) command, draft);
     }

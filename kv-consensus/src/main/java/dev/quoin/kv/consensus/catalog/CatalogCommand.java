@@ -227,6 +227,19 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /**
+   * Replaces a group that has lost all its replicas with an empty one. Propose it only from {@link
+   * Feature#SHARD_REPAIR} on.
+   *
+   * @param node the name of the node that gets the first replica
+   * @param lost the names of the nodes that are down
+   */
+  record RecreateGroup(long group, String node, List<String> lost) implements Elastic {
+    public RecreateGroup {
+      lost = List.copyOf(lost);
+    }
+  }
+
   default Bytes encode() {
     return CatalogCommandCodec.encode(this);
   }

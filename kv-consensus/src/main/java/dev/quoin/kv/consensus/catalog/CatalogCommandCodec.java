@@ -18,6 +18,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
@@ -69,6 +70,7 @@ final class CatalogCommandCodec {
   private static final int END_SPLIT = 27;
   private static final int RECOVER_GROUP = 28;
   private static final int SET_CAPACITY = 29;
+  private static final int RECREATE_GROUP = 30;
 
   private CatalogCommandCodec() {}
 
@@ -158,6 +160,10 @@ final class CatalogCommandCodec {
       CatalogFields.texts(
           recover.lost(),
           out.octet(RECOVER_GROUP).number(recover.group()).text(recover.survivor()));
+    } else if (command instanceof RecreateGroup recreate) {
+      CatalogFields.texts(
+          recreate.lost(),
+          out.octet(RECREATE_GROUP).number(recreate.group()).text(recreate.node()));
     }
   }
 
@@ -222,7 +228,10 @@ final class CatalogCommandCodec {
           case RECOVER_GROUP ->
               new RecoverGroup(
                   in.number(), CatalogFields.text(in, "survivor"), CatalogFields.texts(in, "lost"));
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 29)");
+          case RECREATE_GROUP ->
+              new RecreateGroup(
+                  in.number(), CatalogFields.text(in, "node"), CatalogFields.texts(in, "lost"));
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 30)");
         };
     in.end();
     return command;

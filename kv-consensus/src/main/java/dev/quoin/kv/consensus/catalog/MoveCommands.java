@@ -3,12 +3,14 @@ package dev.quoin.kv.consensus.catalog;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.List;
@@ -105,10 +107,6 @@ final class MoveCommands {
     draft.pinned.add(group);
   }
 
-  /**
-   * Continues a group from one replica. A Raft group gets a new number, so that its other replicas
-   * cannot take part if they return.
-   */
   static void recover(RecoverGroup recover, Draft draft) {
     Group group = find(recover.group(), draft);
     Node survivor = draft.nodes.get(recover.survivor());
@@ -120,7 +118,30 @@ final class MoveCommands {
           "group %s is not a shard with a replica on %s"
               .formatted(group.number(), recover.survivor()));
     }
-    recover.lost().forEach(node -> NodeCommands.setLost(node, true, draft));
+    continueOn(survivor, group, recover.lost(), draft);
+  }
+
+  static void recreate(RecreateGroup recreate, Draft draft) {
+    Group group = find(recreate.group(), draft);
+    Node node = draft.nodes.get(recreate.node());
+    if (group.number() == CatalogState.CATALOG_GROUP
+        || node == null
+        || !node.isMember()
+        || group.replicas().contains(node.id())) {
+      throw new RefusedException(
+          Refusal.WRONG_STATE,
+          "group %s is not a shard that can be recreated on %s"
+              .formatted(group.number(), recreate.node()));
+    }
+    continueOn(node, group, recreate.lost(), draft);
+  }
+
+  /**
+   * Continues a group on one node. A Raft group gets a new number, so that its other replicas
+   * cannot take part if they return.
+   */
+  private static void continueOn(Node node, Group group, List<String> lost, Draft draft) {
+    lost.forEach(name -> NodeCommands.setLost(name, true, draft));
     Pool pool = Objects.requireNonNull(draft.pools.get(group.pool()));
     Lineage lineage = draft.before.lineage();
     if (!lineage.isRetired(group.number()) && lineage.pending(pool.name()) != null) {
@@ -128,13 +149,18 @@ final class MoveCommands {
     }
     draft.removeGroup(group.number());
     if (pool.mode() == PoolMode.EVENTUAL) {
-      Group left = group;
+      // The target of a move keeps its member id, and with it the entries that it has received.
+      NodeId member = draft.before.member(group.number(), node.id());
+      Group left =
+          group.replicas().contains(node.id())
+              ? group
+              : group.with(node.id(), member == null ? draft.nextEpoch() : member.joined());
       for (String id : group.replicas()) {
-        left = id.equals(survivor.id()) ? left : left.without(id);
+        left = id.equals(node.id()) ? left : left.without(id);
       }
       draft.groups.put(group.number(), left);
     } else if (pool.groups().contains(group.number())) {
-      long number = draft.addGroup(pool.name(), List.of(survivor.id()));
+      long number = draft.addGroup(pool.name(), List.of(node.id()));
       draft.recoveries.put(number, group.number());
       draft.pools.put(
           pool.name(),

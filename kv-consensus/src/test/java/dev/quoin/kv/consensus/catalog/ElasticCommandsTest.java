@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
@@ -99,6 +100,18 @@ class ElasticCommandsTest {
         .containsExactly(7L, 2L)
         .isSortedAccordingTo(catalog.state().lineage().order());
     assertThat(catalog.state().usable()).containsExactly("n1#1", "n3#1");
+  }
+
+  @Test
+  void groupIsRecreatedOnlyOnAMemberThatHasNoReplicaOfIt() {
+    assertThat(refusal(new RecreateGroup(1, "n1", List.of()))).isEqualTo(Refusal.WRONG_STATE);
+    apply(new RegisterNode("n1", 0, 9, Feature.LATEST_LEVEL, Samples.endpoints("n1")));
+    assertThat(refusal(new RecreateGroup(0, "n1", List.of()))).isEqualTo(Refusal.WRONG_STATE);
+    assertThat(refusal(new RecreateGroup(1, "n9", List.of()))).isEqualTo(Refusal.WRONG_STATE);
+    apply(new RecreateGroup(1, "n1", List.of("n2", "n3")));
+    assertThat(shards()).containsExactly(3L, 2L);
+    assertThat(catalog.state().groups().get(3L).replicas()).containsExactly("n1#2");
+    assertThat(catalog.state().usable()).containsExactly("n1#2");
   }
 
   @Test

@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.Names;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -172,6 +173,10 @@ final class CatalogOperations {
 
   CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
     String target = command.target();
+    if (command.action() == Request.Action.RECOVER_GROUP
+        && target.equals(Request.Administer.NO_SURVIVOR)) {
+      return change(routing, recreation(command.number()));
+    }
     if (!target.isEmpty()) {
       Names.check("target", target);
     }
@@ -212,6 +217,49 @@ final class CatalogOperations {
     }
     return new CatalogCommand.RecoverGroup(
         group, survivor, holders.stream().filter(health.unreachable()::contains).toList());
+  }
+
+  private CatalogCommand recreation(long group) {
+    CatalogState state = cluster.catalog();
+    if (state.featureLevel() < Feature.SHARD_REPAIR.level()) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "recreating a shard needs feature level %s, but the cluster has level %s; start all nodes with this release, on empty directories if need be, and run \"kv upgrade finish\""
+              .formatted(Feature.SHARD_REPAIR.level(), state.featureLevel()));
+    }
+    CatalogState.Group known = state.groups().get(group);
+    if (known == null) {
+      throw KvException.notApplied(ErrorCode.NOT_FOUND, "group " + group + " does not exist");
+    }
+    List<String> unreachable = cluster.health().unreachable();
+    List<CatalogState.Node> live =
+        state.nodes().values().stream()
+            .filter(node -> node.isMember() && !unreachable.contains(node.name()))
+            .toList();
+    for (CatalogState.Node node : live) {
+      if (known.replicas().contains(node.id())) {
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED,
+            "group %s still has a replica on %s; recover it from that node"
+                .formatted(group, node.name()));
+      }
+    }
+    // The target of an unfinished move may have the entries.
+    CatalogState.Node first =
+        live.stream()
+            .min(
+                Comparator.<CatalogState.Node, Boolean>comparing(
+                        node -> state.member(group, node.id()) == null)
+                    .thenComparing(node -> node.state() != CatalogState.NodeState.UP))
+            .orElseThrow(
+                () -> KvException.notApplied(ErrorCode.UNAVAILABLE, "no admitted node responds"));
+    return new CatalogCommand.RecreateGroup(
+        group,
+        first.name(),
+        known.replicas().stream()
+            .map(id -> new NodeId(id).name())
+            .filter(unreachable::contains)
+            .toList());
   }
 
   CompletableFuture<Answer> finishUpgrade(RoutingContext routing) {

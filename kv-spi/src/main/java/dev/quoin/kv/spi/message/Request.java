@@ -463,7 +463,11 @@ public sealed interface Request {
     END_MAINTENANCE,
     /** Limits keyspace {@code target} to {@code number} bytes; 0 removes the limit. */
     SET_QUOTA,
-    /** Continues group {@code number}, which has lost its majority, from node {@code target}. */
+    /**
+     * Continues group {@code number}, which has lost its majority, from node {@code target}, or
+     * empty if that is {@link Administer#NO_SURVIVOR}. The sender vouches that the nodes that do
+     * not respond are stopped.
+     */
     RECOVER_GROUP,
     /** Starts compacting the engines of the node that receives the request. */
     COMPACT
@@ -478,6 +482,9 @@ public sealed interface Request {
    * @param number the action's numeric argument, or 0 if it needs none
    */
   record Administer(Action action, String target, long number) implements Write {
+    /** The target that recreates a group. Not empty, so that an omitted target destroys nothing. */
+    public static final String NO_SURVIVOR = "*";
+
     /** Returns false for the actions that fail when they are repeated. */
     @Override
     public boolean isRepeatable() {

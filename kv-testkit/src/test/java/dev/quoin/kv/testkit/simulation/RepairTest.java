@@ -27,6 +27,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RepairTest {
   private static Keyspace keyspace(VirtualCluster cluster) {
@@ -232,6 +235,47 @@ class RepairTest {
       cluster.until("the cluster to settle", cluster::isSettled);
       split(cluster);
       assertThat(entries(keyspace)).isEqualTo(after);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(PoolMode.class)
+  void shardWithoutASurvivorIsRecreatedEmptyWithGreaterVersions(PoolMode mode) {
+    try (VirtualCluster cluster = start(6, 1)) {
+      call(cluster, new Request.CreatePool("p", mode, 4, ""));
+      call(cluster, new Request.CreateKeyspace("k", "p", RouteRule.whole()));
+      cluster.until("placement to settle", cluster::isSettled);
+      if (mode == PoolMode.RAFT) {
+        // The children of a split have high log indexes.
+        administer(cluster, Action.SPLIT_POOL, "p", 4);
+        cluster.until("the split", () -> groups(cluster, "p").size() == 8 && cluster.isSettled());
+      }
+      List<String> catalog = holders(cluster, 0);
+      long group =
+          groups(cluster, "p").stream()
+              .filter(each -> holders(cluster, each).stream().filter(catalog::contains).count() < 2)
+              .findFirst()
+              .orElseThrow();
+      Keyspace keyspace = cluster.client().keyspace("k");
+      ShardMap map = cluster.shardMap();
+      Entry lost =
+          fill(keyspace, 50).stream()
+              .filter(entry -> map.shard(map.keyspace("k"), entry.key()).group() == group)
+              .findFirst()
+              .orElseThrow();
+      Runnable recreate =
+          () -> administer(cluster, Action.RECOVER_GROUP, Request.Administer.NO_SURVIVOR, group);
+      assertThat(failure(recreate)).hasMessageContaining("still has a replica");
+      List<String> nodes = holders(cluster, group);
+      nodes.forEach(cluster::kill);
+      cluster.run(Duration.ofSeconds(2));
+      recreate.run();
+      assertThat(keyspace.get(lost.key())).isEmpty();
+      assertThat(keyspace.put(lost.key(), utf8("new"))).isGreaterThan(lost.version());
+      nodes.forEach(cluster::restart);
+      cluster.until("the cluster to settle", cluster::isSettled);
+      assertThat(allGroupsSatisfy(cluster, all -> all.size() == 3)).isTrue();
+      assertThat(keyspace.get(lost.key()).orElseThrow().value()).isEqualTo(utf8("new"));
     }
   }
 

@@ -7,7 +7,9 @@ import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
+import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -18,9 +20,12 @@ import java.util.Objects;
 
 /**
  * Writes the first state of a replica whose group continues another one: the child of a split, or a
- * recovered group. The snapshot in the log is written last, and commits the rest.
+ * recovered or recreated group. The snapshot in the log is written last, and commits the rest.
  */
 record FirstState(GroupParts parts, NodeId self, CatalogState state) {
+  /** A restore raises the indexes by up to two gaps, and the catalog does not record it. */
+  private static final long GAPS_OF_RESTORES = 256;
+
   /** Returns whether this node has yet to write the first state of a group. */
   boolean isNeeded(long group) {
     CatalogState.Group known = state.groups().get(group);
@@ -57,19 +62,37 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
     return split.baseIndex();
   }
 
-  /** Copies a replica and applies its whole log, because any entry may have been acknowledged. */
+  /**
+   * Copies the local replica, if any, and applies its whole log, because any entry may have been
+   * acknowledged.
+   */
   private long recover(long lost, Path target) {
-    try (StorageEngine original = parts.opener().open(directory(lost).engine())) {
-      original.checkpoint(target);
+    GroupLog log = parts.log().group(lost);
+    if (RestoredGroup.member(log) != null) {
+      try (StorageEngine original = parts.opener().open(directory(lost).engine())) {
+        original.checkpoint(target);
+      }
     }
     try (StorageEngine engine = parts.opener().open(target)) {
-      KeyspaceStateMachine machine = new GroupLogView(parts.log().group(lost)).applyAll(engine);
+      KeyspaceStateMachine machine = new GroupLogView(log).applyAll(engine);
       // Clients may hold versions that only the lost replicas had, and conditions on those must
       // fail.
-      long index = machine.appliedIndex() + Lineage.INDEX_GAP;
+      long applied = machine.appliedIndex();
+      long index = applied == 0 ? aboveLostIndexes() : applied + Lineage.INDEX_GAP;
       KeyspaceStateMachine.initialize(engine, index, machine.appliedTimestamp());
       return index;
     }
+  }
+
+  /**
+   * Returns an index above those of a group of which nothing is left. Each split and recovery has
+   * raised them by about one gap. The random part sets apart a cluster and its restored copies.
+   */
+  private long aboveLostIndexes() {
+    Lineage lineage = state.lineage();
+    long gaps = GAPS_OF_RESTORES + 3L * (lineage.splits().size() + lineage.recoveries().size());
+    return gaps * Lineage.INDEX_GAP
+        + Math.floorMod(parts.platform().random().nextLong(), Lineage.INDEX_GAP);
   }
 
   private ReplicaDirectory directory(long group) {

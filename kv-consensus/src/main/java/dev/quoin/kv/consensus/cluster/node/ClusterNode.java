@@ -30,6 +30,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.recovery.ClusterExport;
+import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.cluster.recovery.StoreImport;
 import dev.quoin.kv.consensus.cluster.routing.EventualShard;
 import dev.quoin.kv.consensus.cluster.routing.RoutedShard;
@@ -204,7 +205,13 @@ public final class ClusterNode implements Cluster {
    * @throws KvException NOT_APPLIED, as for {@link #start}; a failed attempt can be repeated
    */
   public static List<String> create(ClusterOptions options, ClusterParts parts, Path store) {
-    return StoreImport.run(options, parts, store);
+    return create(options, parts, store, new RouteChanges(Map.of()));
+  }
+
+  /** Like {@link #create(ClusterOptions, ClusterParts, Path)}, but changes route rules. */
+  public static List<String> create(
+      ClusterOptions options, ClusterParts parts, Path store, RouteChanges routes) {
+    return StoreImport.run(options, parts, store, routes);
   }
 
   private NodeHeartbeat heartbeat() {

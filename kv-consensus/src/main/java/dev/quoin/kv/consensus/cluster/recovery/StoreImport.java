@@ -33,8 +33,8 @@ import java.util.TreeMap;
 
 /**
  * Creates the directory of a cluster's first node from an embedded store. The store's entries
- * become the first replica of a separate single-shard pool, {@value #POOL}, so that every batch
- * stays atomic. New keyspaces go to the default pool.
+ * become the first replica of a separate single-shard pool, {@value #POOL}, which a split can
+ * spread later. New keyspaces go to the default pool.
  *
  * <p>The node's identity is written last and atomically; it commits the import.
  */
@@ -52,7 +52,8 @@ public final class StoreImport {
   }
 
   /** Imports a store and returns the names of its keyspaces. */
-  public static List<String> run(ClusterOptions options, ClusterParts parts, Path store) {
+  public static List<String> run(
+      ClusterOptions options, ClusterParts parts, Path store, RouteChanges routes) {
     if (EngineDirectory.engineAt(parts.platform().files(), store) == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
@@ -73,11 +74,11 @@ public final class StoreImport {
                     + " empty directory")
                 .formatted(options.directory(), directory.identity().clusterId()));
       }
-      return new StoreImport(options, parts, directory).run(store);
+      return new StoreImport(options, parts, directory).run(store, routes);
     }
   }
 
-  private List<String> run(Path store) {
+  private List<String> run(Path store, RouteChanges routes) {
     directory.begin(store);
     NodeIdentity self = directory.identity();
     String clusterId = "%016x".formatted(parts.platform().random().nextLong());
@@ -90,7 +91,9 @@ public final class StoreImport {
     change(catalog, 2, pool.encode());
     long group = catalog.state().lastGroup();
     ReplicaSeed seed = copy(store, group);
-    CatalogState state = withKeyspaces(catalog.state(), seed);
+    List<String> names = seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
+    routes.check(names);
+    CatalogState state = withKeyspaces(catalog.state(), seed, routes);
     PhysicalLog physical = parts.log().open(directory.log(), parts.platform());
     try {
       SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
@@ -106,7 +109,7 @@ public final class StoreImport {
       physical.close();
     }
     directory.save(self.asFounder(founding));
-    return seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
+    return names;
   }
 
   /** Applies a command to a catalog that is not replicated yet; throws if it is refused. */
@@ -132,7 +135,7 @@ public final class StoreImport {
   }
 
   /** Adds the store's keyspaces under their numbers, and a default keyspace if it has none. */
-  private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed) {
+  private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed, RouteChanges routes) {
     Map<String, KeyspaceRoute> keyspaces = new TreeMap<>();
     for (KeyspaceRoute known : seed.keyspaces()) {
       keyspaces.put(
@@ -141,7 +144,7 @@ public final class StoreImport {
               known.name(),
               known.number(),
               POOL,
-              known.rule(),
+              routes.ruleOf(known),
               known.keyLimitBytes(),
               known.valueLimitBytes()));
     }

@@ -1,0 +1,105 @@
+package dev.quoin.kv.consensus.cluster.recovery;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The route rules that keyspaces get when they are imported or restored. Immutable.
+ *
+ * @param rules the rules by keyspace name, or under {@link #SINGLE_SHARD}
+ */
+public record RouteChanges(Map<String, RouteRule> rules) {
+  /**
+   * Stands for the keyspaces that have the rule {@code single} and are not named. The keyspace of
+   * the locks is not among them, because most rules would scatter the queue of a lock.
+   */
+  public static final String SINGLE_SHARD = "*";
+
+  private static final int MAX_NAMES = 10;
+
+  public RouteChanges {
+    rules = Map.copyOf(rules);
+  }
+
+  /**
+   * Returns a sentence about the keyspaces that need another rule to spread, or null if none does.
+   */
+  public static @Nullable String advice(Collection<KeyspaceRoute> keyspaces) {
+    List<String> names =
+        keyspaces.stream().filter(RouteChanges::isConfined).map(KeyspaceRoute::name).toList();
+    if (names.isEmpty()) {
+      return null;
+    }
+    return "%s %s%s cannot spread beyond one shard, because of the route single; if one is not enough, copy the data with: kv restore --keyspace OLD --as NEW --route RULE"
+        .formatted(
+            names.size() == 1 ? "keyspace" : "keyspaces",
+            String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES))),
+            names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+  }
+
+  private static boolean isConfined(KeyspaceRoute keyspace) {
+    return keyspace.rule() instanceof RouteRule.Single && !keyspace.name().equals(Leases.KEYSPACE);
+  }
+
+  /** Throws NOT_FOUND unless every named keyspace is among these. */
+  public void check(Collection<String> keyspaces) {
+    for (String name : new TreeSet<>(rules.keySet())) {
+      if (!name.equals(SINGLE_SHARD) && !keyspaces.contains(name)) {
+        throw KvException.notApplied(
+            ErrorCode.NOT_FOUND,
+            "cannot change the route of keyspace %s, which is not among %s"
+                .formatted(name, new TreeSet<>(keyspaces)));
+      }
+    }
+  }
+
+  RouteRule ruleOf(KeyspaceRoute keyspace) {
+    return rules.getOrDefault(
+        keyspace.name(),
+        isConfined(keyspace) ? rules.getOrDefault(SINGLE_SHARD, keyspace.rule()) : keyspace.rule());
+  }
+
+  /** Returns an image with the same entries and the new rules, after a {@link #check}. */
+  public Image applyTo(Image image) {
+    Layout before = image.layout();
+    check(before.routes().keySet());
+    Layout after = before.withKeyspaces(before.keyspaces().stream().map(this::changed).toList());
+    return new Image() {
+      @Override
+      public Layout layout() {
+        return after;
+      }
+
+      @Override
+      public void replay(Consumer<Row> sink) {
+        image.replay(sink);
+      }
+    };
+  }
+
+  private Layout.Lifetime changed(Layout.Lifetime keyspace) {
+    KeyspaceRoute route = keyspace.route();
+    return new Layout.Lifetime(
+        new KeyspaceRoute(
+            route.name(),
+            route.number(),
+            route.pool(),
+            ruleOf(route),
+            route.keyLimitBytes(),
+            route.valueLimitBytes()),
+        keyspace.createdMillis(),
+        keyspace.droppedMillis());
+  }
+}
