@@ -119,6 +119,24 @@ class RepairTest {
   }
 
   @Test
+  void liveReplicaIsNotMovedForBalanceWhileAnotherOfItsGroupIsDown() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.usual().nodes(4).shards(6), LogLimits.TIGHT, 3, 1)) {
+      cluster.restart("n4");
+      cluster.until("n4 to register", () -> cluster.catalog().nodes().containsKey("n4"));
+      cluster.kill("n3");
+      cluster.run(Duration.ofSeconds(2));
+      cluster.await(
+          cluster.node("n1").change(new CatalogCommand.AdmitNode("n4"), Duration.ofSeconds(5)));
+      cluster.run(Duration.ofSeconds(10));
+      assertThat(allGroupsSatisfy(cluster, nodes -> nodes.containsAll(List.of("n1", "n2"))))
+          .isTrue();
+      cluster.restart("n3");
+      cluster.until("the cluster to settle", cluster::isSettled);
+    }
+  }
+
+  @Test
   void eventualShardsOfALostNodeAreRebuiltWithoutWaitingForIt() {
     try (VirtualCluster cluster = start(4, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 8, ""));

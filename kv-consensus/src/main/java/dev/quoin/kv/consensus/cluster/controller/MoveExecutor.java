@@ -98,12 +98,24 @@ final class MoveExecutor {
                     active.stage() == Stage.ADDING && hasMajority(state, active.move().group()))
             .count();
     if (copying < MAX_COPYING) {
-      state
-          .nextMove(
-              move ->
-                  (move.add() == null || isLive(move.add())) && hasMajority(state, move.group()))
-          .ifPresent(this::begin);
+      state.nextMove(move -> canStart(move, state)).ifPresent(this::begin);
     }
+  }
+
+  /**
+   * A group with a replica down is not moved just for balance: that would not repair it, and its
+   * majority would depend on the new replica for a moment.
+   */
+  private boolean canStart(Move move, CatalogState state) {
+    Group group = state.groups().get(move.group());
+    if (group == null || (move.add() != null && !isLive(move.add()))) {
+      return false;
+    }
+    boolean isForBalance = move.remove() != null && state.usable().contains(move.remove());
+    return hasMajority(state, move.group())
+        && (!isForBalance
+            || group.replicas().stream()
+                .allMatch(node -> node.equals(move.remove()) || isLive(node)));
   }
 
   private void step(ActiveMove active, Progress progress, CatalogState state) {
