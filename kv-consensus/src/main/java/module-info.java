@@ -15,5 +15,6 @@ module dev.quoin.kv.consensus {
   exports dev.quoin.kv.consensus.raft.codec;
   exports dev.quoin.kv.consensus.raft.loop;
   exports dev.quoin.kv.consensus.replica;
+  exports dev.quoin.kv.consensus.space;
   exports dev.quoin.kv.consensus.transaction;
 }

@@ -203,7 +203,9 @@ public final class PoolCommand {
       if (!catalog.isSplitting(name)
           && Long.toString(map.epoch()).equals(catalog.facts().get("epoch"))) {
         throw KvException.notApplied(
-            ErrorCode.CANCELLED, "the split of pool " + name + " was cancelled");
+            ErrorCode.CANCELLED,
+            "the split of pool %s was cancelled, by an operator or because a node ran short of memory or disk space; see kv status"
+                .formatted(name));
       }
       return catalog.withPrefix(ClusterStatus.SPLIT_FACT).getOrDefault(name, "splitting");
     }

@@ -9,7 +9,9 @@ import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -45,6 +47,9 @@ public final class RunningNode {
   /** Runs the node until a signal or a disk failure stops it, and returns the exit code. */
   public int run(NodeConfig config) throws InterruptedException {
     Engines.check(config.store().engine());
+    if (config.cluster() != null) {
+      ProcessMemory.setLimitBytes(HeapShare.nodeIndexBytes());
+    }
     return run(
         config,
         NodeParts.discovered(

@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -80,7 +81,7 @@ public interface Cluster extends AutoCloseable {
    * Starts doubling the shard count of a pool, unless that split has already been started.
    *
    * @param shards the pool's shard count before the split
-   * @return completes once the split is recorded; fails with NO_SPACE if a disk lacks room for it
+   * @return completes once the split is recorded; fails with NO_SPACE if a node lacks room for it
    */
   default CompletableFuture<?> split(String pool, long shards, long deadlineNanos) {
     return CompletableFuture.failedFuture(
@@ -120,6 +121,11 @@ public interface Cluster extends AutoCloseable {
   /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {
     return ClusterHealth.HEALTHY;
+  }
+
+  /** Returns how full this node and each live peer is, by name. Earlier releases report nothing. */
+  default Map<String, Fullness> fullness() {
+    return Map.of();
   }
 
   /** Returns warnings for the operator, as one sentence per topic. */

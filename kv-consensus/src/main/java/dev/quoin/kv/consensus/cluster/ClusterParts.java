@@ -19,6 +19,8 @@ import java.util.Map;
  * @param log opens the log that the node's replicas share
  * @param engine opens the storage engine of each replica
  * @param peers the transport between nodes; the node closes it
+ * @param memoryBytes the budget for the indexes of the node's replicas, or 0 to share {@link
+ *     dev.quoin.kv.spi.runtime.ProcessMemory} with the other stores of the process
  */
 public record ClusterParts(
     Platform platform,
@@ -28,7 +30,8 @@ public record ClusterParts(
     Map<String, String> engineSettings,
     StorageListener storage,
     PeerTransport peers,
-    ClusterListener listener) {
+    ClusterListener listener,
+    long memoryBytes) {
   public ClusterParts {
     engineSettings = LocatedSettings.copyOf(engineSettings);
   }
@@ -44,23 +47,33 @@ public record ClusterParts(
         Map.of(),
         StorageListener.logging(),
         peers,
-        ClusterListener.NONE);
+        ClusterListener.NONE,
+        0);
   }
 
   public ClusterParts loops(LoopDriver.Starter other) {
-    return new ClusterParts(platform, other, log, engine, engineSettings, storage, peers, listener);
+    return new ClusterParts(
+        platform, other, log, engine, engineSettings, storage, peers, listener, memoryBytes);
   }
 
   public ClusterParts platform(Platform other) {
-    return new ClusterParts(other, loops, log, engine, engineSettings, storage, peers, listener);
+    return new ClusterParts(
+        other, loops, log, engine, engineSettings, storage, peers, listener, memoryBytes);
   }
 
   /** Returns a copy with other engine settings and another storage listener. */
   public ClusterParts engine(Map<String, String> settings, StorageListener other) {
-    return new ClusterParts(platform, loops, log, engine, settings, other, peers, listener);
+    return new ClusterParts(
+        platform, loops, log, engine, settings, other, peers, listener, memoryBytes);
   }
 
   public ClusterParts listener(ClusterListener other) {
-    return new ClusterParts(platform, loops, log, engine, engineSettings, storage, peers, other);
+    return new ClusterParts(
+        platform, loops, log, engine, engineSettings, storage, peers, other, memoryBytes);
+  }
+
+  public ClusterParts memoryBytes(long other) {
+    return new ClusterParts(
+        platform, loops, log, engine, engineSettings, storage, peers, listener, other);
   }
 }

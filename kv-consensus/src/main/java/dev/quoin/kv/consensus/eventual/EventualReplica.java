@@ -12,6 +12,8 @@ import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.Cell;
@@ -157,6 +159,10 @@ public final class EventualReplica implements AutoCloseable {
     return canReadInline;
   }
 
+  public StorageEngine engine() {
+    return engine;
+  }
+
   public LastWriteWinsStore store() {
     return store;
   }
@@ -189,6 +195,10 @@ public final class EventualReplica implements AutoCloseable {
           ErrorCode.NO_SPACE,
           "this node's disk is full; writes resume automatically once a few MiB are free");
     }
+    KvException rejection = parts.admission().admit(group(), store::contains, cells);
+    if (rejection != null) {
+      return CompletableFuture.failedFuture(rejection);
+    }
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
       return refused(
@@ -217,9 +227,10 @@ public final class EventualReplica implements AutoCloseable {
     return retired;
   }
 
-  /** Returns whether the disk is too full to accept writes. */
+  /** Returns whether the node is too full to accept all writes, so that the replica may lag. */
   public boolean lacksRoom() {
-    return lacksRoom || parts.diskSpace().isFull();
+    Fullness own = parts.admission().own();
+    return lacksRoom || (own != null && !own.allows(Priority.DATA));
   }
 
   private CompletableFuture<Long> refused(ErrorCode code, String why) {

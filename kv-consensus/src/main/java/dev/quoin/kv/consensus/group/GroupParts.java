@@ -11,6 +11,8 @@ import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.consensus.space.Admission;
+import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.function.IntSupplier;
  *
  * @param directory the parent of each replica's directory
  * @param log the node's shared log, which {@code loop} syncs
+ * @param admission rejects the writes that a replica would have no room for
  * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
  * @param readExecutor runs the reads that may span many shards
@@ -36,6 +39,7 @@ public record GroupParts(
     Path directory,
     SharedLog log,
     DiskSpace diskSpace,
+    Admission admission,
     PayloadBudget payloads,
     HistoryBudget history,
     RaftLoop loop,

@@ -22,6 +22,7 @@ import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
+import dev.quoin.kv.consensus.space.StoredKeys;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.operation.Command;
@@ -71,6 +72,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final StateTransfer transfer;
   private final HistoryKeeper history;
   private final Executor readExecutor;
+  private final StoredKeys keys;
 
   private GroupReplica(
       GroupSpec spec,
@@ -104,6 +106,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.listener(),
                 parts.featureLevel()));
     engine.follow(replica::appliedIndex);
+    this.keys = (keyspace, key) -> replica.read(machine -> machine.get(keyspace, key) != null);
     this.history = new HistoryKeeper(spec.number(), replica.history(), parts, replicaDir.history());
     history.load();
     this.member =
@@ -164,18 +167,25 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   private CompletableFuture<Applied> submitIfRoom(Submission submission, long deadlineNanos) {
-    return submission.command().addsData() && parts.diskSpace().isFull()
-        ? CompletableFuture.failedFuture(RaftFailures.noRoom(spec.number()))
+    KvException rejection = admit(submission);
+    return rejection != null
+        ? CompletableFuture.failedFuture(rejection)
         : replica.submit(submission, deadlineNanos);
   }
 
   /** Submits a put or delete as described in {@link Replica#submitWrite}. */
   public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
-    if (write.command().addsData() && parts.diskSpace().isFull()) {
-      completion.failed(RaftFailures.noRoom(spec.number()));
+    KvException rejection = admit(write);
+    if (rejection != null) {
+      completion.failed(rejection);
     } else {
       replica.submitWrite(write, deadlineNanos, completion);
     }
+  }
+
+  /** Learners do not count: a move gives way when its target runs short. */
+  private @Nullable KvException admit(Submission submission) {
+    return parts.admission().admit(spec.number(), member.otherVoters(), keys, submission.command());
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */

@@ -100,7 +100,7 @@ final class HistoryKeeper {
 
   /** Writes the history, newest page first. Blocks. Page checksums make a sync unnecessary. */
   void save() {
-    if (parts.diskSpace().isFull()) {
+    if (parts.diskSpace().use().isFull()) {
       return;
     }
     FileStore files = parts.platform().files();

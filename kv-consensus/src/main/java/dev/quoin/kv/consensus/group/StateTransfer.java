@@ -89,7 +89,8 @@ final class StateTransfer {
   @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
   private void attempt(long index) {
     List<NodeId> from = others();
-    if (from.isEmpty()) {
+    long indexBytes = engine.engine().indexMemory().peakBytes();
+    if (from.isEmpty() || !parts.admission().tryReserveCopy(indexBytes)) {
       pause();
       return;
     }
@@ -103,7 +104,15 @@ final class StateTransfer {
             parts.snapshots(),
             index);
     if (register(attempt)) {
-      attempt.begin().whenComplete((applied, failure) -> ended(peer, applied, failure));
+      attempt
+          .begin()
+          .whenComplete(
+              (applied, failure) -> {
+                parts.admission().releaseCopy(indexBytes);
+                ended(peer, applied, failure);
+              });
+    } else {
+      parts.admission().releaseCopy(indexBytes);
     }
   }
 

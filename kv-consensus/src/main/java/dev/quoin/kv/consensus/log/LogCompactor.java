@@ -18,13 +18,13 @@ final class LogCompactor {
   private final LogAppender appender;
   private final SizeEstimator sizes;
   private final Collection<GroupLog> groups;
-  private final long targetBytes;
   private final SharedLogListener listener;
 
   /** The position before which live records are being copied, or 0 if no compaction is running. */
   private long cut;
 
   private long copied;
+  private volatile long targetBytes;
 
   LogCompactor(
       PhysicalLog log,
@@ -39,6 +39,10 @@ final class LogCompactor {
     this.groups = groups;
     this.targetBytes = targetBytes;
     this.listener = listener;
+  }
+
+  void setTargetBytes(long bytes) {
+    targetBytes = bytes;
   }
 
   long bytes() {

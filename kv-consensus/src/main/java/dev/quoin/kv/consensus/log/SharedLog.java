@@ -133,6 +133,11 @@ public final class SharedLog {
     compactor.drop();
   }
 
+  /** Changes the target size. Sizes are still sampled at a sixteenth of the original target. */
+  public void setTargetBytes(long bytes) {
+    compactor.setTargetBytes(Math.max(MIN_TARGET_BYTES, bytes));
+  }
+
   /** Returns the approximate size of the records in the physical log. */
   public long bytes() {
     return compactor.bytes();

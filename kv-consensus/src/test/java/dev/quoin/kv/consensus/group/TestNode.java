@@ -21,6 +21,8 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.consensus.space.Admission;
+import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -122,7 +124,8 @@ final class TestNode implements GroupPeers, AutoCloseable {
             platform,
             directory.resolve("groups"),
             log,
-            new DiskSpace(platform.files(), directory, physical),
+            new DiskSpace(platform.files(), directory, physical, 1 << 20),
+            new Admission(id.name(), keyspace -> false),
             new dev.quoin.kv.consensus.raft.store.PayloadBudget(1 << 10),
             HistoryBudget.defaults(platform.clock()),
             driver.loop(),

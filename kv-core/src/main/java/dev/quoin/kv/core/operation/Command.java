@@ -20,7 +20,7 @@ public interface Command {
   /** Adds the keys that the command reads and writes. */
   default void addKeysTo(ReadWriteSet keys) {}
 
-  /** Returns whether the command adds data, and so is rejected when the disk is full. */
+  /** Returns whether the command adds data, and so is rejected when a disk is full. */
   default boolean addsData() {
     return false;
   }
@@ -274,7 +274,7 @@ public interface Command {
 
     @Override
     public boolean addsData() {
-      return true;
+      return steps.stream().anyMatch(Command::addsData);
     }
   }
 
@@ -328,7 +328,7 @@ public interface Command {
 
     @Override
     public boolean addsData() {
-      return true;
+      return steps.stream().anyMatch(Command::addsData);
     }
   }
 

@@ -32,6 +32,12 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
     return ValueHeader.decode("d" + keyspace, key, stored);
   }
 
+  /** Returns whether the cell is a tombstone, without verifying its checksum. */
+  public boolean isTombstone() {
+    return stored.length() == ValueHeader.MAX_BYTES
+        && ValueHeader.expiresAtMillis(stored) == TOMBSTONE_EXPIRY;
+  }
+
   public Version version() {
     return header().version();
   }

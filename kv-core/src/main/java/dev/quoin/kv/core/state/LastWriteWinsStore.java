@@ -247,6 +247,11 @@ public final class LastWriteWinsStore {
     return found;
   }
 
+  /** Returns whether a key has a cell, even a tombstone or a damaged one. */
+  public boolean contains(int keyspace, Bytes key) {
+    return tables.has(keyspace) && engine.get(tables.of(keyspace), key) != null;
+  }
+
   /**
    * Executes a query on the current state.
    *

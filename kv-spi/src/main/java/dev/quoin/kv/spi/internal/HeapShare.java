@@ -11,6 +11,8 @@ public final class HeapShare {
   /** The maximum size of the commands that a node logs, sends or applies in one step. */
   public static final int BATCH_BYTES = of(128, 4 << 20);
 
+  private static final long NODE_BASE_BYTES = 32L << 20;
+
   private HeapShare() {}
 
   /** Returns the maximum heap size divided by {@code divisor}, but at most {@code maxBytes}. */
@@ -32,6 +34,14 @@ public final class HeapShare {
    */
   public static long minListenerBytes(int maxRequestBytes) {
     return Math.min(2L * maxRequestBytes, Direct.BYTES / 3 * 2);
+  }
+
+  /**
+   * Returns the budget for the indexes of a cluster node that has the heap to itself. The rest is
+   * for the shares above, and for the memory that a node needs whatever its heap.
+   */
+  public static long nodeIndexBytes() {
+    return Math.max(heapBytes() / 4, (heapBytes() - NODE_BASE_BYTES) / 5 * 4);
   }
 
   private static long heapBytes() {

@@ -58,7 +58,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   /**
    * Declares, until the engine is closed, that its writes are already committed to a replication
    * log. The engine then need not sync them in the background, and must not reject them merely to
-   * keep disk space or shared memory in reserve.
+   * keep disk space in reserve or to stay within a memory limit. The cluster enforces those limits
+   * before it commits a write; see {@link #indexMemory}.
    */
   default void markAsReplica() {}
 
@@ -130,6 +131,15 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
 
   /** Returns current statistics. This must be cheap enough to call once a second. */
   EngineStatistics statistics();
+
+  /**
+   * Returns the heap that grows with the number of keys. A cluster node adds up that of its
+   * replicas, and rejects new keys when the sum fills its budget. This must not block, and must not
+   * fail after {@link #close}.
+   */
+  default IndexMemory indexMemory() {
+    return IndexMemory.NONE;
+  }
 
   /**
    * Rejects new calls, waits for calls in progress, makes all writes durable and unlocks the

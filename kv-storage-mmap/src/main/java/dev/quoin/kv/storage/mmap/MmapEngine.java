@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.EngineStatistics;
+import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -152,7 +153,7 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public void markAsReplica() {
     parts.syncer().stopBackgroundSyncs();
-    parts.budget().useOwnLimitOnly();
+    parts.budget().admitAll();
     parts.spaceGuard().disableHeadroom();
   }
 
@@ -357,6 +358,14 @@ public final class MmapEngine implements StorageEngine {
   public EngineStatistics statistics() {
     gate.checkOpen();
     return parts.statistics();
+  }
+
+  @Override
+  public IndexMemory indexMemory() {
+    MmapOptions options = parts.options();
+    return new IndexMemory(
+        parts.budget().peakBytes(),
+        options.hasOwnMemoryLimit() ? options.indexMemoryBytes() : Long.MAX_VALUE);
   }
 
   @Override

@@ -337,6 +337,11 @@ public final class CrashableFiles implements FileStore {
     }
   }
 
+  /** Returns the total size of all files. A file with several names counts once. */
+  public synchronized long usedBytes() {
+    return names.values().stream().distinct().mapToLong(Inode::size).sum();
+  }
+
   @Override
   public long usableBytes(Path path) {
     return Long.MAX_VALUE;

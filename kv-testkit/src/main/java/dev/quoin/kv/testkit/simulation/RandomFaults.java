@@ -11,6 +11,7 @@ final class RandomFaults {
   private static final int MAX_FAULT_MILLIS = 3_000;
   private static final int SPLIT_MILLIS = 4_000;
   private static final long MAX_DELAY_NANOS = 1_000_000_000;
+  private static final long RESERVE_ONLY_BYTES = 50L << 20;
   private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
@@ -102,8 +103,11 @@ final class RandomFaults {
         after(durationMillis, () -> replace(node));
       }
       case 9 -> {
-        world.trace().say(node.name + " has a nearly full disk");
-        node.fillDisk(random.nextLong(200_000));
+        long left = random.nextLong(200_000);
+        // With a little more space, the node keeps up but makes the leaders reject writes.
+        left += left % 3 == 0 ? RESERVE_ONLY_BYTES : 0;
+        world.trace().say(node.name + " has only " + left + " bytes of disk space");
+        node.fillDisk(left);
         after(durationMillis, () -> makeRoom(node));
       }
       case 10 -> {

@@ -20,6 +20,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -82,6 +83,11 @@ final class SimulatedNode {
   private @Nullable Listener listener;
   private long slowSyncNanos;
 
+  /** Not the budget of the process, whose other stores would make the simulation irreproducible. */
+  private long memoryBytes = 1L << 30;
+
+  private long diskBytes = Long.MAX_VALUE;
+
   /** Whether a bit on the disk has been flipped. The node may not have detected it yet. */
   private boolean corrupted;
 
@@ -129,7 +135,7 @@ final class SimulatedNode {
   private void startOnDisk() {
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     process.setClock(clockErrorAtStart);
-    FaultyFiles files = new FaultyFiles(disk);
+    FaultyFiles files = new FaultyFiles(new SizedDisk(disk));
     SplittableRandom own = random.split();
     Platform platform = new Platform(process, process, own::nextLong, files);
     PeerTransport peers = new SimulatedPeers(name, world, process);
@@ -138,6 +144,7 @@ final class SimulatedNode {
             .platform(platform)
             .engine(options.settings(), StorageListener.NONE)
             .listener(listener())
+            .memoryBytes(memoryBytes)
             .loops((loopName, maker) -> new ScheduledLoop(process, this::syncNanos, maker));
     Cluster cluster = ClusterNode.start(clusterOptions(), parts);
     cluster.serves(Map.of(LoopbackTransport.NAME, endpoint));
@@ -406,6 +413,31 @@ final class SimulatedNode {
   /** Offsets the wall clock by {@code error} at every later start. */
   void setClockAtStart(Duration error) {
     clockErrorAtStart = error;
+  }
+
+  /** Sets the budget for index memory at every later start. */
+  void setMemoryAtStart(long bytes) {
+    memoryBytes = bytes;
+  }
+
+  /** Makes the disk so large that this much is free. Unlike {@link #fillDisk}, deleting helps. */
+  void resizeDisk(long freeBytes) {
+    diskBytes = disk.usedBytes() + freeBytes;
+  }
+
+  /** Reports the free space of a disk of {@link #diskBytes}. */
+  private final class SizedDisk extends ForwardingFiles {
+    private final CrashableFiles files;
+
+    SizedDisk(CrashableFiles files) {
+      super(files);
+      this.files = files;
+    }
+
+    @Override
+    public long usableBytes(Path path) {
+      return diskBytes == Long.MAX_VALUE ? diskBytes : Math.max(0, diskBytes - files.usedBytes());
+    }
   }
 
   /** Adds this delay to every sync of the log. */

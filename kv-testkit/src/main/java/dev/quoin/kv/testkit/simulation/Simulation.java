@@ -33,7 +33,8 @@ import java.util.function.UnaryOperator;
  * and links fail at random. Depending on the seed, nodes join, leave, enter maintenance or are
  * replaced, and a pool is split while backups are taken. The simulation then reverts all faults,
  * and checks that the clients' results are consistent and that all replicas are equal. Some seeds
- * also check, on a second cluster, that the loss of one shard fails no call to another.
+ * also check, on a second cluster, that the loss of one shard fails no call to another, or that a
+ * cluster fills up without failing.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -95,13 +96,24 @@ public final class Simulation {
     MembershipChange membership = MembershipChange.of(seed);
     VirtualCluster cluster = membership.start(options, LogLimits.of(seed), seed);
     Outcome outcome = explained(cluster, seed, () -> run(cluster, membership, seed));
-    if (clients == 0 || !ShardOutage.runsIn(seed)) {
-      return outcome;
+    if (clients > 0 && ShardOutage.runsIn(seed)) {
+      VirtualCluster wide = ShardOutage.start(options, seed);
+      return plus(outcome, wide, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
+    } else if (clients > 0 && Overfill.runsIn(seed)) {
+      VirtualCluster small = Overfill.start(options, seed);
+      return plus(outcome, small, () -> new Overfill(small).run());
     }
-    VirtualCluster wide = ShardOutage.start(options, seed);
-    int calls = explained(wide, seed, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
+    return outcome;
+  }
+
+  /** Runs a check on a second cluster, and adds its calls to the outcome. */
+  private static Outcome plus(Outcome outcome, VirtualCluster second, Supplier<Integer> check) {
+    int calls = explained(second, outcome.seed(), check);
     return new Outcome(
-        seed, outcome.calls() + calls, outcome.faults() + 1, 31 * outcome.digest() + wide.digest());
+        outcome.seed(),
+        outcome.calls() + calls,
+        outcome.faults() + 1,
+        31 * outcome.digest() + second.digest());
   }
 
   /** Runs a check and closes its cluster. A failure gets the seed and the timeline. */

@@ -312,7 +312,7 @@ class SplitTest {
           .isEqualTo(ErrorCode.NOT_FOUND);
       assertThat(failure(() -> administer(cluster, Action.SPLIT_POOL, POOL, 5)).code())
           .isEqualTo(ErrorCode.CONDITION_FAILED);
-      cluster.node("n2").fillDisk(90 << 20);
+      cluster.node("n2").fillDisk(70 << 20);
       cluster.run(Duration.ofSeconds(1));
       KvException full = failure(() -> split(cluster));
       assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE);

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the cluster-wide tasks that belong to the leader of the catalog or of a group. It persists
@@ -43,6 +44,7 @@ public final class ClusterController {
   private final Replication replication;
   private final PeerNodes peerNodes;
   private final MoveExecutor moves;
+  private final MoveSpace moveSpace;
   private final LeaderBalancer balancer;
   private final KeyspacePurger purger;
   private final CapacityKeeper capacities;
@@ -73,7 +75,9 @@ public final class ClusterController {
     this.clock = parts.platform().clock();
     this.ledSinceNanos = clock.nanos();
     NodeId self = directory.identity().id();
-    this.moves = new MoveExecutor(clock, peerNodes, catalog, replication, self.text());
+    this.usage = new UsageReports(options.node(), parts.platform(), calls, replication);
+    this.moveSpace = new MoveSpace(clock, usage, replication.admission());
+    this.moves = new MoveExecutor(clock, peerNodes, catalog, replication, moveSpace, self.text());
     Duration stablePeriod = options.heartbeat().multipliedBy(STABLE_HEARTBEATS);
     this.balancer = new LeaderBalancer(clock, stablePeriod, peerNodes, calls, replication, self);
     this.purger = new KeyspacePurger(clock, replication.groups());
@@ -81,9 +85,9 @@ public final class ClusterController {
     Remote remote = new Remote(parts.platform(), view, catalog, shards);
     this.lost =
         new LostNodes(clock, options.upkeep().repairDelay(), options.node(), peerNodes, catalog);
-    this.usage = new UsageReports(options.node(), parts.platform(), calls, replication);
     this.planner = new SplitPlanner(remote, usage);
-    this.splits = new SplitExecutor(remote, options.upkeep().parentRetention());
+    this.splits =
+        new SplitExecutor(remote, options.upkeep().parentRetention(), replication.admission());
     this.quotas = new QuotaKeeper(remote, usage);
   }
 
@@ -133,6 +137,11 @@ public final class ClusterController {
       }
     }
     return byPool;
+  }
+
+  /** Returns why a move is waiting for memory or disk space, or null if none is. */
+  public @Nullable String moveWarning() {
+    return moveSpace.warning();
   }
 
   /** Implements {@link Cluster#keyspaceBytes}. */

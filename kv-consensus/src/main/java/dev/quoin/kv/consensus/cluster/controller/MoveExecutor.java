@@ -42,6 +42,7 @@ final class MoveExecutor {
   private final PeerNodes peerNodes;
   private final CatalogClient catalog;
   private final Replication replication;
+  private final MoveSpace space;
   private final String self;
   private final Map<Long, Progress> byMoveNumber = new HashMap<>();
   private CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
@@ -64,11 +65,13 @@ final class MoveExecutor {
       PeerNodes peerNodes,
       CatalogClient catalog,
       Replication replication,
+      MoveSpace space,
       String self) {
     this.clock = clock;
     this.peerNodes = peerNodes;
     this.catalog = catalog;
     this.replication = replication;
+    this.space = space;
     this.self = self;
   }
 
@@ -98,7 +101,9 @@ final class MoveExecutor {
                     active.stage() == Stage.ADDING && hasMajority(state, active.move().group()))
             .count();
     if (copying < MAX_COPYING) {
-      state.nextMove(move -> canStart(move, state)).ifPresent(this::begin);
+      state
+          .nextMove(move -> canStart(move, state) && space.fits(move, state))
+          .ifPresent(this::begin);
     }
   }
 
@@ -242,6 +247,7 @@ final class MoveExecutor {
       progress.lastLiveNanos = clock.nanos();
     }
     return state.pinned().contains(active.move().group())
+        || space.mustGiveWay(active.move(), state)
         || clock.nanos() - progress.lastLiveNanos >= LOST_AFTER.toNanos();
   }
 

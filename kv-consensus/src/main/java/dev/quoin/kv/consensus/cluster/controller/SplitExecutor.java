@@ -1,17 +1,23 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.space.Admission;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.core.operation.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,11 +34,15 @@ final class SplitExecutor {
   /** Lets the requests through that a failed cutover has held back. */
   private static final Duration CUTOVER_PAUSE = Duration.ofSeconds(2);
 
+  /** How long a split waits for a node that is short of room, which compaction may yet free. */
+  private static final Duration SHORTAGE_TIMEOUT = Duration.ofSeconds(10);
+
   private static final int MAX_CALLS = 64;
   private static final System.Logger LOG = System.getLogger(SplitExecutor.class.getName());
 
   private final Remote remote;
   private final Duration retention;
+  private final Admission admission;
   private final Map<Long, Progress> byFirstChild = new ConcurrentHashMap<>();
 
   /** This node's in-memory state for one split. */
@@ -43,6 +53,8 @@ final class SplitExecutor {
     volatile @Nullable SplitAttempt attempt;
     volatile boolean isActive;
     boolean isRetained;
+    long hadRoomAtNanos;
+    CompletableFuture<?> yielding = CompletableFuture.completedFuture(null);
 
     /** Why the last step failed, or empty. */
     volatile String failure = "";
@@ -50,10 +62,12 @@ final class SplitExecutor {
     Progress(long nowNanos) {
       this.nextStepNanos = nowNanos;
       this.nextCutoverNanos = nowNanos;
+      this.hadRoomAtNanos = nowNanos;
     }
   }
 
-  SplitExecutor(Remote remote, Duration retention) {
+  SplitExecutor(Remote remote, Duration retention, Admission admission) {
+    this.admission = admission;
     this.remote = remote;
     this.retention = retention;
   }
@@ -78,11 +92,55 @@ final class SplitExecutor {
         progress.isRetained = true;
         progress.nextStepNanos = remote.nanos() + retention.toNanos();
       }
+      if (leadsCatalog && progress.yielding.isDone()) {
+        giveWayIfShort(state, split, progress);
+      }
       if (leadsCatalog && progress.step.isDone() && remote.nanos() - progress.nextStepNanos >= 0) {
         progress.step =
             step(split, progress).whenComplete((done, failure) -> ended(split, progress, failure));
       }
     }
+  }
+
+  /**
+   * Removes the second copy of the pool if a node is short of room for clients: the children while
+   * they are being filled, or the parents that are kept only for their change history. Until then,
+   * admission pauses the copy. A disk that another program has filled would gain little from this.
+   */
+  private void giveWayIfShort(CatalogState state, Split split, Progress progress) {
+    boolean isCopying = split.stage() == Split.Stage.COPYING;
+    List<Long> copies = isCopying ? split.children() : split.parents();
+    Map<String, Fullness> lacking = admission.reports();
+    lacking
+        .values()
+        .removeIf(node -> node.allows(Priority.BACKGROUND) || node.disk().isExhausted());
+    lacking.keySet().removeIf(node -> !holdsAny(state, node, copies));
+    if (lacking.isEmpty()) {
+      progress.hadRoomAtNanos = remote.nanos();
+    } else if (split.stage() == Split.Stage.RETAINED) {
+      progress.nextStepNanos = remote.nanos();
+    } else if (isCopying
+        && (remote.nanos() - progress.hadRoomAtNanos >= SHORTAGE_TIMEOUT.toNanos()
+            || lacking.values().stream().anyMatch(node -> !node.allows(Priority.DATA)))) {
+      progress.yielding =
+          remote
+              .change(new CancelSplit(split.pool()))
+              .thenRun(
+                  () ->
+                      LOG.log(
+                          System.Logger.Level.WARNING,
+                          "cancelled the split of pool {0}, because memory or disk space ran short on {1}; make room or add nodes, and split again",
+                          split.pool(),
+                          String.join(", ", lacking.keySet())));
+    }
+  }
+
+  private static boolean holdsAny(CatalogState state, String node, List<Long> groups) {
+    return groups.stream()
+        .map(state.groups()::get)
+        .filter(Objects::nonNull)
+        .flatMap(group -> group.replicas().stream())
+        .anyMatch(id -> new NodeId(id).name().equals(node));
   }
 
   private CompletableFuture<?> step(Split split, Progress progress) {

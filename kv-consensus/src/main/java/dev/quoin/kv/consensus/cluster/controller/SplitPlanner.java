@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.Comparator;
 import java.util.List;
@@ -15,14 +16,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
-/** Places the children of a split, and checks that the disks have room for them. Thread-safe. */
+/** Places the children of a split, and checks that the nodes have room for them. Thread-safe. */
 record SplitPlanner(Remote remote, UsageReports usage) {
   /**
    * The disk space that a copy needs per byte of entries, for the engine's overhead and new writes.
    */
   private static final double OVERHEAD = 1.5;
+
+  /** The copy also passes through the log, which grows by up to two files before it reuses any. */
+  private static final long MAX_LOG_GROWTH_BYTES = 128L << 20;
 
   /** Starts splitting a pool of {@code shards}, unless that split has already been started. */
   CompletableFuture<?> start(String name, long shards, long deadlineNanos) {
@@ -65,7 +68,7 @@ record SplitPlanner(Remote remote, UsageReports usage) {
                   failure -> {
                     throw KvException.notApplied(
                         ErrorCode.UNAVAILABLE,
-                        "cannot check the disk of node %s (%s); start or drain the node before splitting"
+                        "cannot check the memory and disk of node %s (%s); start or drain the node before splitting"
                             .formatted(node, Failure.of(failure).getMessage()),
                         failure);
                   }));
@@ -99,22 +102,21 @@ record SplitPlanner(Remote remote, UsageReports usage) {
             .toList();
     nodes.forEach(
         (id, node) -> {
-          long needed =
-              (long)
-                  (OVERHEAD
-                      * IntStream.range(0, children.size())
-                          .filter(child -> children.get(child).contains(id))
-                          .mapToLong(child -> sizes.get(child / 2) / 2)
-                          .sum());
-          if (needed >= node.spareBytes()) {
+          long disk = 0;
+          long memory = 0;
+          for (int child = 0; child < children.size(); child++) {
+            if (children.get(child).contains(id)) {
+              disk += (long) (OVERHEAD * sizes.get(child / 2) / 2);
+              memory += indexBytes(pool.groups().get(child / 2), nodes) / 2;
+            }
+          }
+          disk += Math.min(disk, MAX_LOG_GROWTH_BYTES);
+          String shortage = node.shortage(new NodeId(id).name(), Priority.BACKGROUND, memory, disk);
+          if (shortage != null) {
             throw KvException.notApplied(
                 ErrorCode.NO_SPACE,
-                "splitting pool %s needs %s MiB on node %s, which can spare %s MiB; free space or add nodes first"
-                    .formatted(
-                        pool.name(),
-                        (needed >> 20) + 1,
-                        new NodeId(id).name(),
-                        node.spareBytes() >> 20));
+                "splitting pool %s needs %s, because the old shards remain until the new ones serve; make room or add nodes first"
+                    .formatted(pool.name(), shortage));
           }
         });
     long lastIndex = nodes.values().stream().mapToLong(Usage::lastIndex).max().orElse(0);
@@ -123,5 +125,12 @@ record SplitPlanner(Remote remote, UsageReports usage) {
         children,
         lastIndex + Lineage.INDEX_GAP,
         sizes.stream().mapToLong(Long::longValue).sum());
+  }
+
+  private static long indexBytes(long group, Map<String, Usage> nodes) {
+    return nodes.values().stream()
+        .mapToLong(node -> node.indexBytes().getOrDefault(group, 0L))
+        .max()
+        .orElse(0);
   }
 }

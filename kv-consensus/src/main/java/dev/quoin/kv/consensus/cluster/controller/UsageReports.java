@@ -5,7 +5,10 @@ import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.EngineStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,13 +48,26 @@ final class UsageReports {
 
   private Usage measure() {
     Map<Long, Long> live = new TreeMap<>();
+    Map<Long, Long> disk = new TreeMap<>();
+    Map<Long, Long> index = new TreeMap<>();
+    replication
+        .groups()
+        .engines()
+        .forEach(
+            (group, engine) -> {
+              EngineStatistics statistics = engine.statistics();
+              live.put(group, statistics.liveBytes());
+              disk.put(group, statistics.diskBytes());
+              index.put(group, engine.indexMemory().peakBytes());
+            });
     long lastIndex = 0;
     for (GroupReplica replica : replication.groups().all()) {
-      live.put(replica.member().group().id(), replica.engine().statistics().liveBytes());
       lastIndex = Math.max(lastIndex, replica.replica().appliedIndex());
     }
     Map<Long, Long> bytes = new TreeMap<>();
     admitted.forEach((keyspace, sum) -> bytes.put(keyspace, sum.get()));
-    return new Usage(replication.spareBytes(), live, lastIndex, bytes);
+    Fullness own = replication.admission().own();
+    long spare = own == null ? 0 : Math.max(0, own.disk().spareBytes(Priority.BACKGROUND));
+    return new Usage(spare, live, lastIndex, bytes, disk, index, own);
   }
 }

@@ -12,12 +12,14 @@ import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +102,26 @@ public final class HostedGroups implements AutoCloseable {
   /** Returns a live view of the open Raft replicas, ordered by group. */
   public Collection<GroupReplica> all() {
     return replicas.values();
+  }
+
+  /** Returns the engines of the open Raft and eventual replicas, by group. Any may close. */
+  public Map<Long, StorageEngine> engines() {
+    Map<Long, StorageEngine> engines = new TreeMap<>();
+    replicas.forEach((group, replica) -> engines.put(group, replica.engine()));
+    eventual.all().forEach(replica -> engines.put(replica.group(), replica.engine()));
+    return engines;
+  }
+
+  /** Returns a number that changes whenever a local replica's engine is written to. */
+  long lastWrite(long group) {
+    GroupReplica replica = replicas.get(group);
+    if (replica != null) {
+      return replica.replica().appliedIndex();
+    }
+    return eventual.all().stream()
+        .filter(other -> other.group() == group)
+        .mapToLong(other -> other.store().position())
+        .sum();
   }
 
   /** Starts opening and removing replicas to match a catalog state. */

@@ -9,7 +9,6 @@ import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
-import dev.quoin.kv.consensus.group.DiskSpace;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -31,15 +30,20 @@ import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.consensus.space.Admission;
+import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.transport.Identity;
 import io.microraft.RaftRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,6 +97,7 @@ public final class Replication implements AutoCloseable {
   private final GroupParts parts;
   private final EventualGroups eventual;
   private final HostedGroups groups;
+  private final FullnessMeter meter;
   private volatile @Nullable CatalogReplica catalog;
 
   private Replication(
@@ -106,7 +111,9 @@ public final class Replication implements AutoCloseable {
       PhysicalLog physical = given.log().open(directory.log(), given.platform());
       opened.add(physical::close);
       SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
-      this.diskSpace = new DiskSpace(given.platform().files(), options.directory(), physical);
+      this.diskSpace =
+          new DiskSpace(
+              given.platform().files(), options.directory(), physical, options.logBytes());
       LoopDriver driver = startLoop(options, given, log);
       opened.add(driver::close);
       this.parts =
@@ -115,6 +122,7 @@ public final class Replication implements AutoCloseable {
               directory.groups(),
               log,
               diskSpace,
+              new Admission(options.node(), this::isEssential),
               new PayloadBudget(PAYLOAD_BYTES),
               HistoryBudget.defaults(given.platform().clock()),
               driver.loop(),
@@ -142,6 +150,7 @@ public final class Replication implements AutoCloseable {
               options.node(), parts, context.peers(), context.ring(), listener::repaired);
       this.groups = HostedGroups.open(self, parts, eventual, this::leadership, context.failed());
       opened.add(this::closeReplicas);
+      this.meter = new FullnessMeter(options.node(), parts, groups, given.memoryBytes());
       PeriodicTask maintenance =
           PeriodicTask.start(
               given.platform().scheduler(),
@@ -151,7 +160,7 @@ public final class Replication implements AutoCloseable {
       PeriodicTask reclaimer =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new SpaceReclaimer(diskSpace, groups, given.platform().clock())::step,
+              new SpaceReclaimer(parts, physical, groups)::step,
               context.failed());
       opened.add(reclaimer::close);
       complete = true;
@@ -170,6 +179,20 @@ public final class Replication implements AutoCloseable {
   public static Replication open(
       ClusterOptions options, ClusterParts given, NodeDirectory directory, Context context) {
     return new Replication(options, given, directory, context);
+  }
+
+  /**
+   * Returns whether a keyspace holds the locks or the accounts. It may if another node has only
+   * just created it.
+   */
+  private boolean isEssential(int keyspace) {
+    CatalogState state = context.view().state();
+    Map<String, KeyspaceRoute> routes = state.keyspaces();
+    KeyspaceRoute locks = routes.get(Leases.KEYSPACE);
+    KeyspaceRoute accounts = routes.get(Identity.ACCOUNTS);
+    return keyspace > state.lastKeyspace()
+        || (locks != null && locks.number() == keyspace)
+        || (accounts != null && accounts.number() == keyspace);
   }
 
   private LoopDriver startLoop(ClusterOptions options, ClusterParts given, SharedLog log) {
@@ -288,14 +311,20 @@ public final class Replication implements AutoCloseable {
         leadership(CatalogState.CATALOG_GROUP));
   }
 
-  /** Returns whether this node's disk is full, so that it should give up leadership. */
+  /** Returns whether this node's disk has run out, so that it should give up leadership. */
   public boolean lacksRoom() {
-    return diskSpace.isFull() || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
+    return diskSpace.use().isExhausted()
+        || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
   }
 
-  /** Returns how many bytes the replicas can add before the disk is nearly full. */
-  public long spareBytes() {
-    return diskSpace.spareBytes();
+  /** Returns the admission of writes, which knows how full each node is. */
+  public Admission admission() {
+    return parts.admission();
+  }
+
+  /** Measures how full this node is, if that is due. May block. Must not be called concurrently. */
+  public void measure() {
+    meter.measureIfDue();
   }
 
   public HostedGroups groups() {
@@ -445,9 +474,14 @@ public final class Replication implements AutoCloseable {
     /** The log may grow to this multiple of its target size while a member is absent. */
     private static final int GROWTH_FOR_ABSENT = 4;
 
+    /**
+     * Divides the target size on a nearly full disk, so that the log can cycle through two files.
+     */
+    private static final int SHRINK_IF_SCARCE = 8;
+
     /** Runs one step and returns the delay until the next. Blocks. */
     Duration step() {
-      diskSpace.refresh();
+      log.setTargetBytes(diskSpace.isScarce() ? targetBytes / SHRINK_IF_SCARCE : targetBytes);
       groups.all().forEach(replica -> truncate(replica.member()));
       if (diskSpace.canCompact()) {
         return log.compact() ? Duration.ZERO : IDLE;
@@ -458,13 +492,14 @@ public final class Replication implements AutoCloseable {
 
     /**
      * Truncates a group's log. Followers also keep entries for an absent member, because they may
-     * be the leader when it returns.
+     * be the leader when it returns, unless disk space is scarce.
      */
     private void truncate(GroupMember member) {
       long surplus = log.releasableIndex(member.group().id());
       List<NodeId> absent =
           member.members().stream().filter(id -> !nodes.isLive(id.node().text())).toList();
-      if (surplus > 0 && (absent.isEmpty() || log.bytes() > GROWTH_FOR_ABSENT * targetBytes)) {
+      boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
+      if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
         member.group().compactUpTo(surplus, absent);
       }
     }

@@ -1,16 +1,21 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.group.DiskSpace;
-import dev.quoin.kv.consensus.group.GroupReplica;
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.consensus.group.GroupParts;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
+import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.storage.EngineStatistics;
+import dev.quoin.kv.spi.storage.IndexMemory;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Compacts the engines while the disk is full, so that deletions free space. Engines normally
- * compact in response to writes, which a full disk prevents. Not thread-safe.
+ * Measures the node's files, and turns deletions into free memory and disk space when either is
+ * short. Engines normally do that in response to writes, which a full node rejects. Not
+ * thread-safe.
  */
 final class SpaceReclaimer {
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -23,46 +28,70 @@ final class SpaceReclaimer {
 
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
 
-  private final DiskSpace diskSpace;
+  private final GroupParts parts;
+  private final PhysicalLog log;
   private final HostedGroups groups;
-  private final Clock clock;
 
-  /** The applied index of each group at its last compaction. */
+  /** The index of each group's last write at its last compaction. */
   private final Map<Long, Long> compacted = new HashMap<>();
 
-  SpaceReclaimer(DiskSpace diskSpace, HostedGroups groups, Clock clock) {
-    this.diskSpace = diskSpace;
+  /** The last statistics of each group, which stand in while a snapshot replaces its engine. */
+  private final Map<Long, EngineStatistics> sizes = new HashMap<>();
+
+  SpaceReclaimer(GroupParts parts, PhysicalLog log, HostedGroups groups) {
+    this.parts = parts;
+    this.log = log;
     this.groups = groups;
-    this.clock = clock;
   }
 
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
-    if (!diskSpace.isLow()) {
-      diskSpace.setReusable(0);
-      return PERIOD;
-    }
-    long began = clock.nanos();
-    long reusable = 0;
-    for (GroupReplica replica : groups.all()) {
-      try {
-        if (diskSpace.isFull() && markIfChanged(replica)) {
-          replica.engine().compact();
-        }
-        reusable += replica.engine().statistics().details().getOrDefault(REUSABLE, 0L);
-      } catch (KvException e) {
-        compacted.remove(replica.member().group().id());
-        LOG.log(System.Logger.Level.DEBUG, "reclaiming disk space failed and will be retried", e);
-      }
-    }
-    diskSpace.setReusable(reusable);
-    return PERIOD.plusNanos(PAUSE_FACTOR * (clock.nanos() - began));
+    long began = parts.platform().clock().nanos();
+    Map<Long, StorageEngine> engines = groups.engines();
+    compacted.keySet().retainAll(engines.keySet());
+    sizes.keySet().retainAll(engines.keySet());
+    engines.forEach(
+        (group, engine) ->
+            tryTo(
+                () -> {
+                  reclaim(group, engine);
+                  sizes.put(group, engine.statistics());
+                }));
+    tryTo(this::recordSizes);
+    return PERIOD.plusNanos(PAUSE_FACTOR * (parts.platform().clock().nanos() - began));
   }
 
-  /** Records a replica's applied index and returns whether it has changed since the last call. */
-  private boolean markIfChanged(GroupReplica replica) {
-    long applied = replica.replica().appliedIndex();
-    Long before = compacted.put(replica.member().group().id(), applied);
-    return before == null || before != applied;
+  private void reclaim(long group, StorageEngine engine) {
+    Fullness own = parts.admission().own();
+    IndexMemory index = engine.indexMemory();
+    if ((own != null && own.memory().isLow()) || index.peakBytes() >= index.limitBytes()) {
+      // Deletes and overwrites take memory until the index has merged them, as a snapshot requires.
+      engine.snapshot().close();
+    }
+    long written = groups.lastWrite(group);
+    if (!parts.diskSpace().use().allows(Priority.BACKGROUND)
+        && written != compacted.getOrDefault(group, -1L)) {
+      engine.compact();
+      compacted.put(group, written);
+    }
+  }
+
+  private void recordSizes() {
+    long stored = log.diskBytes();
+    long reusable = 0;
+    for (EngineStatistics size : sizes.values()) {
+      stored += size.diskBytes();
+      reusable += size.details().getOrDefault(REUSABLE, 0L);
+    }
+    parts.diskSpace().setStored(stored, reusable);
+  }
+
+  /** Runs a task that may fail because an engine closes, or a file disappears, meanwhile. */
+  private static void tryTo(Runnable task) {
+    try {
+      task.run();
+    } catch (KvException e) {
+      LOG.log(System.Logger.Level.DEBUG, "reclaiming space failed and will be retried", e);
+    }
   }
 }

@@ -1,11 +1,14 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param leads the term of each group that it leads
  * @param catchingUp the applied index of each group in which it is still catching up
  * @param time its clock reading, or null if its release does not report one
+ * @param fullness how full it is, or null if its release does not report that or it has no replicas
+ *     yet
  */
 public record NodeHeartbeat(
     NodeIdentity identity,
@@ -30,7 +35,8 @@ public record NodeHeartbeat(
     int featureLevel,
     Map<Long, Integer> leads,
     Map<Long, Long> catchingUp,
-    ClusterClock.@Nullable Reading time) {
+    ClusterClock.@Nullable Reading time,
+    @Nullable Fullness fullness) {
   private static final int FORMAT = 1;
 
   // Older nodes reject extra fields, so these values are sent as entries of the catchingUp map,
@@ -38,6 +44,9 @@ public record NodeHeartbeat(
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;
+
+  /** The first of the {@link Fullness#numbers}; the others follow downwards. */
+  private static final long FULLNESS = -4;
 
   private static final int MAX_HOST_BYTES = 255;
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
@@ -63,6 +72,10 @@ public record NodeHeartbeat(
     if (time != null) {
       fields.put(SYSTEM_MILLIS, time.systemMillis());
       fields.put(LEAD_MILLIS, time.leadMillis());
+    }
+    List<Long> numbers = fullness == null ? List.of() : fullness.numbers();
+    for (int i = 0; i < numbers.size(); i++) {
+      fields.put(FULLNESS - i, numbers.get(i));
     }
     out.number(fields.size());
     fields.forEach((group, value) -> out.number(group).number(value));
@@ -91,7 +104,19 @@ public record NodeHeartbeat(
     Long lead = catchingUp.remove(LEAD_MILLIS);
     ClusterClock.Reading time =
         system == null || lead == null ? null : new ClusterClock.Reading(system, lead);
+    List<Long> numbers = new ArrayList<>();
+    for (long field = FULLNESS; catchingUp.containsKey(field); field--) {
+      numbers.add(catchingUp.remove(field));
+    }
     return new NodeHeartbeat(
-        identity, endpoint, epoch, leaving, featureLevel, leads, catchingUp, time);
+        identity,
+        endpoint,
+        epoch,
+        leaving,
+        featureLevel,
+        leads,
+        catchingUp,
+        time,
+        Fullness.of(numbers));
   }
 }

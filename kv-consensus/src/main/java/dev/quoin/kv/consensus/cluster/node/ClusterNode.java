@@ -40,6 +40,7 @@ import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.raft.loop.MicroRaftVersion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
@@ -224,7 +225,8 @@ public final class ClusterNode implements Cluster {
         Feature.LATEST_LEVEL,
         local == null ? Map.of() : local.leads(),
         local == null ? Map.of() : local.catchingUp(),
-        clock.reading());
+        clock.reading(),
+        local == null ? null : local.admission().own());
   }
 
   private void leadersChanged() {
@@ -306,6 +308,10 @@ public final class ClusterNode implements Cluster {
       file.save(state);
     }
     Replication local = lifecycle.replication();
+    if (local != null) {
+      local.measure();
+      local.admission().retain(peerNodes.live().keySet());
+    }
     ClusterCalls calls = lifecycle.calls();
     if (local != null && calls != null && !leaving) {
       unresolved.tick(
@@ -515,8 +521,23 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public Map<String, Fullness> fullness() {
+    Replication local = lifecycle.replication();
+    return local == null ? Map.of() : local.admission().reports();
+  }
+
+  @Override
   public Map<String, String> warnings() {
     Map<String, String> warnings = new TreeMap<>();
+    Fullness own = fullness().get(options.node());
+    if (own != null) {
+      warnings.compute("memory", (topic, none) -> own.memoryWarning(options.node()));
+      warnings.compute("disk", (topic, none) -> own.diskWarning(options.node()));
+    }
+    ClusterController controller = lifecycle.controller();
+    if (controller != null) {
+      warnings.compute("move", (topic, none) -> controller.moveWarning());
+    }
     String skew = clock.problem();
     if (skew != null) {
       warnings.put("clock", skew);

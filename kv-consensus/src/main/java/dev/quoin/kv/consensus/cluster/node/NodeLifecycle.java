@@ -238,6 +238,10 @@ final class NodeLifecycle implements AutoCloseable {
             });
     context.peerNodes().use(routes);
     context.peerNodes().onHeartbeat(routes::onHeartbeat);
+    context
+        .peerNodes()
+        .onHeartbeat(
+            heartbeat -> opened.admission().report(heartbeat.node(), heartbeat.fullness()));
     controller =
         new ClusterController(
             options,

@@ -66,7 +66,8 @@ class PeerNodesTest {
           2,
           Map.of(4L, 2),
           Map.of(5L, 600L),
-          new ClusterClock.Reading(7, 8));
+          new ClusterClock.Reading(7, 8),
+          null);
     }
 
     void stop() {

@@ -31,6 +31,7 @@ public final class IndexBudget {
   private long allowance;
   private volatile boolean warned;
   private volatile boolean ownLimitOnly;
+  private volatile boolean admitsAll;
 
   public IndexBudget(
       long ownLimit, TableCatalog tables, Merger merger, Delta delta, StorageListener listener) {
@@ -47,6 +48,11 @@ public final class IndexBudget {
    */
   public void useOwnLimitOnly() {
     ownLimitOnly = true;
+  }
+
+  /** Only warns from now on, because a replica must apply every committed entry. */
+  public void admitAll() {
+    admitsAll = true;
   }
 
   public void close() {
@@ -86,6 +92,11 @@ public final class IndexBudget {
       allowance -= newKeys;
       return;
     }
+    if (admitsAll) {
+      warn(peakBytes(), ownLimit);
+      allowance = PERIOD;
+      return;
+    }
     long own = indexBytes();
     long left = Math.max(0, ProcessMemory.limitBytes() - ProcessMemory.usedBytes() + own);
     long limit = ownLimitOnly ? ownLimit : Math.min(ownLimit, left);
@@ -105,8 +116,8 @@ public final class IndexBudget {
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
   }
 
-  /** Returns the memory needed while a merge holds a second copy of the trees. */
-  private long peakBytes() {
+  /** Returns the memory needed while a merge holds a second copy of the trees. Needs no lock. */
+  public long peakBytes() {
     return indexBytes() + merger.latest().bytes() + delta.pending() * BYTES_PER_PENDING_ENTRY;
   }
 

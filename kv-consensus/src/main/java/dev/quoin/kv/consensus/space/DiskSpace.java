@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.group;
+package dev.quoin.kv.consensus.space;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -15,11 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
  * have space to apply them. Thread-safe.
  */
 public final class DiskSpace {
-  /** Below this much free space, the node rejects new data and gives up leadership if it can. */
-  private static final long MIN_FREE_BYTES = 64L << 20;
+  /** Below this much free space, the node gives up leadership and counts as exhausted. */
+  private static final long MIN_FREE_BYTES = 40L << 20;
 
-  /** The free space at which the node accepts new data again. */
-  private static final long RESUME_BYTES = 96L << 20;
+  // The free space at which writes that add data stop. The larger value is for a disk of usual
+  // size:
+  // it holds the log's next file, one step of compaction and the writes in flight.
+  private static final long MIN_RESERVE_BYTES = 64L << 20;
+  private static final long RESERVE_BYTES = 144L << 20;
+
+  /** A large store reserves this fraction of its size, for the tombstones of deletes. */
+  private static final int DELETE_DIVISOR = 32;
 
   /** With this much free space, the log can safely allocate more files. */
   private static final long PLENTY_BYTES = 256L << 20;
@@ -33,16 +39,20 @@ public final class DiskSpace {
   private final FileStore files;
   private final Path directory;
   private final PhysicalLog log;
+  private final long marginBytes;
+  private final long compactionBytes;
 
   /** The bytes reserved for proposed entries that are still in flight. */
   private final AtomicLong reserved = new AtomicLong();
 
   private volatile long usable;
   private volatile long reusable;
-  private volatile boolean isFull;
+  private volatile long stored;
 
-  /** Creates a tracker and takes the first measurement. */
-  public DiskSpace(FileStore files, Path directory, PhysicalLog log) {
+  /** Creates a tracker for a log with this target size, and takes the first measurement. */
+  public DiskSpace(FileStore files, Path directory, PhysicalLog log, long logBytes) {
+    this.marginBytes = Math.min(MARGIN_BYTES, logBytes / 2);
+    this.compactionBytes = Math.min(COMPACTION_BYTES, logBytes);
     this.files = files;
     this.directory = directory;
     this.log = log;
@@ -61,27 +71,31 @@ public final class DiskSpace {
       // The next write will report the underlying problem.
       usable = Long.MAX_VALUE;
     }
-    isFull = usable < (isFull ? RESUME_BYTES : MIN_FREE_BYTES) - reusable;
   }
 
-  /** Returns how many bytes can be added before free space is low. */
-  public long spareBytes() {
-    return Math.max(0, usable - RESUME_BYTES);
+  /**
+   * Records the size of the node's files.
+   *
+   * @param reusableBytes how much of that is free space in engine files that never shrink
+   */
+  public void setStored(long bytes, long reusableBytes) {
+    stored = bytes - reusableBytes;
+    reusable = reusableBytes;
   }
 
-  /** Returns whether free space is low enough that engines should reclaim some. */
-  public boolean isLow() {
-    return usable < RESUME_BYTES;
+  /** Returns how much of the space that the node may use is in use. */
+  public Fullness.Use use() {
+    long used = stored;
+    long total = used + Math.min(usable, Long.MAX_VALUE / 4) + reusable;
+    long reserve =
+        Math.max(
+            Math.max(MIN_RESERVE_BYTES, used / DELETE_DIVISOR), Math.min(RESERVE_BYTES, total / 3));
+    return new Fullness.Use(used, total - reserve, reserve - MIN_FREE_BYTES);
   }
 
-  /** Sets the amount of free space inside engine files that never shrink. */
-  public void setReusable(long bytes) {
-    reusable = bytes;
-  }
-
-  /** Returns whether the disk is too full to accept writes that add data. */
-  public boolean isFull() {
-    return isFull;
+  /** Returns whether the log should reuse its files rather than grow. */
+  public boolean isScarce() {
+    return usable < PLENTY_BYTES;
   }
 
   /** Returns whether {@code bytes} of new entries fit in the log. */
@@ -90,7 +104,7 @@ public final class DiskSpace {
   }
 
   /** Reserves log space for an entry until {@link #release}. Returns false if it does not fit. */
-  boolean reserve(long bytes) {
+  public boolean reserve(long bytes) {
     if (fits(reserved.addAndGet(bytes))) {
       return true;
     }
@@ -98,16 +112,16 @@ public final class DiskSpace {
     return false;
   }
 
-  void release(long bytes) {
+  public void release(long bytes) {
     reserved.addAndGet(-bytes);
   }
 
   private boolean fits(long bytes) {
-    return usable >= PLENTY_BYTES || log.roomBytes() - MARGIN_BYTES >= bytes;
+    return !isScarce() || log.roomBytes() - marginBytes >= bytes;
   }
 
   /** Returns whether the log has enough space for compaction. */
   public boolean canCompact() {
-    return hasRoom(COMPACTION_BYTES);
+    return hasRoom(compactionBytes);
   }
 }

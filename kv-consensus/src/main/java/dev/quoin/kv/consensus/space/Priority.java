@@ -1,0 +1,23 @@
+package dev.quoin.kv.consensus.space;
+
+/**
+ * The order in which work gives way as memory or disk runs short. Reads, deletes and client
+ * sessions have no priority, because they never give way.
+ */
+public enum Priority {
+  /** Splits and moves that only rebalance. They stop before the limit. */
+  BACKGROUND(-2),
+
+  /** Writes that add data. They stop at the limit. */
+  DATA(0),
+
+  /** Locks, accounts, changes of expiry and the repair of a shard. They use the headroom. */
+  ESSENTIAL(3);
+
+  /** How far above the limit such work stops, in quarters of the headroom. */
+  final int quarters;
+
+  Priority(int quarters) {
+    this.quarters = quarters;
+  }
+}

@@ -1,0 +1,212 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a cluster fills up without failing. Its nodes have small and unequal memory budgets
+ * or disks, and clients load it until writes are rejected, in some runs while a node loses power or
+ * a split begins. The smallest node must warn first and stay within its headroom. Reads, locks and
+ * deletes must work on the full cluster, and writes must resume after the deletes.
+ *
+ * <p>This needs a cluster of its own, because the other workloads write too little to fill one.
+ */
+final class Overfill {
+  /** The resource that runs out. */
+  enum Resource {
+    MEMORY,
+    DISK
+  }
+
+  private static final String KEYSPACE = "load";
+  private static final String POOL = ClusterOptions.InitialLayout.NAME;
+  private static final int WRITERS = 3;
+  private static final int BATCH_ENTRIES = 20;
+  private static final int MIN_MEMORY_BYTES = 400 << 10;
+  private static final int MIN_DISK_BYTES = 3 << 20;
+  private static final int DISK_VALUE_BYTES = 500;
+
+  /** The free space that a node keeps on a small disk. */
+  private static final long DISK_RESERVE_BYTES = 64L << 20;
+
+  /** Several times the batches that fit in the largest node. */
+  private static final int MAX_BATCHES = 5_000;
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration LEASE = Duration.ofSeconds(10);
+
+  private final VirtualCluster cluster;
+  private final SplittableRandom random;
+  private final Resource resource;
+  private final Bytes value;
+  private final String smallest;
+
+  private int batches;
+  private int storedBatches;
+  private int batchesInDoubt;
+  private boolean hasWarned;
+
+  static boolean runsIn(long seed) {
+    return Math.floorMod(seed, 4) == 2;
+  }
+
+  /** Starts a cluster in which every node holds every shard. */
+  static VirtualCluster start(SimulationOptions options, long seed) {
+    return VirtualCluster.start(options.nodes(3).shards(2), seed);
+  }
+
+  /** Creates the check, in which a random one of the two resources runs out. */
+  Overfill(VirtualCluster cluster) {
+    this(
+        cluster,
+        hasIndexOnHeap(cluster) && cluster.world().random().nextBoolean()
+            ? Resource.MEMORY
+            : Resource.DISK);
+  }
+
+  Overfill(VirtualCluster cluster, Resource resource) {
+    this.cluster = cluster;
+    this.random = cluster.world().random().split();
+    this.resource = resource;
+    this.value = Bytes.copyOf(new byte[resource == Resource.DISK ? DISK_VALUE_BYTES : 1]);
+    this.smallest = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+  }
+
+  private static boolean hasIndexOnHeap(VirtualCluster cluster) {
+    cluster.run(Duration.ofSeconds(1));
+    return Objects.requireNonNull(cluster.node("n1").cluster()).fullness().values().stream()
+        .anyMatch(node -> node.memory().usedBytes() > 0);
+  }
+
+  /** Returns the number of batches written, or throws an {@link AssertionError} for a violation. */
+  int run() {
+    cluster.await(
+        cluster.call(
+            new Request.CreateKeyspace(KEYSPACE, POOL, RouteRule.tag()), UnaryOperator.identity()));
+    cluster.nodes().forEach(this::shrink);
+    cluster.until("the cluster to serve", cluster::isServing);
+    cluster.run(Duration.ofSeconds(2));
+
+    for (int i = 0; i < WRITERS; i++) {
+      Keyspace keyspace = cluster.client().keyspace(KEYSPACE);
+      cluster.thread("writer " + i, () -> load(keyspace));
+    }
+    cluster.thread("operator", this::disturb);
+    cluster.join();
+    cluster.until("any split to end", cluster::isSettled);
+
+    Kv kv = cluster.client();
+    Keyspace keyspace = kv.keyspace(KEYSPACE);
+    load(keyspace);
+    check(hasWarned, smallest + " has not warned before it was full");
+    long count = keyspace.count(KeyRange.all()) / BATCH_ENTRIES;
+    check(
+        count >= storedBatches && count <= storedBatches + batchesInDoubt,
+        "%s batches were acknowledged, but %s are stored".formatted(storedBatches, count));
+    try (Lease lease = kv.lease(LEASE);
+        Hold hold = lease.lock("lock").lock(LEASE)) {
+      check(hold.token() > 0, "a lock on the full cluster has no token");
+    }
+    keyspace.deleteRange(KeyRange.all());
+    for (int attempt = 0; write(keyspace) != null; attempt++) {
+      check(attempt < 20, "writes have not resumed 20 seconds after all entries were deleted");
+      cluster.run(Duration.ofSeconds(1));
+    }
+    return batches;
+  }
+
+  private void shrink(String name) {
+    SimulatedNode node = cluster.node(name);
+    double scale = name.equals(smallest) ? 1 : 1.5 + random.nextDouble();
+    if (resource == Resource.DISK) {
+      node.resizeDisk(DISK_RESERVE_BYTES + (long) (scale * MIN_DISK_BYTES));
+    } else {
+      node.setMemoryAtStart((long) (scale * MIN_MEMORY_BYTES));
+      cluster.kill(name);
+      cluster.restart(name);
+    }
+  }
+
+  private void disturb() {
+    cluster.run(Duration.ofMillis(random.nextInt(2_000)));
+    String victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    if (random.nextBoolean()) {
+      int shards = Objects.requireNonNull(cluster.catalog().pools().get(POOL)).groups().size();
+      // The cluster may refuse the split, finish it or cancel it.
+      var unused =
+          cluster.call(
+              new Request.Administer(Request.Action.SPLIT_POOL, POOL, shards),
+              UnaryOperator.identity());
+    } else if (!victim.equals(smallest)) {
+      // A node that is down protects nothing, so the smallest one could miss more than it holds.
+      cluster.losePower(victim);
+      cluster.run(Duration.ofMillis(random.nextInt(2_000)));
+      cluster.restart(victim);
+    }
+  }
+
+  /** Writes until the cluster is full. */
+  private void load(Keyspace keyspace) {
+    while (true) {
+      check(batches < MAX_BATCHES, "the cluster accepts more than its smallest node can hold");
+      KvException failure = write(keyspace);
+      Cluster node = Objects.requireNonNull(cluster.node(smallest).cluster());
+      Fullness fullness = Objects.requireNonNull(node.fullness().get(smallest));
+      Fullness.Use use = resource == Resource.DISK ? fullness.disk() : fullness.memory();
+      hasWarned |= !use.isFull() && !node.warnings().isEmpty();
+      check(!use.isExhausted(), "%s has used up its headroom: %s".formatted(smallest, use));
+      if (failure != null && failure.code() == ErrorCode.NO_SPACE) {
+        String cause =
+            resource == Resource.DISK ? "the disk of node " : "the index memory of node ";
+        check(
+            String.valueOf(failure.getMessage()).contains(cause + smallest),
+            "the rejection does not name the cause: " + failure.getMessage());
+        return;
+      }
+      cluster.run(PAUSE);
+    }
+  }
+
+  /** Writes a batch of new keys, and returns its failure or null. */
+  private @Nullable KvException write(Keyspace keyspace) {
+    Batch.Builder batch = Batch.builder();
+    int number = batches++;
+    for (int i = 0; i < BATCH_ENTRIES; i++) {
+      batch.put(utf8("{" + number + "}" + i), value);
+    }
+    try {
+      keyspace.batch(batch.build());
+      storedBatches++;
+      return null;
+    } catch (KvException e) {
+      batchesInDoubt += e.outcome() == Outcome.IN_DOUBT ? 1 : 0;
+      return e;
+    }
+  }
+
+  private static void check(boolean holds, String violation) {
+    if (!holds) {
+      throw new AssertionError(violation);
+    }
+  }
+}
