@@ -265,6 +265,29 @@ groups:
           summary: "Background work of the storage engine is failing on {{ $labels.instance }}"
           description: >-
             See the node's log for the cause, which is usually a full or failing disk.
+      - alert: QuoinNodeAlmostFull
+        expr: >-
+          quoin_cluster_resource_used_bytes / quoin_cluster_resource_limit_bytes >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its {{ $labels.resource }} limit"
+          description: >-
+            At the limit, the shards on this node reject new data. Delete data, add nodes, or
+            {{ if eq $labels.resource "memory" }}restart the node with a larger heap
+            (-Xmx){{ else }}enlarge its disk{{ end }}. See entry 6 of the runbook.
+      - alert: QuoinNodeFull
+        # A node at its limit accepts a few writes whenever a little is freed.
+        expr: max_over_time(quoin_cluster_resource_full[2m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The {{ $labels.resource }} of {{ $labels.instance }} is full"
+          description: >-
+            The shards on this node reject new data with NO_SPACE. Reads and deletes still work.
+            Delete data, add nodes, or {{ if eq $labels.resource "memory" }}restart the node with a
+            larger heap (-Xmx){{ else }}enlarge its disk{{ end }}. See entry 6 of the runbook.
       - alert: QuoinDiskFull
         expr: disk_free_bytes{job=~"quoin.*"} / disk_total_bytes < 0.1
         for: 5m

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,6 +116,24 @@ final class ConsoleTest {
       assertThat(browser.text("#nodes")).containsPattern("replicas\\s+5\\b");
       browser.open("about:blank");
     }
+  }
+
+  @Test
+  void consoleShowsHowFullANodeIsAndWarnsBeforeItsLimit() throws Exception {
+    open("localhost", "");
+    browser.awaitText("#nodes", "disk");
+    assertThat(browser.text("#nodes")).containsPattern("disk\\s+\\d+% of \\d");
+    long taken = ProcessMemory.limitBytes() / 100 * 85 - ProcessMemory.usedBytes();
+    LongSupplier otherStore = () -> taken;
+    ProcessMemory.register(otherStore);
+    try {
+      browser.awaitText("#nodes .use.low", "memory");
+      browser.awaitText("#alarms", "memory of node n1");
+      assertThat(browser.text("#nodes")).containsPattern("memory\\s+8\\d% of .*, low");
+    } finally {
+      ProcessMemory.unregister(otherStore);
+    }
+    Awaits.until("the warning to end", () -> !browser.text("#alarms").contains("memory"));
   }
 
   @Test

@@ -154,6 +154,7 @@ final class ClusterBackend implements NodeBackend {
     facts.put("replicas", Integer.toString(shards.size()));
     facts.put("groups_led", Long.toString(led));
     facts.put("log_bytes", Long.toString(cluster.logBytes()));
+    NodeFullness.of(cluster).forEach((resource, use) -> use.write(resource, facts));
     CatalogState catalog = cluster.catalog();
     facts.put("feature_level", Integer.toString(Feature.LATEST_LEVEL));
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));

@@ -4,15 +4,19 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +83,8 @@ public final class ClusterMetrics implements ClusterListener {
    * <p>Under {@code quoin.raft} they report the number of {@code replicas} on this node, how many
    * of them are {@code leaders}, are {@code leaderless} or are installing a snapshot ({@code
    * catching.up}), the largest {@code commit.lag} and {@code apply.lag} in entries, and {@code
-   * log.bytes}. Gauges under {@code quoin.cluster} report the cluster's health and clocks, and
-   * those under {@code quoin.eventual} the state of eventual pools.
+   * log.bytes}. Gauges under {@code quoin.cluster} report the cluster's health and clocks and how
+   * full this node is, and those under {@code quoin.eventual} the state of eventual pools.
    */
   public void watch(Cluster cluster) {
     Gauges<CachedValue<List<ReplicaStatus>>> gauges =
@@ -110,6 +114,36 @@ public final class ClusterMetrics implements ClusterListener {
     cluster.whenClosed(gauges::remove);
     watchEventualPools(cluster);
     watchHealth(cluster);
+    watchResources(cluster);
+  }
+
+  private void watchResources(Cluster cluster) {
+    CachedValue<Map<String, ResourceUse>> uses = new CachedValue<>(() -> NodeFullness.of(cluster));
+    ResourceUse unlimited = new ResourceUse(0, Long.MAX_VALUE, 0, ResourceUse.OK);
+    for (String resource : ResourceUse.RESOURCES) {
+      Function<CachedValue<Map<String, ResourceUse>>, ResourceUse> use =
+          cached -> cached.get().getOrDefault(resource, unlimited);
+      Tags tags = Tags.of("node", cluster.node(), "resource", resource);
+      Gauges<CachedValue<Map<String, ResourceUse>>> gauges =
+          new Gauges<>(registry, "quoin.cluster.resource.", tags, uses)
+              .add(
+                  "used.bytes",
+                  "Memory or disk space that this node's data uses",
+                  cached -> use.apply(cached).usedBytes())
+              .add(
+                  "limit.bytes",
+                  "Memory or disk space that this node's data may use",
+                  cached -> limit(use.apply(cached)))
+              .add(
+                  "full",
+                  "1 while the cluster rejects writes that add data to this node's shards",
+                  cached -> use.apply(cached).state().equals(ResourceUse.FULL) ? 1 : 0);
+      cluster.whenClosed(gauges::remove);
+    }
+  }
+
+  private static double limit(ResourceUse use) {
+    return use.limitBytes() == Long.MAX_VALUE ? Double.POSITIVE_INFINITY : use.limitBytes();
   }
 
   private void watchHealth(Cluster cluster) {

@@ -20,9 +20,13 @@ final class Gauges<T> {
   private final List<Gauge> gaugeList = new ArrayList<>();
 
   Gauges(MeterRegistry registry, String prefix, String node, T watched) {
+    this(registry, prefix, Tags.of("node", node), watched);
+  }
+
+  Gauges(MeterRegistry registry, String prefix, Tags tags, T watched) {
     this.registry = registry;
     this.prefix = prefix;
-    this.tags = Tags.of("node", node);
+    this.tags = tags;
     this.watched = watched;
   }
 

@@ -129,6 +129,50 @@ class PrometheusTest {
 
   @Test
   @Tag("campaign")
+  void fullnessAlertsWarnAt80PercentAndEscalateWhenWritesAreRejected() throws Exception {
+    Files.copy(RULES, directory.resolve("rules.yml"));
+    Path file = directory.resolve("alerts.yml");
+    Files.writeString(
+        file,
+        """
+        rule_files: [rules.yml]
+        tests:
+          - interval: 1m
+            input_series:
+              - series: quoin_cluster_resource_used_bytes{instance="n1", resource="memory"}
+                values: 79x4 80x4 100 10x5
+              - series: quoin_cluster_resource_limit_bytes{instance="n1", resource="memory"}
+                values: 100x16
+              - series: quoin_cluster_resource_full{instance="n1", resource="memory"}
+                values: 0x9 1 0x5
+              - series: quoin_cluster_resource_used_bytes{instance="n1", resource="disk"}
+                values: 10x16
+              - series: quoin_cluster_resource_limit_bytes{instance="n1", resource="disk"}
+                values: 100x16
+            promql_expr_test:
+              - {expr: ALERTS, eval_time: 4m, exp_samples: []}
+              - {expr: ALERTS, eval_time: 15m, exp_samples: []}
+              - expr: count by (alertname, resource) (ALERTS{alertstate="firing"})
+                eval_time: 9m
+                exp_samples:
+                  - {labels: '{alertname="QuoinNodeAlmostFull", resource="memory"}', value: 1}
+            alert_rule_test:
+              - alertname: QuoinNodeFull
+                eval_time: 10m
+                exp_alerts:
+                  - exp_labels: {severity: critical, instance: n1, resource: memory}
+                    exp_annotations:
+                      summary: The memory of n1 is full
+                      description: >-
+                        The shards on this node reject new data with NO_SPACE. Reads and deletes
+                        still work. Delete data, add nodes, or restart the node with a larger heap
+                        (-Xmx). See entry 6 of the runbook.
+        """);
+    assertThat(promtool("", "test", "rules", file.toString())).contains("SUCCESS");
+  }
+
+  @Test
+  @Tag("campaign")
   void prometheusParsesEveryDashboardQuery() throws Exception {
     List<String> rules =
         Pattern.compile("\"expr\": (\".*?[^\\\\]\")")
@@ -198,6 +242,8 @@ class PrometheusTest {
                       .filter(name -> !name.startsWith("quoin_backup_"))
                       .collect(Collectors.toSet()));
           assertThat(scrape.value("quoin_raft_leaderless{node=\"n2\"}")).isZero();
+          String disk = "{node=\"n2\",resource=\"disk\"}";
+          assertThat(scrape.value("quoin_cluster_resource_full" + disk)).isZero();
           assertThat(scrape.value("quoin_raft_replica_term{group=\"0\",pool=\"catalog\"}"))
               .isPositive();
         }

@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.RowPrinter.Alarm;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.netty.json.StatusJson;
+import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the status of a cluster. The simple format has one row per node and per group, the table
@@ -91,7 +93,15 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
   private void nodes() throws IOException {
     RowPrinter rows =
         new RowPrinter(
-            OutputFormat.TABLE, terminal, "node", "leads", "replicas", "MiB", "endpoints");
+            OutputFormat.TABLE,
+            terminal,
+            "node",
+            "leads",
+            "replicas",
+            "MiB",
+            "memory",
+            "disk",
+            "endpoints");
     for (ShardMap.Node node : status.map().nodes().values()) {
       long leads = 0;
       long replicas = 0;
@@ -115,12 +125,30 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
             leads,
             new Alarm("?"),
             "",
+            "",
+            "",
             new Alarm("not responding: " + addresses));
       } else {
-        rows.add(node.name(), leads, replicas, mebibytes(bytes), addresses);
+        rows.add(
+            node.name(),
+            leads,
+            replicas,
+            mebibytes(bytes),
+            use(node.name(), ResourceUse.MEMORY),
+            use(node.name(), ResourceUse.DISK),
+            addresses);
       }
     }
     rows.end();
+  }
+
+  private Object use(String node, String resource) {
+    ResourceUse use = reports.resourcesOf(node).get(resource);
+    if (use == null) {
+      return "-";
+    }
+    String percent = use.percent() + "%";
+    return use.state().equals(ResourceUse.OK) ? percent : new Alarm(percent + " " + use.state());
   }
 
   private void groups() throws IOException {
@@ -216,6 +244,18 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
     return role.name().toLowerCase(Locale.ROOT);
   }
 
+  private static void writeUse(JsonGenerator json, String field, @Nullable ResourceUse use)
+      throws IOException {
+    if (use != null) {
+      json.writeObjectFieldStart(field);
+      json.writeNumberField("usedBytes", use.usedBytes());
+      json.writeNumberField("limitBytes", use.limitBytes());
+      json.writeNumberField("percent", use.percent());
+      json.writeStringField("state", use.state());
+      json.writeEndObject();
+    }
+  }
+
   private void json() throws IOException {
     JsonGenerator json = JsonOutput.generator(terminal.out());
     json.writeStartObject();
@@ -234,6 +274,8 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       if (validUntil != null) {
         json.writeStringField("certificatesValidUntil", validUntil);
       }
+      writeUse(json, "memory", reports.resourcesOf(node.name()).get(ResourceUse.MEMORY));
+      writeUse(json, "disk", reports.resourcesOf(node.name()).get(ResourceUse.DISK));
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
         json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());

@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.admin;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param advice sentences that inform or advise the operator
  * @param zones the zone of each node that has one
  * @param certificatesValidUntil the earliest expiry among the certificates of each node with TLS
+ * @param resources how full each node is, by node and then by resource
  */
 record NodeReports(
     Map<String, String> states,
@@ -28,7 +30,8 @@ record NodeReports(
     Map<String, String> notes,
     Set<String> advice,
     Map<String, String> zones,
-    Map<String, String> certificatesValidUntil) {
+    Map<String, String> certificatesValidUntil,
+    Map<String, Map<String, ResourceUse>> resources) {
   static final String JOINING = "joining";
 
   /** Collects the reports of all nodes that were reachable according to {@code status}. */
@@ -41,11 +44,12 @@ record NodeReports(
             new LinkedHashMap<>(),
             new LinkedHashSet<>(),
             new TreeMap<>(),
+            new TreeMap<>(),
             new TreeMap<>());
     for (String node : status.map().nodes().keySet()) {
       if (!status.silent().contains(node)) {
         try {
-          admin.describe(node).forEach((name, value) -> reports.add(node, name, value));
+          reports.add(node, admin.describe(node));
         } catch (KvException e) {
           reports.warnings.add(
               "cannot get details from node %s: %s".formatted(node, e.getMessage()));
@@ -53,6 +57,17 @@ record NodeReports(
       }
     }
     return reports;
+  }
+
+  /** Adds the facts that a node has reported. */
+  void add(String node, Map<String, String> facts) {
+    facts.forEach((name, value) -> add(node, name, value));
+    for (String resource : ResourceUse.RESOURCES) {
+      ResourceUse use = ResourceUse.read(resource, facts);
+      if (use != null) {
+        resources.computeIfAbsent(node, name -> new LinkedHashMap<>()).put(resource, use);
+      }
+    }
   }
 
   private void add(String node, String name, String value) {
@@ -84,6 +99,11 @@ record NodeReports(
     for (String pair : list.split(",", -1)) {
       target.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
     }
+  }
+
+  /** Returns the resources whose use a node has reported, by name. */
+  Map<String, ResourceUse> resourcesOf(String node) {
+    return resources.getOrDefault(node, Map.of());
   }
 
   /** Returns {@code joining}, {@code draining} or {@code up}. */

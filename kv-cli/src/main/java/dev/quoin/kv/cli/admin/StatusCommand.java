@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Show the status of a cluster or a standalone node.",
-      "For a cluster, shows the nodes, the leader of each group and the lag of each replica. Use -w"
+      "For a cluster, shows how full each node is, the leader of each group and the lag of each replica. Use -w"
           + " table for one row per replica.",
       "Exits with 3 if the cluster has no majority."
     })

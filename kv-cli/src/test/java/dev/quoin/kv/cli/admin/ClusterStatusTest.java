@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
@@ -35,6 +36,7 @@ class ClusterStatusTest {
           new TreeSet<>(),
           new TreeMap<>(),
           new TreeSet<>(),
+          new TreeMap<>(),
           new TreeMap<>(),
           new TreeMap<>());
 
@@ -97,7 +99,7 @@ class ClusterStatusTest {
     assertThat(status.alarms()).isEmpty();
     assertThat(print(OutputFormat.SIMPLE, true))
         .contains("cluster quoin, epoch 7: keyspaces default")
-        .containsPattern("n1 +1 +2 +6.0 +localhost:7400 \\(netty\\)")
+        .containsPattern("n1 +1 +2 +6.0 +- +- +localhost:7400 \\(netty\\)")
         .containsPattern("1 +default +2 +100 +40 +leads +10 behind +follows")
         .containsPattern("2 +default +3 +100 +40 +follows +leads +follows")
         .doesNotContain("\u001b[31m");
@@ -150,6 +152,32 @@ class ClusterStatusTest {
     answers.put("n3", Optional.of(List.of(replica(1, Role.FOLLOWER, "n1", 2, 100))));
     assertThat(ClusterStatus.of(map(), answers).alarms())
         .containsExactly("1 of 2 groups is missing a replica");
+  }
+
+  @Test
+  void statusShowsHowFullEachNodeIsThatReportsIt() throws IOException {
+    reportAllHealthy();
+    Map<String, String> first = new TreeMap<>();
+    new ResourceUse(85, 100, 85, ResourceUse.LOW).write(ResourceUse.MEMORY, first);
+    new ResourceUse(20, 200, 10, ResourceUse.OK).write(ResourceUse.DISK, first);
+    views.add("n1", first);
+    Map<String, String> second = new TreeMap<>();
+    new ResourceUse(200, 200, 100, ResourceUse.FULL).write(ResourceUse.DISK, second);
+    views.add("n2", second);
+    views.add("n3", Map.of("version", "an earlier release"));
+    assertThat(print(OutputFormat.SIMPLE, false))
+        .containsPattern("MiB +memory +disk +endpoints")
+        .containsPattern("n1 .* 85% low +10% +localhost")
+        .containsPattern("n2 .* - +100% full +localhost")
+        .containsPattern("n3 .* - +- +localhost");
+    assertThat(print(OutputFormat.SIMPLE, true))
+        .contains("\u001b[31m85% low", "\u001b[31m100% full")
+        .doesNotContain("\u001b[31m10%");
+    assertThat(print(OutputFormat.JSON, false).replace('"', '\''))
+        .contains(
+            "'memory':{'usedBytes':85,'limitBytes':100,'percent':85,'state':'low'},'disk':{",
+            "'up','disk':{'usedBytes':200,'limitBytes':200,'percent':100,'state':'full'}",
+            "'n3','answers':true,'state':'up','endpoints'");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.quoin.kv.cli.dev.LocalNodes;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,35 @@ final class UpkeepCommandsTest {
     assertThat(succeed("pool list")).containsPattern("default.*6");
     assertThat(succeed("status")).contains("default (not serving)").doesNotContain("kv pool split");
     assertThat(succeed("status -w json")).contains("\"serving\":false");
+  }
+
+  @Test
+  void statusWarnsOfEveryNodeThatIsAlmostFullWhicheverNodeIsAsked() throws Exception {
+    try (LocalNodes nodes = start(3, Map.of())) {
+      succeed("put a 1");
+      // The nodes share the budget of this process.
+      long taken = ProcessMemory.limitBytes() / 100 * 85 - ProcessMemory.usedBytes();
+      LongSupplier otherStore = () -> taken;
+      ProcessMemory.register(otherStore);
+      try {
+        Awaits.until(
+            "all nodes to measure",
+            () ->
+                succeed("status")
+                        .lines()
+                        .filter(line -> line.matches("n\\d .* 8\\d% low .*"))
+                        .count()
+                    == 3);
+        for (String endpoint : nodes.endpoints().split(",", -1)) {
+          endpoints = endpoint;
+          assertThat(succeed("status"))
+              .contains("memory of node n1", "memory of node n2", "memory of node n3");
+        }
+        assertThat(succeed("status -w json")).contains("\"disk\":{\"usedBytes\":", "\"low\"");
+      } finally {
+        ProcessMemory.unregister(otherStore);
+      }
+    }
   }
 
   @Test

@@ -117,7 +117,23 @@ function card(node, cluster) {
     el('p', {class: 'hint'}, node.failure
       ?? addresses(node.endpoints)),
     el('dl', {}, figures.map(([name, figure]) =>
-      el('div', {}, el('dt', {}, name), el('dd', {}, String(figure))))));
+      el('div', {}, el('dt', {}, name), el('dd', {}, String(figure))))),
+    ['memory', 'disk'].map((resource) => use(resource, facts)));
+}
+
+/** Shows how full a resource is. Returns null if the node reports no limit for it. */
+function use(resource, facts) {
+  const level = facts[`${resource}_state`];
+  if (level === undefined) {
+    return null;
+  }
+  const [percent, used, limit] = ['percent', 'used_bytes', 'limit_bytes']
+    .map((name) => Number(facts[`${resource}_${name}`]));
+  return el('label', {class: `use ${level}`},
+    el('span', {}, resource),
+    el('progress', {max: 100, value: percent}),
+    el('span', {title: `${bytes(used)} used`},
+      `${percent}% of ${bytes(limit)}${level === 'ok' ? '' : `, ${level}`}`));
 }
 
 /** Formats each host with its ports, leaving out the peer port. */
