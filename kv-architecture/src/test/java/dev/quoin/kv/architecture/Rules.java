@@ -96,6 +96,7 @@ final class Rules {
             "dev.quoin.kv",
             "dev.quoin.kv.spi..",
             "java..",
+            "com.sun.management",
             "javax.net.ssl..",
             "javax.security.auth.x500",
             "org.jspecify..")
