@@ -1,19 +1,22 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.io.IOException;
+import java.io.Serializable;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The classes that JSON may name, also through a {@code JsonTypeInfo} annotation. The JDK's classes
- * are listed one by one, because their packages also hold classes such as {@link
- * java.util.Formatter}, whose constructor overwrites a file.
+ * The classes that JSON may name. The JDK's classes are listed one by one, because their packages
+ * also hold classes such as {@link java.util.Formatter}, whose constructor overwrites a file.
  */
-final class TrustedTypes extends PolymorphicTypeValidator.Base {
+final class TrustedTypes implements Serializable {
   private static final long serialVersionUID = 1L;
 
   private static final Set<String> JDK_VALUES =
@@ -31,6 +34,7 @@ final class TrustedTypes extends PolymorphicTypeValidator.Base {
           "java.math.BigDecimal",
           "java.math.BigInteger",
           "java.net.URI",
+          "java.sql.Timestamp",
           "java.util.ArrayDeque",
           "java.util.ArrayList",
           "java.util.Currency",
@@ -93,16 +97,25 @@ final class TrustedTypes extends PolymorphicTypeValidator.Base {
     }
   }
 
-  /** Decides by name, because Jackson would initialize the class before it asks about the type. */
-  @Override
-  public Validity validateSubClassName(MapperConfig<?> config, JavaType base, String name) {
-    load(name);
-    return Validity.ALLOWED;
-  }
-
-  /** Reached only for a name with type arguments, which Jackson resolves without asking first. */
-  @Override
-  public Validity validateSubType(MapperConfig<?> config, JavaType base, JavaType type) {
-    return Validity.DENIED;
+  /** Replaces Jackson's readers of a {@link Class}, which would initialize any class. */
+  SimpleModule classReaders() {
+    return new SimpleModule()
+        .addDeserializer(
+            Class.class,
+            new JsonDeserializer<Class<?>>() {
+              @Override
+              public Class<?> deserialize(JsonParser in, DeserializationContext context)
+                  throws IOException {
+                return load(context.readValue(in, String.class));
+              }
+            })
+        .addKeyDeserializer(
+            Class.class,
+            new KeyDeserializer() {
+              @Override
+              public Object deserializeKey(String name, DeserializationContext context) {
+                return load(name);
+              }
+            });
   }
 }

@@ -1,10 +1,13 @@
 package dev.quoin.kv.json;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DatabindContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -12,17 +15,21 @@ import com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase;
 import com.fasterxml.jackson.databind.type.MapLikeType;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -51,6 +58,16 @@ final class TypeIds extends TypeIdResolverBase {
         }
       };
 
+  /** The prefixes of the libraries' collection classes that have nothing but their contents. */
+  private static final List<String> PLAIN_COLLECTIONS =
+      List.of(
+          "kotlin.collections.",
+          "org.hibernate.collection.",
+          "com.google.common.collect.RegularImmutable",
+          "com.google.common.collect.SingletonImmutable");
+
+  private static final Set<Class<?>> SPECIAL_MAPS = Set.of(IdentityHashMap.class, Properties.class);
+
   private final JavaType declared;
   private final TrustedTypes types;
 
@@ -66,7 +83,8 @@ final class TypeIds extends TypeIdResolverBase {
     private final TrustedTypes types;
 
     Builder(TrustedTypes types) {
-      super(ObjectMapper.DefaultTyping.NON_FINAL, types);
+      // TypeIds checks each class itself, so the validator allows none.
+      super(ObjectMapper.DefaultTyping.NON_FINAL, BasicPolymorphicTypeValidator.builder().build());
       this.types = types;
       init(JsonTypeInfo.Id.CLASS, null).inclusion(JsonTypeInfo.As.PROPERTY);
     }
@@ -93,16 +111,30 @@ final class TypeIds extends TypeIdResolverBase {
     }
   }
 
-  private static String checksum(Class<?> type) {
-    CRC32 checksum = new CRC32();
-    Stream.<Class<?>>iterate(
+  /** Returns the fields that hold an object's state, without those of the JDK's classes. */
+  static Stream<Field> fields(Class<?> type) {
+    return Stream.<Class<?>>iterate(
             type, each -> each != null && !TrustedTypes.isJdk(each), Class::getSuperclass)
         .flatMap(each -> Stream.of(each.getDeclaredFields()))
-        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-        .map(field -> field.getName() + ":" + field.getGenericType().getTypeName() + ";")
+        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
+  }
+
+  private static String checksum(Class<?> type) {
+    CRC32 checksum = new CRC32();
+    fields(type)
+        .map(field -> nameOf(field) + ":" + field.getGenericType().getTypeName() + ";")
         .sorted()
         .forEach(field -> checksum.update(field.getBytes(StandardCharsets.UTF_8)));
     return Long.toHexString(checksum.getValue());
+  }
+
+  /** A field with another name in JSON would be left empty. */
+  private static String nameOf(Field field) {
+    JsonProperty property = field.getAnnotation(JsonProperty.class);
+    JsonNaming naming = field.getDeclaringClass().getAnnotation(JsonNaming.class);
+    return field.getName()
+        + (property == null ? "" : "=" + property.value())
+        + (naming == null ? "" : "/" + naming.value().getName());
   }
 
   @Override
@@ -145,17 +177,18 @@ final class TypeIds extends TypeIdResolverBase {
   /** Replaces a collection class by a common one, where the reader cannot depend on the class. */
   private Class<?> readAs(Class<?> type) {
     Class<?> common = commonClass(type);
-    if (common == null || types.contains(type)) {
+    if (type == HashSet.class) {
+      // Keeps the order, by which RoundTrip pairs elements that have no equals method.
+      return LinkedHashSet.class;
+    } else if (common == null || types.contains(type) || !declared.isTypeOrSuperTypeOf(common)) {
       return type;
     }
-    String name = type.getName();
-    boolean isHidden =
-        name.startsWith("kotlin.collections.")
-            || name.startsWith("org.hibernate.collection.")
-            || (TrustedTypes.isJdk(type) && type.isMemberClass());
-    return (isHidden || declared.isContainerType()) && declared.isTypeOrSuperTypeOf(common)
-        ? common
-        : type;
+    // Any other class may have state or rules of its own, such as keys that ignore case.
+    boolean isPlain =
+        TrustedTypes.isJdk(type)
+            ? type.isMemberClass() || (declared.isContainerType() && !SPECIAL_MAPS.contains(type))
+            : PLAIN_COLLECTIONS.stream().anyMatch(type.getName()::startsWith);
+    return isPlain ? common : type;
   }
 
   private static @Nullable Class<?> commonClass(Class<?> type) {

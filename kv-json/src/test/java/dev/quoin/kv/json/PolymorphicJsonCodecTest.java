@@ -4,12 +4,19 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,14 +25,19 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,6 +79,51 @@ final class PolymorphicJsonCodecTest {
   record OfferB(String item, long cents) {}
 
   record Annotated(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object any) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+  @JsonSubTypes(@JsonSubTypes.Type(value = CashA.class, name = "cash"))
+  interface Tender {}
+
+  record CashA(long cents) implements Tender {}
+
+  record CashB(long amount, String currency) implements Tender {}
+
+  record Sale(Tender tender) {}
+
+  record LabelA(@JsonProperty("a") String text) {}
+
+  record LabelB(@JsonProperty("b") String text) {}
+
+  record Dated(@JsonFormat(pattern = "yyyy") Date time) {}
+
+  record Account(@JsonProperty(access = JsonProperty.Access.READ_ONLY) Long id) {}
+
+  record Login(String name, @JsonIgnore String hash) {}
+
+  record Row(Map<String, Integer> columns) {}
+
+  record Tags(Set<Integer> numbers) {
+    Tags {
+      numbers = Set.copyOf(numbers);
+    }
+  }
+
+  record Typed(Class<?> type, Map<Class<?>, Integer> counts) {}
+
+  static final class Page extends ArrayList<String> {
+    private static final long serialVersionUID = 1;
+    long total;
+  }
+
+  static final class Parent {
+    @JsonManagedReference final Set<Child> children = new HashSet<>();
+    transient int scratch;
+  }
+
+  static final class Child {
+    @JsonBackReference Parent parent;
+    int number;
+  }
 
   static class Named {
     private String name = "";
@@ -124,6 +181,12 @@ final class PolymorphicJsonCodecTest {
             new Box<>(Map.of(1, 2L)),
             new Boxes(new Box<>(1L), new Box<>(Map.of(1L, 2L))),
             new Annotated(card),
+            new Tags(Set.of(0, 16, 32, 48, 64, 80, 96, 112)),
+            new Sale(new CashA(1)),
+            new Dated(Date.from(Instant.ofEpochMilli(1234))),
+            new Dated(new Timestamp(1234)),
+            new Typed(Card.class, Map.of()),
+            new Row(Collections.unmodifiableMap(new HashMap<>(Map.of("a", 1, "A", 2, "b", 3)))),
             new Order(
                 1,
                 card,
@@ -149,24 +212,70 @@ final class PolymorphicJsonCodecTest {
   }
 
   @Test
-  void aValueWhoseClassHasOtherFieldsNowIsRejected() {
-    String json = codec.encode(List.of(new OfferA("lamp", 1))).toUtf8();
-    assertThatThrownBy(
-            () -> codec.decode(utf8(json.replace("OfferA", OfferB.class.getSimpleName()))))
-        .isInstanceOf(KvException.class)
-        .hasMessageContaining("have changed");
+  void aCycleThroughAHashSetOfObjectsWithoutEqualsComesBack() {
+    Parent parent = new Parent();
+    parent.scratch = 1;
+    for (int i = 0; i < 50; i++) {
+      Child child = new Child();
+      child.parent = parent;
+      child.number = i;
+      parent.children.add(child);
+    }
+    Parent copy = (Parent) codec.decode(codec.encode(parent));
+    assertThat(copy.children).hasSize(50).allMatch(child -> copy.equals(child.parent));
+    assertThat(copy.scratch).isZero();
   }
 
   @Test
+  void aValueWhoseClassHasOtherFieldsNowIsRejected() {
+    Map.of(
+            "Offer", List.of(new OfferA("lamp", 1)),
+            "Cash", new Sale(new CashA(1)),
+            "Label", new LabelA("text"))
+        .forEach(
+            (name, value) -> {
+              String json = codec.encode(value).toUtf8().replace(name + "A", name + "B");
+              assertThatThrownBy(() -> codec.decode(utf8(json)), json)
+                  .isInstanceOf(KvException.class)
+                  .hasMessageContaining("have changed");
+            });
+  }
+
+  @Test
+  @SuppressWarnings("IdentityHashMapUsage") // The field must hide the map's class.
   void aValueThatWouldComeBackDifferentIsNotWritten() {
+    Page page = new Page();
+    page.total = 420;
+    Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    anyCase.put("NAME", 1);
     for (Object value :
         List.of(
             Map.of(1, "a", "b", "c"),
+            Map.of(new Card("1"), 5),
+            page,
+            List.of(Optional.of(new Account(7L))),
+            new Row(Collections.unmodifiableMap(anyCase)),
+            new Row(new IdentityHashMap<>()),
+            new Dated(Timestamp.from(Instant.ofEpochSecond(1, 1))),
             new TreeSet<String>(Comparator.reverseOrder()),
             EnumSet.of(Size.SMALL),
             new AtomicBoolean())) {
-      assertThatThrownBy(() -> codec.encode(value)).isInstanceOf(KvException.class);
+      assertThatThrownBy(() -> codec.encode(value), "%s", value).isInstanceOf(KvException.class);
     }
+    assertThatThrownBy(() -> codec.encode(new Login("alice", "secret")))
+        .hasMessageContaining("Login.hash")
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void anUntrustedCollectionIsNotReplacedByACommonOne() {
+    Codec<Object> withoutPage =
+        PolymorphicJsonCodec.of(getClass().getClassLoader(), Order.class::equals, "the.setting");
+    @SuppressWarnings("unchecked") // The list is empty.
+    List<Long> items = (List<Long>) (List<?>) new Page();
+    assertThatThrownBy(
+            () -> withoutPage.encode(new Order(1, null, items, null, null, null, null, null)))
+        .hasMessageContaining("Page is not trusted");
   }
 
   @Test
@@ -174,12 +283,15 @@ final class PolymorphicJsonCodecTest {
     String gadget = Gadget.class.getName();
     Path file = directory.resolve("file");
     String annotated = codec.encode(new Annotated(new Card("1"))).toUtf8();
+    String typed = codec.encode(new Typed(Card.class, new HashMap<>())).toUtf8();
     for (String json :
         List.of(
             "{\"@class\":\"%s\"}".formatted(gadget),
             "[\"[L%s;\",[{}]]".formatted(gadget),
             "{\"@class\":\"java.util.HashMap %s\",\"a\":1}".formatted(gadget),
             "[\"java.util.Formatter\",\"%s\"]".formatted(file),
+            typed.replace(Card.class.getName(), gadget),
+            typed.replace("HashMap\"", "HashMap\",\"%s\":1".formatted(gadget)),
             annotated.replace(Card.class.getName(), gadget),
             annotated.replace(Card.class.getName(), "java.util.ArrayList<" + gadget + ">"))) {
       assertThatThrownBy(() -> codec.decode(utf8(json)), json).isInstanceOf(KvException.class);
