@@ -59,7 +59,9 @@ final class CapacityCommand extends StoreAdminCommand {
     }
     return new Capacity(
         entries == null || entries.equals(NONE) ? Long.MAX_VALUE : count(entries),
-        bytes == null || bytes.equals(NONE) ? Long.MAX_VALUE : KeyspaceCommand.bytes(bytes));
+        bytes == null || bytes.equals(NONE)
+            ? Long.MAX_VALUE
+            : KeyspaceCommand.bytes("--bytes", bytes));
   }
 
   private static long count(String text) {

@@ -168,7 +168,7 @@ public final class KeyspaceCommand {
     @Override
     protected void run(KvClient client) throws IOException {
       if (size != null) {
-        long bytes = size.equals("none") ? 0 : bytes(size);
+        long bytes = size.equals("none") ? 0 : bytes("size", size);
         client.admin().setQuota(name, bytes);
         printer().result("OK", Map.of("keyspace", name, "quota", bytes));
         return;
@@ -191,7 +191,7 @@ public final class KeyspaceCommand {
   /**
    * Parses a size as the configuration does: kB and MB are decimal, while K, Ki and KiB are binary.
    */
-  static long bytes(String text) {
+  static long bytes(String name, String text) {
     Matcher parts = SIZE.matcher(text.toLowerCase(Locale.ROOT));
     double bytes = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
     if (bytes > 0 && parts.group(2) != null) {
@@ -200,7 +200,7 @@ public final class KeyspaceCommand {
     }
     if (bytes < 1 || bytes >= Long.MAX_VALUE / 2.0) {
       throw new UsageException(
-          "size: " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
+          name + ": " + text + " (expected: a positive size such as 500MiB or 20GB, or none)");
     }
     return (long) bytes;
   }

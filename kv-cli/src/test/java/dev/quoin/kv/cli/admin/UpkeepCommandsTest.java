@@ -219,6 +219,7 @@ final class UpkeepCommandsTest {
   private static void setShowAndRemoveCapacity(Function<String, Answer> kv) {
     assertThat(kv.apply("keyspace capacity c").err()).contains("keyspace c does not exist");
     assertThat(kv.apply("keyspace capacity c --entries 0").err()).contains("a positive number");
+    assertThat(kv.apply("keyspace capacity c --bytes 0").err()).contains("--bytes: 0");
     assertThat(kv.apply("keyspace capacity c --entries 1 --remove").code()).isNotZero();
     assertThat(kv.apply("keyspace capacity c --entries 2 --bytes 1KiB").code()).isZero();
     assertThat(kv.apply("keyspace capacity c").out()).containsPattern("c\\s+2\\s+1024");
