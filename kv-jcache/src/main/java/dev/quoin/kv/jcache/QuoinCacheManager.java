@@ -2,6 +2,7 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.spi.lease.SharedLease;
 import java.net.URI;
@@ -51,6 +52,12 @@ public final class QuoinCacheManager implements CacheManager {
     this.bounded = BoundedCaches.of(settings);
     this.store = Stores.open(settings);
     bounded.prepare(store.kv());
+    if (Capacities.isBounded(store.kv(), settings.keyspace())) {
+      Resources.LOG.log(
+          System.Logger.Level.WARNING,
+          "The keyspace %s has a capacity, so any cache can lose entries, including state and Hibernate's timestamps. Remove it with 'kv keyspace capacity', and set %s instead."
+              .formatted(settings.keyspace(), BoundedCaches.NAMES));
+    }
     this.lease = new SharedLease(store.kv(), LEASE_TIME);
   }
 

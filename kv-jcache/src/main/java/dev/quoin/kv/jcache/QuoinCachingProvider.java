@@ -24,7 +24,11 @@ public final class QuoinCachingProvider implements CachingProvider {
 
   static final URI DEFAULT_URI = URI.create("quoin:default");
 
-  private record Id(URI uri, ClassLoader loader) {}
+  /** The property that requests a new manager, which no other caller receives. */
+  static final String PRIVATE = "quoin.private-manager";
+
+  /** {@code owner} is null for a shared manager, and unique for a private one. */
+  private record Id(URI uri, ClassLoader loader, @Nullable Object owner) {}
 
   private final Map<Id, QuoinCacheManager> managers = new ConcurrentHashMap<>();
 
@@ -33,13 +37,16 @@ public final class QuoinCachingProvider implements CachingProvider {
 
   private Id id(@Nullable URI uri, @Nullable ClassLoader loader) {
     return new Id(
-        uri == null ? DEFAULT_URI : uri, loader == null ? getDefaultClassLoader() : loader);
+        uri == null ? DEFAULT_URI : uri, loader == null ? getDefaultClassLoader() : loader, null);
   }
 
   @Override
   public synchronized CacheManager getCacheManager(
       @Nullable URI uri, @Nullable ClassLoader loader, @Nullable Properties properties) {
     Id id = id(uri, loader);
+    if (properties != null && Boolean.parseBoolean(properties.getProperty(PRIVATE))) {
+      id = new Id(id.uri(), id.loader(), new Object());
+    }
     QuoinCacheManager manager = managers.get(id);
     if (manager == null || manager.isClosed()) {
       Settings settings =
@@ -97,7 +104,7 @@ public final class QuoinCachingProvider implements CachingProvider {
 
   @Override
   public void close(@Nullable URI uri, @Nullable ClassLoader loader) {
-    close(id(uri, loader)::equals);
+    close(id -> id(id.uri(), id.loader()).equals(id(uri, loader)));
   }
 
   private void close(Predicate<Id> selected) {

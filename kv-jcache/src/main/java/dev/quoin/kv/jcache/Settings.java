@@ -18,6 +18,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,21 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
           BoundedCaches.MAX_ENTRIES,
           BoundedCaches.MAX_BYTES,
           QuoinCachingProvider.KV,
+          QuoinCachingProvider.PRIVATE,
           TRUSTED_CLASSES);
+
+  /**
+   * Whether a class declares a {@code serialVersionUID}, and so decides itself which of its earlier
+   * forms are valid. A cache may hold state, which a compatible change must not discard.
+   */
+  private static final ClassValue<Boolean> IS_VERSIONED =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return Stream.of(type.getDeclaredFields())
+              .anyMatch(field -> field.getName().equals("serialVersionUID"));
+        }
+      };
 
   static Settings of(URI uri, ClassLoader loader, Properties given) {
     boolean isFile = uri.toString().endsWith(".properties");
@@ -143,7 +158,8 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
       }
     }
     try {
-      return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES).rejectingChangedClasses();
+      return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES)
+          .rejectingChangedClasses(type -> !IS_VERSIONED.get(type));
     } catch (IllegalArgumentException e) {
       throw new CacheException(TRUSTED_CLASSES + " is malformed: " + e.getMessage(), e);
     }

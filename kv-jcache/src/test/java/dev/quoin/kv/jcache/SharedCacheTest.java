@@ -457,12 +457,7 @@ final class SharedCacheTest {
     Set<String> keys = Set.of("replaced", "removed", "left");
     keys.forEach(key -> cache.put(key, new Costs(1)));
     Keyspace stored = kv.keyspace("jcache");
-    for (Entry entry : stored.scan(Scan.all()).entries()) {
-      String text = new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1);
-      stored.put(
-          entry.key(),
-          Bytes.copyOf(text.replace("Costs", "Price").getBytes(StandardCharsets.ISO_8859_1)));
-    }
+    renameClass(stored, "Costs", "Price");
     assertThat(cache.get("left")).isNull();
     assertThat(cache.containsKey("left")).isFalse();
     assertThat(cache.getAll(keys)).isEmpty();
@@ -475,6 +470,47 @@ final class SharedCacheTest {
     assertThat(holdingOldValues(stored)).isOne();
     cache.removeAll();
     assertThat(holdingOldValues(stored)).isZero();
+  }
+
+  static final class QuotaA implements Serializable {
+    private static final long serialVersionUID = 1;
+    int used = 99;
+  }
+
+  static final class QuotaB implements Serializable {
+    private static final long serialVersionUID = 1;
+    int used;
+    int added;
+  }
+
+  record UsageA(int used) implements Serializable {}
+
+  record UsageB(int used, int added) implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
+  @Test
+  void stateSurvivesANewFieldInAClassThatDeclaresItsVersion(@TestKv Kv kv) {
+    Cache<String, Object> cache =
+        newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
+            .createCache("c", new MutableConfiguration<>());
+    cache.put("class", new QuotaA());
+    cache.put("record", new UsageA(99));
+    renameClass(kv.keyspace("jcache"), "QuotaA", "QuotaB");
+    renameClass(kv.keyspace("jcache"), "UsageA", "UsageB");
+    assertThat(cache.putIfAbsent("class", new QuotaB())).isFalse();
+    assertThat(((QuotaB) cache.get("class")).used).isEqualTo(99);
+    assertThat(cache.get("record")).isEqualTo(new UsageB(99, 0));
+  }
+
+  /** Makes the entries look as if an earlier form of class {@code now} had written them. */
+  private static void renameClass(Keyspace stored, String before, String now) {
+    for (Entry entry : stored.scan(Scan.all()).entries()) {
+      String text = new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1);
+      stored.put(
+          entry.key(),
+          Bytes.copyOf(text.replace(before, now).getBytes(StandardCharsets.ISO_8859_1)));
+    }
   }
 
   private static long holdingOldValues(Keyspace stored) {

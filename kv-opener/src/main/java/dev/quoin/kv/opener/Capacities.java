@@ -1,10 +1,14 @@
 package dev.quoin.kv.opener;
 
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Units;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the settings of a cache's capacity. */
+/** Parses the settings of a cache's capacity, and finds capacities where none belongs. */
 public final class Capacities {
   private static final String NONE = "none";
 
@@ -12,7 +16,7 @@ public final class Capacities {
 
   /**
    * Returns the capacity that the settings {@code max-entries} and {@code max-bytes} select, or
-   * null if neither is set.
+   * null if neither is set. A blank value counts as not set.
    *
    * @param prefix what precedes those names, for error messages
    * @param defaults supplies the limit that is not set
@@ -20,12 +24,33 @@ public final class Capacities {
    */
   public static @Nullable Capacity parse(
       String prefix, @Nullable String entries, @Nullable String bytes, Capacity defaults) {
-    if (entries == null && bytes == null) {
+    String count = Objects.requireNonNullElse(entries, "").strip();
+    String size = Objects.requireNonNullElse(bytes, "").strip();
+    if (count.isEmpty() && size.isEmpty()) {
       return null;
     }
     return new Capacity(
-        entries == null ? defaults.entries() : entries(prefix, entries.strip()),
-        bytes == null ? defaults.bytes() : bytes(prefix, bytes.strip()));
+        count.isEmpty() ? defaults.entries() : entries(prefix, count),
+        size.isEmpty() ? defaults.bytes() : bytes(prefix, size));
+  }
+
+  /**
+   * Returns whether a keyspace is known to evict entries. If a store that has capacities cannot
+   * answer, logs a warning and returns false.
+   */
+  public static boolean isBounded(Kv kv, String keyspace) {
+    try {
+      return !kv.capacity(keyspace).isUnlimited();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        System.getLogger(Capacities.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "Cannot check that the keyspace %s has no capacity: %s"
+                    .formatted(keyspace, e.getMessage()));
+      }
+      return false;
+    }
   }
 
   private static long entries(String prefix, String text) {

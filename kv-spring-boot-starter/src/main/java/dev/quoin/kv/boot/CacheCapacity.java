@@ -1,18 +1,24 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class CacheCapacity {
   static final Capacity DEFAULT = new Capacity(100_000, 256L << 20);
 
-  private static final String DEFAULT_KEYSPACE = "cache";
+  private static final System.Logger LOG = System.getLogger(CacheCapacity.class.getName());
+
+  /** The start of a key that {@code QuoinCache} writes. The group is the prefix of its cache. */
+  private static final Pattern CACHE_KEY = Pattern.compile("([s#][^\\x00]*\\x00)[s#il]");
 
   /** The failures after which a later attempt may succeed. */
   private static final Set<ErrorCode> TRANSIENT =
@@ -58,7 +67,7 @@ final class CacheCapacity {
           "Give the caches a keyspace of their own with quoin.cache.keyspace.",
           null);
     }
-    if (properties.connectAtStartup() || !(kv instanceof KvClient)) {
+    if (Keyspaces.isUsableAtStartup(kv, properties)) {
       try {
         attempt();
         isRequested.set(true);
@@ -114,21 +123,43 @@ final class CacheCapacity {
   private void setDefault() {
     if (isShared()) {
       warn("it also holds data that must not be evicted. Change quoin.cache.keyspace.");
-    } else if (keyspace.equals(DEFAULT_KEYSPACE)
-        || kv.keyspace(keyspace).scan(Scan.all().limit(1).keysOnly()).entries().isEmpty()) {
+    } else if (holdsOnlyCaches()) {
       kv.setCapacity(keyspace, DEFAULT);
+      LOG.log(
+          System.Logger.Level.INFO,
+          "The keyspace %s now evicts its oldest entries above %s entries or %s MiB, so keep no other data in it."
+              .formatted(keyspace, DEFAULT.entries(), DEFAULT.bytes() >> 20));
     } else {
-      warn("it already has entries. If they all belong to caches, set quoin.cache.max-entries.");
+      warn(
+          "it has entries that no cache wrote. Change quoin.cache.keyspace, or set quoin.cache.max-entries if they may be evicted.");
+    }
+  }
+
+  /** Reads the first entry of each cache, and skips the others. */
+  private boolean holdsOnlyCaches() {
+    Keyspace entries = kv.keyspace(keyspace);
+    KeyRange rest = KeyRange.all();
+    while (true) {
+      List<Entry> next = entries.scan(Scan.range(rest).limit(1)).entries();
+      if (next.isEmpty()) {
+        return true;
+      }
+      Bytes key = next.get(0).key();
+      Bytes value = next.get(0).value();
+      Matcher cache = CACHE_KEY.matcher(new String(key.toByteArray(), StandardCharsets.ISO_8859_1));
+      if (!cache.lookingAt() || !(value.isEmpty() || value.byteAt(0) == 1)) {
+        return false;
+      }
+      rest = new KeyRange(key.slice(0, cache.end(1)).afterPrefix(), null);
     }
   }
 
   private void warn(String reason) {
     if (hasWarned.compareAndSet(false, true)) {
-      System.getLogger(CacheCapacity.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "Cannot set the capacity of the keyspace %s, so the caches may grow until their entries expire: %s"
-                  .formatted(keyspace, reason));
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "Cannot set the capacity of the keyspace %s, so the caches may grow until their entries expire: %s"
+              .formatted(keyspace, reason));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.boot;
 import dev.quoin.kv.opener.StoreOpener;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -18,6 +19,17 @@ import org.springframework.core.env.Environment;
  */
 final class ExtraProperties extends AbstractBindHandler {
   static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("quoin");
+
+  /** The settings of kv-jcache that the starter passes to Spring Boot's JCache manager. */
+  static final List<String> JCACHE =
+      List.of(
+          "quoin.keyspace",
+          "quoin.default-ttl-seconds",
+          "quoin.bounded-caches",
+          "quoin.max-entries",
+          "quoin.max-bytes",
+          "quoin.trusted-classes");
+
   private static final List<String> NAMES =
       List.of(
           "quoin.token-file",
@@ -56,7 +68,8 @@ final class ExtraProperties extends AbstractBindHandler {
   public <T> Bindable<T> onStart(
       ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
     if (name.equals(PREFIX)) {
-      NAMES.forEach(each -> context.getBinder().bind(each, Bindable.of(String.class), this));
+      Stream.concat(NAMES.stream(), JCACHE.stream())
+          .forEach(each -> context.getBinder().bind(each, Bindable.of(String.class), this));
     }
     return super.onStart(name, target, context);
   }

@@ -6,8 +6,9 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.opener.Capacities;
 
-/** Prepares the keyspaces of the caches and sessions. */
+/** Prepares the keyspaces of the caches, the sessions and ShedLock. */
 final class Keyspaces {
   /** A key that is never written, for checking the permissions at startup. */
   private static final Bytes PROBE = Bytes.utf8("probe");
@@ -35,6 +36,21 @@ final class Keyspaces {
       }
     }
     return keyspace;
+  }
+
+  static boolean isUsableAtStartup(Kv kv, QuoinProperties properties) {
+    return properties.connectAtStartup() || !(kv instanceof KvClient);
+  }
+
+  /** Stops the application if a keyspace whose entries must not be evicted has a capacity. */
+  static void checkUnbounded(Kv kv, QuoinProperties properties, String property, String name) {
+    if (isUsableAtStartup(kv, properties) && Capacities.isBounded(kv, name)) {
+      throw new StartupException(
+          "The keyspace %s has a capacity, but the entries of %s must not be evicted."
+              .formatted(name, property),
+          "Run 'kv keyspace capacity %s --remove', or change %s.".formatted(name, property),
+          null);
+    }
   }
 
   static Keyspace named(Kv kv, String property, String name) {

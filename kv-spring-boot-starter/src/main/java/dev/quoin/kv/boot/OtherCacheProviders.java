@@ -39,6 +39,12 @@ final class OtherCacheProviders {
           .bind(prefix, Bindable.mapOf(String.class, String.class))
           .ifBound(found -> found.keySet().forEach(name -> ignored.add(prefix + "." + name)));
     }
+    for (String name : ExtraProperties.JCACHE) {
+      // As a system property, it applies to every JCache manager.
+      if (System.getProperty(name) == null && binder.bind(name, String.class).isBound()) {
+        ignored.add(name);
+      }
+    }
     ClassLoader loader = context.getClassLoader();
     for (String type : BEAN_TYPES) {
       if (ClassUtils.isPresent(type, loader)) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.Kv;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -12,6 +13,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -19,8 +21,8 @@ import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives the {@link Kv} bean to the JCache manager that Spring Boot creates, unless the application
- * has chosen another provider or another store for it.
+ * Gives the {@link Kv} bean and JCache's settings to the manager that Spring Boot creates, unless
+ * the application has chosen another provider or another store for it.
  */
 @AutoConfiguration(after = QuoinAutoConfiguration.class)
 @ConditionalOnClass(name = QuoinJCacheAutoConfiguration.PROVIDER)
@@ -33,6 +35,8 @@ import org.springframework.util.ClassUtils;
 final class QuoinJCacheAutoConfiguration {
   static final String PROVIDER = "dev.quoin.kv.jcache.QuoinCachingProvider";
   private static final String TRUSTED_CLASSES = "quoin.trusted-classes";
+  private static final String REGION_PREFIX = "spring.jpa.properties.hibernate.cache.region_prefix";
+  private static final Pattern HIBERNATE_ENTRIES = Pattern.compile("org\\.hibernate\\.(\\*|cache)");
 
   /** The same interface in Spring Boot 3 and 4, which is why a proxy implements it. */
   private static final List<String> CUSTOMIZERS =
@@ -99,10 +103,31 @@ final class QuoinJCacheAutoConfiguration {
         return;
       }
       settings.put("quoin.kv", context.getBean(Kv.class));
-      if (settings.getProperty(TRUSTED_CLASSES, System.getProperty(TRUSTED_CLASSES)) == null) {
-        settings.setProperty(
-            TRUSTED_CLASSES,
-            String.join(",", Codecs.serializable(context, context.getBean(QuoinProperties.class))));
+      // Hibernate and other contexts ask for the same URI, and must not get this store with it.
+      settings.setProperty("quoin.private-manager", "true");
+      Binder binder = Binder.get(context.getEnvironment());
+      for (String name : ExtraProperties.JCACHE) {
+        binder.bind(name, String.class).ifBound(value -> settings.putIfAbsent(name, value));
+      }
+      List<String> trusted = Codecs.serializable(context, context.getBean(QuoinProperties.class));
+      String own = settings.getProperty(TRUSTED_CLASSES, "");
+      if (!own.isBlank()) {
+        trusted.add(0, own);
+      }
+      settings.setProperty(TRUSTED_CLASSES, String.join(",", trusted));
+      warnOfHibernate(trusted);
+    }
+
+    /** An application can still hand the manager to Hibernate, if it trusts Hibernate's entries. */
+    private void warnOfHibernate(List<String> trusted) {
+      if (trusted.stream().anyMatch(each -> HIBERNATE_ENTRIES.matcher(each).find())
+          && !context.getEnvironment().containsProperty(REGION_PREFIX)) {
+        System.getLogger(QuoinJCacheAutoConfiguration.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "The entries of Spring Boot's JCache manager outlive this deployment. If Hibernate uses that manager, give each deployment a new "
+                    + REGION_PREFIX
+                    + ". Otherwise a changed entity is read into the wrong fields.");
       }
     }
   }

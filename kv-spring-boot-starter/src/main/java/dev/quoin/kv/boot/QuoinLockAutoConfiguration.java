@@ -1,5 +1,6 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.boot.lock.QuoinLockProvider;
 import dev.quoin.kv.boot.lock.QuoinLockRegistry;
@@ -34,9 +35,10 @@ public final class QuoinLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
     QuoinLockProvider lockProvider(Kv kv, QuoinProperties properties) {
-      return new QuoinLockProvider(
-          Keyspaces.named(
-              kv, "quoin.lock.shedlock-keyspace", properties.lock().shedlockKeyspace()));
+      String property = "quoin.lock.shedlock-keyspace";
+      Keyspace keyspace = Keyspaces.named(kv, property, properties.lock().shedlockKeyspace());
+      Keyspaces.checkUnbounded(kv, properties, property, keyspace.name());
+      return new QuoinLockProvider(keyspace);
     }
   }
 }

@@ -68,6 +68,7 @@ public final class QuoinSessionAutoConfiguration {
     }
     Keyspace keyspace =
         Keyspaces.spread(kv, properties, "quoin.session.keyspace", properties.session().keyspace());
+    Keyspaces.checkUnbounded(kv, properties, "quoin.session.keyspace", keyspace.name());
     Environment environment = context.getEnvironment();
     String timeout =
         environment.getProperty(

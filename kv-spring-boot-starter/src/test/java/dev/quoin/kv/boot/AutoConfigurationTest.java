@@ -2,6 +2,7 @@ package dev.quoin.kv.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
@@ -81,6 +82,20 @@ final class AutoConfigurationTest {
 
   private WebApplicationContextRunner embedded() {
     return runner.withPropertyValues("quoin.data=" + directory);
+  }
+
+  @Test
+  void startupFailsIfTheKeyspaceOfTheSessionsOrOfShedLockHasACapacity() {
+    embedded().run(context -> context.getBean(Kv.class).setCapacity("shop", Capacity.ofEntries(7)));
+    for (String property : List.of("quoin.session.keyspace", "quoin.lock.shedlock-keyspace")) {
+      embedded()
+          .withPropertyValues(property + "=shop")
+          .run(
+              context ->
+                  assertThat(context)
+                      .getFailure()
+                      .hasStackTraceContaining(property + " must not be evicted"));
+    }
   }
 
   @Test

@@ -18,13 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration;
 import org.springframework.boot.autoconfigure.cache.JCachePropertiesCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
@@ -33,6 +37,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -71,7 +76,8 @@ final class CacheConfigurationTest {
   private static List<String> warnings(Class<?> logger, Runnable action) {
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(logger.getName());
-    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    log.setFilter(
+        entry -> !entry.getLevel().equals(Level.WARNING) || !warnings.add(entry.getMessage()));
     try {
       action.run();
     } finally {
@@ -108,6 +114,7 @@ final class CacheConfigurationTest {
     assertCapacity("cache", CacheCapacity.DEFAULT);
     with().run(context -> context.getBean(Kv.class).setCapacity("cache", Capacity.ofEntries(7)));
     assertCapacity("cache", Capacity.ofEntries(7));
+    assertCapacity("cache", Capacity.ofEntries(7), "quoin.cache.max-entries=");
     assertCapacity("cache", new Capacity(100_000, 2048), "quoin.cache.max-bytes=2KiB");
     assertCapacity(
         "cache", Capacity.UNLIMITED, "quoin.cache.max-bytes=none", "quoin.cache.max-entries=none");
@@ -148,6 +155,30 @@ final class CacheConfigurationTest {
         .run(
             context ->
                 assertThat(context).getFailure().hasStackTraceContaining("must not be evicted"));
+  }
+
+  @Test
+  void theDefaultCapacityAppliesToEarlierCachesOnlyIfNoOtherEntryLiesAmongThem() {
+    ApplicationContextRunner unbounded =
+        with("quoin.cache.max-bytes=none", "quoin.cache.max-entries=none");
+    unbounded.run(
+        context -> {
+          for (String name : List.of("books", "films", "x".repeat(300))) {
+            Cache cache = context.getBean(CacheManager.class).getCache(name);
+            cache.put(1, null);
+            cache.put(new Book("Emma"), "title");
+          }
+        });
+    for (String name : List.of("!first", "sc", "sc\0s", "the last")) {
+      Bytes key = Bytes.utf8(name);
+      unbounded.run(context -> context.getBean(Kv.class).keyspace("cache").put(key, key));
+      assertThat(warnings(CacheCapacity.class, () -> assertCapacity("cache", Capacity.UNLIMITED)))
+          .singleElement()
+          .asString()
+          .contains("entries that no cache wrote");
+      unbounded.run(context -> context.getBean(Kv.class).keyspace("cache").delete(key));
+    }
+    assertCapacity("cache", CacheCapacity.DEFAULT);
   }
 
   @Test
@@ -226,12 +257,12 @@ final class CacheConfigurationTest {
   @Test
   void theConfigurationOfAnotherProviderCausesAWarning() {
     ApplicationContextRunner other =
-        with("spring.cache.caffeine.spec=expireAfterWrite=1s")
+        with("spring.cache.caffeine.spec=expireAfterWrite=1s", "quoin.max-entries=5")
             .withBean("local", Cache.class, () -> new ConcurrentMapCache("local"));
     assertThat(warnings(QuoinCacheAutoConfiguration.class, () -> other.run(context -> {})))
         .singleElement()
         .asString()
-        .contains("spring.cache.caffeine.spec", "the bean local");
+        .contains("spring.cache.caffeine.spec", "quoin.max-entries", "the bean local");
     assertThat(warnings(QuoinCacheAutoConfiguration.class, () -> with().run(context -> {})))
         .isEmpty();
   }
@@ -262,6 +293,73 @@ final class CacheConfigurationTest {
       with(other)
           .run(context -> assertThat(context).doesNotHaveBean(JCachePropertiesCustomizer.class));
     }
+  }
+
+  private ApplicationContextRunner withJCache(String... properties) {
+    return with(properties)
+        .withPropertyValues("spring.cache.type=jcache", "spring.cache.cache-names=books")
+        .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class));
+  }
+
+  @Test
+  void springBootsJCacheManagerIsNotSharedWithLibrariesOrOtherContexts(@TempDir Path other) {
+    withJCache()
+        .run(
+            first -> {
+              books(first).put("a", "Emma");
+              javax.cache.CacheManager boots = first.getBean(javax.cache.CacheManager.class);
+              try (var hibernates =
+                  boots.getCachingProvider().getCacheManager(null, boots.getClassLoader())) {
+                assertThat(hibernates.unwrap(Kv.class)).isNotSameAs(first.getBean(Kv.class));
+              }
+              withJCache("quoin.data=" + other)
+                  .run(second -> assertThat(books(second).get("a")).isNull());
+              assertThat(books(first).get("a", String.class)).isEqualTo("Emma");
+            });
+  }
+
+  @Test
+  void springBootsJCacheManagerTakesJCachesSettingsFromTheApplicationsProperties() {
+    withJCache(
+            "quoin.keyspace=shop",
+            "quoin.bounded-caches=*",
+            "quoin.max-entries=10",
+            "quoin.max-bytes=1MiB",
+            "quoin.default-ttl-seconds=10m",
+            "quoin.trusted-classes=java.io.File")
+        .run(
+            context -> {
+              books(context).put("a", List.of(new Book("Emma"), directory.toFile()));
+              Kv kv = context.getBean(Kv.class);
+              assertThat(kv.capacity("shop-bounded")).isEqualTo(new Capacity(10, 1 << 20));
+              Keyspace entries = kv.keyspace("shop-bounded");
+              assertThat(entries.scan(Scan.all()).entries()).hasSize(1);
+              assertThat(context.getBean(javax.cache.CacheManager.class).getProperties())
+                  .containsEntry("quoin.default-ttl-seconds", "10m");
+            });
+  }
+
+  @Test
+  void aJCacheManagerThatTrustsHibernateWarnsUnlessThereIsARegionPrefix() {
+    ApplicationContextRunner trusting = withJCache("quoin.trusted-classes=org.hibernate.**");
+    ApplicationContextRunner prefixed =
+        trusting.withPropertyValues("spring.jpa.properties.hibernate.cache.region_prefix=v2");
+    assertThat(List.of(withJCache(), trusting, prefixed))
+        .extracting(
+            runner ->
+                warnings(QuoinJCacheAutoConfiguration.class, () -> runner.run(context -> {}))
+                    .size())
+        .containsExactly(0, 1, 0);
+  }
+
+  @Test
+  void aJCacheManagerWarnsIfTheKeyspaceOfItsStateHasACapacity() {
+    with().run(context -> context.getBean(Kv.class).setCapacity("jcache", Capacity.ofEntries(7)));
+    assertThat(
+            warnings(dev.quoin.kv.jcache.QuoinCache.class, () -> withJCache().run(context -> {})))
+        .singleElement()
+        .asString()
+        .contains("keyspace jcache has a capacity");
   }
 
   @Test
@@ -301,9 +399,15 @@ final class CacheConfigurationTest {
             });
   }
 
-  /** Runs Spring's transaction logic without a resource. */
-  private static final class Transactions extends AbstractPlatformTransactionManager {
+  /** Runs Spring's transaction logic, with savepoints but without a resource, on one thread. */
+  private static final class Transactions extends AbstractPlatformTransactionManager
+      implements SavepointManager {
     private static final long serialVersionUID = 1L;
+    private boolean isActive;
+
+    Transactions() {
+      setNestedTransactionAllowed(true);
+    }
 
     @Override
     protected Object doGetTransaction() {
@@ -311,7 +415,30 @@ final class CacheConfigurationTest {
     }
 
     @Override
-    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+    protected boolean isExistingTransaction(Object transaction) {
+      return isActive;
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {
+      isActive = true;
+    }
+
+    @Override
+    protected void doCleanupAfterCompletion(Object transaction) {
+      isActive = false;
+    }
+
+    @Override
+    public Object createSavepoint() {
+      return new Object();
+    }
+
+    @Override
+    public void rollbackToSavepoint(Object savepoint) {}
+
+    @Override
+    public void releaseSavepoint(Object savepoint) {}
 
     @Override
     protected void doCommit(DefaultTransactionStatus status) {}
@@ -351,6 +478,64 @@ final class CacheConfigurationTest {
                 assertThat(keys.stream().filter(key -> books.get(key) != null))
                     .isEqualTo(commits ? keys.subList(0, 2) : keys.subList(2, 4));
               }
+            });
+  }
+
+  @Test
+  void aCommitDoesNotUndoAnEvictionOrAClearThatAnotherThreadMadeBeforeIt() {
+    TransactionTemplate transactions = new TransactionTemplate(new Transactions());
+    with("quoin.cache.transaction-aware=true")
+        .run(
+            context -> {
+              Cache books = books(context);
+              for (Runnable other :
+                  List.<Runnable>of(
+                      () -> List.of("loaded", "put", "put again").forEach(books::evict),
+                      books::clear)) {
+                transactions.executeWithoutResult(
+                    status -> {
+                      books.get("loaded", () -> "stale");
+                      books.put("put", "stale");
+                      books.put("put again", "stale");
+                      CompletableFuture.runAsync(other).join();
+                      books.put("put again", "new");
+                      books.evict("replaced");
+                      books.put("replaced", "new");
+                    });
+                assertThat(List.of("loaded", "put", "put again", "replaced"))
+                    .extracting(key -> books.get(key, String.class))
+                    .containsExactly(null, null, "new", "new");
+              }
+            });
+  }
+
+  @Test
+  void theChangesOfANestedTransactionThatRollsBackAreDropped() {
+    Transactions manager = new Transactions();
+    TransactionTemplate nested = new TransactionTemplate(manager);
+    nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+    with("quoin.cache.transaction-aware=true")
+        .run(
+            context -> {
+              Cache books = books(context);
+              Consumer<String> rolledBack =
+                  key ->
+                      nested.executeWithoutResult(
+                          status -> {
+                            nested.executeWithoutResult(inner -> books.put(key, "rolled back"));
+                            status.setRollbackOnly();
+                          });
+              new TransactionTemplate(manager)
+                  .executeWithoutResult(
+                      status -> {
+                        rolledBack.accept("first");
+                        books.put("outer", "kept");
+                        rolledBack.accept("outer");
+                        nested.executeWithoutResult(inner -> books.put("inner", "kept"));
+                      });
+              assertThat(List.of("first", "outer", "inner"))
+                  .extracting(key -> books.get(key, String.class))
+                  .containsExactly(null, "kept", "kept");
             });
   }
 

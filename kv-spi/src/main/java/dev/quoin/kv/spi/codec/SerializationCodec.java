@@ -77,11 +77,14 @@ public final class SerializationCodec implements Codec<Object> {
   private final ClassLoader loader;
   private final Predicate<Class<?>> patterns;
   private final String setting;
-  private final boolean rejectsChanges;
+  private final Predicate<Class<?>> rejectsChanges;
   private final Map<String, Class<?>> trusted = new ConcurrentHashMap<>();
 
   private SerializationCodec(
-      ClassLoader loader, Predicate<Class<?>> patterns, String setting, boolean rejectsChanges) {
+      ClassLoader loader,
+      Predicate<Class<?>> patterns,
+      String setting,
+      Predicate<Class<?>> rejectsChanges) {
     this.loader = loader;
     this.patterns = patterns;
     this.setting = setting;
@@ -99,7 +102,7 @@ public final class SerializationCodec implements Codec<Object> {
   public static SerializationCodec of(
       ClassLoader loader, Collection<String> patterns, String setting) {
     List<String> all = Stream.concat(patterns.stream(), STANDARD_VALUES.stream()).toList();
-    return new SerializationCodec(loader, ClassPatterns.allowing(all), setting, false);
+    return new SerializationCodec(loader, ClassPatterns.allowing(all), setting, type -> false);
   }
 
   /**
@@ -109,7 +112,12 @@ public final class SerializationCodec implements Codec<Object> {
    * failure is an {@link InvalidClassException}. Both codecs write the same bytes.
    */
   public SerializationCodec rejectingChangedClasses() {
-    return new SerializationCodec(loader, patterns, setting, true);
+    return rejectingChangedClasses(type -> true);
+  }
+
+  /** Like {@link #rejectingChangedClasses()}, but classes not selected follow Java's rules. */
+  public SerializationCodec rejectingChangedClasses(Predicate<Class<?>> selected) {
+    return new SerializationCodec(loader, patterns, setting, selected);
   }
 
   /**
@@ -229,8 +237,8 @@ public final class SerializationCodec implements Codec<Object> {
   }
 
   private final class Input extends ObjectInputStream {
-    /** The classes whose fields have been compared with those in the stream. */
-    private final Set<Class<?>> compared = new HashSet<>();
+    /** The classes in the stream that may have changed. */
+    private final Set<Class<?>> seen = new HashSet<>();
 
     Input(Bytes bytes) throws IOException {
       super(
@@ -258,9 +266,10 @@ public final class SerializationCodec implements Codec<Object> {
         }
         checkTrusted(type);
       }
-      if (rejectsChanges && mayChange(type)) {
-        compared.add(type);
-        if (!haveSameFields(description, ObjectStreamClass.lookup(type))) {
+      if (mayChange(type)) {
+        seen.add(type);
+        if (rejectsChanges.test(type)
+            && !haveSameFields(description, ObjectStreamClass.lookup(type))) {
           throw new InvalidClassException(type.getName(), "its fields have changed");
         }
       }
@@ -269,9 +278,12 @@ public final class SerializationCodec implements Codec<Object> {
 
     /** The fields of a new superclass would be left empty. */
     void checkSuperclasses() throws InvalidClassException {
-      for (Class<?> type : compared) {
+      for (Class<?> type : seen) {
         Class<?> above = type.getSuperclass();
-        if (above != null && mayChange(above) && !compared.contains(above)) {
+        if (above != null
+            && mayChange(above)
+            && !seen.contains(above)
+            && rejectsChanges.test(type)) {
           throw new InvalidClassException(type.getName(), "its superclass has changed");
         }
       }

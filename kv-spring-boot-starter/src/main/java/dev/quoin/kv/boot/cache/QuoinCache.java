@@ -35,7 +35,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   private final String name;
   private final Keyspace keyspace;
   private final Codec<Object> codec;
-  private final boolean isTransactionAware;
+  private final @Nullable Transactions transactions;
   private final Bytes prefix;
   private final Failures failures;
   private final CacheEntries entries;
@@ -65,7 +65,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     this.name = name;
     this.keyspace = store.keyspace();
     this.codec = codec;
-    this.isTransactionAware = isTransactionAware;
+    this.transactions = isTransactionAware ? new Transactions() : null;
     this.prefix = KeyRange.after(ObjectKeys.of(name));
     this.failures = new Failures(name);
     this.entries = new CacheEntries(store, prefix, expiry, failures);
@@ -146,11 +146,18 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     }
   }
 
-  private void afterCommit(Runnable change, Runnable invalidation) {
-    if (isTransactionAware) {
-      AfterCommit.run(change, invalidation);
+  private void afterCommit(Bytes id, Runnable change, Runnable invalidation) {
+    if (transactions != null) {
+      transactions.afterCommit(id, change, invalidation);
     } else {
       change.run();
+    }
+  }
+
+  /** Keeps the values that wait for a commit from undoing a change to a key, or to all for null. */
+  private void supersede(@Nullable Bytes id) {
+    if (transactions != null) {
+      transactions.supersede(id);
     }
   }
 
@@ -206,6 +213,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     if (own.equals(loads.get(id))) {
       Object stored = toStoreValue(value);
       afterCommit(
+          id,
           () -> {
             Bytes bytes = tryEncode(stored);
             if (bytes != null) {
@@ -213,6 +221,10 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
             }
           },
           () -> {});
+      if (!own.equals(loads.get(id))) {
+        // The key changed just before the value began to wait.
+        supersede(id);
+      }
     }
     return value;
   }
@@ -295,11 +307,12 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   public void put(Object key, @Nullable Object value) {
     Bytes id = id(key);
     Object stored = toStoreValue(value);
-    afterCommit(() -> write(id, tryEncode(stored)), () -> remove(id));
+    afterCommit(id, () -> write(id, tryEncode(stored)), () -> remove(id));
   }
 
   private boolean write(Bytes id, @Nullable Bytes value) {
     loads.remove(id);
+    supersede(id);
     return entries.write(id, value);
   }
 
@@ -324,7 +337,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   @Override
   public void evict(Object key) {
     Bytes id = id(key);
-    afterCommit(() -> remove(id), () -> remove(id));
+    afterCommit(id, () -> remove(id), () -> remove(id));
   }
 
   @Override
@@ -334,12 +347,13 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   public void clear() {
-    afterCommit(this::invalidate, this::invalidate);
+    afterCommit(prefix, this::invalidate, this::invalidate);
   }
 
   @Override
   public boolean invalidate() {
     loads.clear();
+    supersede(null);
     return entries.clear();
   }
 }
