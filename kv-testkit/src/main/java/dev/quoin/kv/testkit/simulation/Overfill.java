@@ -41,10 +41,13 @@ final class Overfill {
   private static final String KEYSPACE = "load";
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
   private static final int WRITERS = 3;
-  private static final int BATCH_ENTRIES = 20;
-  private static final int MIN_MEMORY_BYTES = 400 << 10;
+  private static final int BATCH_ENTRIES = 50;
+
+  /** Large enough that its headroom holds the empty tables that a split creates. */
+  private static final int MIN_MEMORY_BYTES = 1 << 20;
+
   private static final int MIN_DISK_BYTES = 3 << 20;
-  private static final int DISK_VALUE_BYTES = 500;
+  private static final int DISK_VALUE_BYTES = 150;
 
   /** The free space that a node keeps on a small disk. */
   private static final long DISK_RESERVE_BYTES = 64L << 20;

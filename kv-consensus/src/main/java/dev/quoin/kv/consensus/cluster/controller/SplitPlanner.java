@@ -24,6 +24,9 @@ record SplitPlanner(Remote remote, UsageReports usage) {
    */
   private static final double OVERHEAD = 1.5;
 
+  /** Each table of a child has an index of some minimum size, however few keys it gets. */
+  private static final long MAX_FIXED_INDEX_BYTES = 1 << 20;
+
   /** The copy also passes through the log, which grows by up to two files before it reuses any. */
   private static final long MAX_LOG_GROWTH_BYTES = 128L << 20;
 
@@ -107,7 +110,8 @@ record SplitPlanner(Remote remote, UsageReports usage) {
           for (int child = 0; child < children.size(); child++) {
             if (children.get(child).contains(id)) {
               disk += (long) (OVERHEAD * sizes.get(child / 2) / 2);
-              memory += indexBytes(pool.groups().get(child / 2), nodes) / 2;
+              long half = indexBytes(pool.groups().get(child / 2), nodes) / 2;
+              memory += half + Math.min(half, MAX_FIXED_INDEX_BYTES);
             }
           }
           disk += Math.min(disk, MAX_LOG_GROWTH_BYTES);
