@@ -255,8 +255,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found damaged data"
           description: >-
-            Check the disk. In a cluster, stop the node, empty its data directory and restart it, so
-            that it copies its data from the other nodes. Restore a standalone node from a backup.
+            Check the disk. A cluster rebuilds a damaged replica by itself; see entry 2 of the
+            runbook. Restore a standalone node from a backup.
+      - alert: QuoinReplicaSick
+        expr: quoin_raft_sick > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has replicas that are stalled, damaged or full"
+          description: >-
+            Healthy replicas serve in their place, but their shards tolerate one failure fewer. Run
+            kv status, and see entry 2 of the runbook.
       - alert: QuoinBackgroundFails
         expr: increase(quoin_storage_background_failures_total[10m]) > 0
         labels:

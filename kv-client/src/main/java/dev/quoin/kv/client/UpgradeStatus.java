@@ -2,6 +2,7 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ public record UpgradeStatus(
     }
     Map<String, Integer> counts = new TreeMap<>();
     for (ClusterStatus.Group group : groups) {
-      String obstacle = obstacle(group);
+      String obstacle = obstacle(group, facts);
       // Until a move completes, the old replica counts towards the majority, even if it is lost.
       String move = ClusterStatus.MOVE_FACT + group.number();
       if (obstacle == null && facts.values().stream().anyMatch(each -> each.containsKey(move))) {
@@ -183,7 +184,8 @@ public record UpgradeStatus(
         .toList();
   }
 
-  private static @Nullable String obstacle(ClusterStatus.Group group) {
+  private static @Nullable String obstacle(
+      ClusterStatus.Group group, Map<String, Map<String, String>> facts) {
     if (group.members().size() < ClusterStatus.COPIES) {
       return "fewer than " + ClusterStatus.COPIES + " copies";
     }
@@ -194,6 +196,11 @@ public record UpgradeStatus(
     TreeSet<String> nodes = new TreeSet<>(group.members());
     nodes.addAll(group.replicas().keySet());
     for (String node : nodes) {
+      ReplicaHealth health = ReplicaHealth.read(group.number(), facts.getOrDefault(node, Map.of()));
+      if (health != ReplicaHealth.HEALTHY) {
+        return "node " + node + " is " + health.text();
+      }
+      // Earlier releases report no health, and no node knows how far it lags behind its leader.
       ReplicaStatus replica = group.replicas().get(node);
       if (replica == null
           || replica.catchingUp()

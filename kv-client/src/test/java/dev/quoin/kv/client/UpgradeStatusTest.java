@@ -2,6 +2,7 @@ package dev.quoin.kv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
@@ -42,6 +43,14 @@ class UpgradeStatusTest {
       assertThat(status(behind, facts(ALL_NEW), ALL_NEW).stopObstacles())
           .containsExactly("node c is catching up in 1 of 2 groups");
     }
+  }
+
+  @Test
+  void sickReplicaBlocksStoppingANodeEvenIfItDoesNotLag() {
+    Map<String, String> stalled = new HashMap<>(facts(ALL_NEW));
+    ReplicaHealth.STALLED.write(1, stalled);
+    assertThat(status(FOLLOWING, stalled, ALL_NEW).stopObstacles())
+        .containsExactly("node c is stalled in 2 of 2 groups");
   }
 
   @Test

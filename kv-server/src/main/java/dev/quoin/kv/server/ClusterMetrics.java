@@ -4,6 +4,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import io.micrometer.core.instrument.Counter;
@@ -81,10 +82,11 @@ public final class ClusterMetrics implements ClusterListener {
    * Registers gauges for a cluster, which are removed when the cluster is closed.
    *
    * <p>Under {@code quoin.raft} they report the number of {@code replicas} on this node, how many
-   * of them are {@code leaders}, are {@code leaderless} or are installing a snapshot ({@code
-   * catching.up}), the largest {@code commit.lag} and {@code apply.lag} in entries, and {@code
-   * log.bytes}. Gauges under {@code quoin.cluster} report the cluster's health and clocks and how
-   * full this node is, and those under {@code quoin.eventual} the state of eventual pools.
+   * of them are {@code leaders}, are {@code leaderless} or {@code sick}, or are installing a
+   * snapshot ({@code catching.up}), the largest {@code commit.lag} and {@code apply.lag} in
+   * entries, and {@code log.bytes}. Gauges under {@code quoin.cluster} report the cluster's health
+   * and clocks and how full this node is, and those under {@code quoin.eventual} the state of
+   * eventual pools.
    */
   public void watch(Cluster cluster) {
     Gauges<CachedValue<List<ReplicaStatus>>> gauges =
@@ -100,8 +102,13 @@ public final class ClusterMetrics implements ClusterListener {
                 cached -> count(cached, r -> r.leader() == null))
             .add(
                 "catching.up",
-                "Replicas on this node that are installing a snapshot",
+                "Replicas on this node that are installing a snapshot or are sick",
                 cached -> count(cached, ReplicaStatus::catchingUp))
+            .add(
+                "sick",
+                "Replicas on this node that are stalled, damaged or out of disk space",
+                cached ->
+                    cluster.replicaHealth().values().stream().filter(ReplicaHealth::isSick).count())
             .add(
                 "commit.lag",
                 "Largest number of entries that a replica has appended but not seen committed",

@@ -2,18 +2,21 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a cluster node is ready for clients. Thread-safe.
  *
  * <p>A starting node becomes ready once all its replicas are caught-up voters with a leader, so
  * that a rolling restart leaves no group without its majority. It then stays ready as long as any
- * replica has a leader: one group that loses its majority must not take the node's other groups out
- * of service.
+ * replica has a leader and is not stalled: one group that loses its majority must not take the
+ * node's other groups out of service.
  */
 final class ClusterReadiness {
   /**
@@ -52,11 +55,19 @@ final class ClusterReadiness {
       return false;
     }
     List<ReplicaStatus> replicas = cluster.replicas();
+    Map<Long, ReplicaHealth> health = cluster.replicaHealth();
     if (hasBeenReady) {
-      return replicas.isEmpty() || replicas.stream().anyMatch(replica -> replica.leader() != null);
+      return replicas.isEmpty()
+          || replicas.stream()
+              .anyMatch(
+                  replica ->
+                      replica.leader() != null
+                          && health.get(replica.group()) != ReplicaHealth.STALLED);
     }
     hasBeenReady =
-        replicas.size() >= assignedReplicas() && replicas.stream().allMatch(this::isParticipating);
+        replicas.size() >= assignedReplicas()
+            && replicas.stream()
+                .allMatch(replica -> isParticipating(replica, health.get(replica.group())));
     return hasBeenReady;
   }
 
@@ -68,9 +79,11 @@ final class ClusterReadiness {
         .count();
   }
 
-  private boolean isParticipating(ReplicaStatus replica) {
+  /** A damaged or full replica still votes, and may be the best copy that its group has. */
+  private static boolean isParticipating(ReplicaStatus replica, @Nullable ReplicaHealth health) {
+    boolean isSick = health == ReplicaHealth.DAMAGED || health == ReplicaHealth.FULL;
     return replica.leader() != null
         && replica.role() != ReplicaStatus.Role.LEARNER
-        && !replica.catchingUp();
+        && (isSick || !replica.catchingUp());
   }
 }

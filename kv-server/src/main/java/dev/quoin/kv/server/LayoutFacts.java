@@ -4,10 +4,13 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +18,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The facts about moves, splits, zones and quotas that {@code kv status} and the console show. */
+/**
+ * The facts about replicas, moves, splits, zones and quotas that {@code kv status} and the console
+ * show.
+ */
 final class LayoutFacts {
   /** Above this size, a shard takes minutes to move or to rebuild. */
   private static final long LARGE_SHARD_BYTES = 16L << 30;
@@ -32,6 +38,7 @@ final class LayoutFacts {
   static Map<String, String> of(Cluster cluster) {
     LayoutFacts layout = new LayoutFacts(cluster);
     layout.addNodes();
+    layout.addReplicas();
     layout.addMoves();
     layout.addPools();
     layout.addQuotas();
@@ -56,7 +63,7 @@ final class LayoutFacts {
       if (node.traits().isLost()) {
         warn(
             "lost_" + node.name(),
-            "node %s stays down, so its replicas are rebuilt on the other nodes; start it again, or drain and remove it"
+            "node %s stays down or stalled, so its replicas are rebuilt on the other nodes; start it again, or drain and remove it"
                 .formatted(node.name()));
       }
       if (node.traits().isInMaintenance()) {
@@ -73,6 +80,34 @@ final class LayoutFacts {
           "groups %s would lose their majority with one zone; they need nodes in three zones"
               .formatted(crowded));
     }
+  }
+
+  private void addReplicas() {
+    Map<ReplicaHealth, List<Long>> groups = new EnumMap<>(ReplicaHealth.class);
+    cluster
+        .replicaHealth()
+        .forEach(
+            (group, health) -> {
+              health.write(group, facts);
+              groups.computeIfAbsent(health, none -> new ArrayList<>()).add(group);
+            });
+    groups.forEach(
+        (health, numbers) -> {
+          String advice =
+              switch (health) {
+                case HEALTHY, CATCHING_UP -> null;
+                case STALLED -> "check the node's disk and its log";
+                case DAMAGED ->
+                    "they are rebuilt once a healthy replica is reachable; check the disk";
+                case FULL -> "free disk space on the node";
+              };
+          if (advice != null) {
+            warn(
+                "replicas_" + health.text(),
+                "the replicas of groups %s on node %s are %s; %s"
+                    .formatted(numbers, cluster.node(), health.text(), advice));
+          }
+        });
   }
 
   private void addMoves() {

@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.RowPrinter.Alarm;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.netty.json.StatusJson;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
@@ -143,7 +144,7 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
   }
 
   private Object use(String node, String resource) {
-    ResourceUse use = reports.resourcesOf(node).get(resource);
+    ResourceUse use = reports.use(node, resource);
     if (use == null) {
       return "-";
     }
@@ -181,6 +182,10 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
     if (replica == null) {
       boolean isMember = group.members().contains(node);
       return isMember ? new Alarm(status.silent().contains(node) ? "?" : "missing") : "";
+    }
+    ReplicaHealth health = reports.health(node, group.number());
+    if (health.isSick()) {
+      return new Alarm(health.text());
     }
     if (replica.catchingUp()) {
       return "copying";
@@ -274,8 +279,8 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       if (validUntil != null) {
         json.writeStringField("certificatesValidUntil", validUntil);
       }
-      writeUse(json, "memory", reports.resourcesOf(node.name()).get(ResourceUse.MEMORY));
-      writeUse(json, "disk", reports.resourcesOf(node.name()).get(ResourceUse.DISK));
+      writeUse(json, "memory", reports.use(node.name(), ResourceUse.MEMORY));
+      writeUse(json, "disk", reports.use(node.name(), ResourceUse.DISK));
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
         json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());

@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.admin;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status that the nodes of a cluster report in addition to the status of their replicas.
@@ -21,7 +23,7 @@ import java.util.TreeMap;
  * @param advice sentences that inform or advise the operator
  * @param zones the zone of each node that has one
  * @param certificatesValidUntil the earliest expiry among the certificates of each node with TLS
- * @param resources how full each node is, by node and then by resource
+ * @param factsByNode all that each node has reported
  */
 record NodeReports(
     Map<String, String> states,
@@ -31,7 +33,7 @@ record NodeReports(
     Set<String> advice,
     Map<String, String> zones,
     Map<String, String> certificatesValidUntil,
-    Map<String, Map<String, ResourceUse>> resources) {
+    Map<String, Map<String, String>> factsByNode) {
   static final String JOINING = "joining";
 
   /** Collects the reports of all nodes that were reachable according to {@code status}. */
@@ -62,12 +64,7 @@ record NodeReports(
   /** Adds the facts that a node has reported. */
   void add(String node, Map<String, String> facts) {
     facts.forEach((name, value) -> add(node, name, value));
-    for (String resource : ResourceUse.RESOURCES) {
-      ResourceUse use = ResourceUse.read(resource, facts);
-      if (use != null) {
-        resources.computeIfAbsent(node, name -> new LinkedHashMap<>()).put(resource, use);
-      }
-    }
+    factsByNode.put(node, facts);
   }
 
   private void add(String node, String name, String value) {
@@ -101,9 +98,13 @@ record NodeReports(
     }
   }
 
-  /** Returns the resources whose use a node has reported, by name. */
-  Map<String, ResourceUse> resourcesOf(String node) {
-    return resources.getOrDefault(node, Map.of());
+  /** Returns a node's use of a resource, or null if it has not reported any. */
+  @Nullable ResourceUse use(String node, String resource) {
+    return ResourceUse.read(resource, factsByNode.getOrDefault(node, Map.of()));
+  }
+
+  ReplicaHealth health(String node, long group) {
+    return ReplicaHealth.read(group, factsByNode.getOrDefault(node, Map.of()));
   }
 
   /** Returns {@code joining}, {@code draining} or {@code up}. */

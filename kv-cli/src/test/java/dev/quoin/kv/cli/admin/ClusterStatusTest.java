@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -152,6 +153,17 @@ class ClusterStatusTest {
     answers.put("n3", Optional.of(List.of(replica(1, Role.FOLLOWER, "n1", 2, 100))));
     assertThat(ClusterStatus.of(map(), answers).alarms())
         .containsExactly("1 of 2 groups is missing a replica");
+  }
+
+  @Test
+  void statusNamesTheStateOfASickReplica() throws IOException {
+    reportAllHealthy();
+    Map<String, String> facts = new TreeMap<>();
+    ReplicaHealth.DAMAGED.write(2, facts);
+    views.add("n3", facts);
+    assertThat(print(OutputFormat.SIMPLE, false))
+        .containsPattern("1 +default .* +10 behind +follows")
+        .containsPattern("2 +default .* +leads +damaged");
   }
 
   @Test

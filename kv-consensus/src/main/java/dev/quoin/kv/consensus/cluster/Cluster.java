@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -121,6 +122,11 @@ public interface Cluster extends AutoCloseable {
   /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {
     return ClusterHealth.HEALTHY;
+  }
+
+  /** Returns the replicas on this node that are not healthy, by group. */
+  default Map<Long, ReplicaHealth> replicaHealth() {
+    return Map.of();
   }
 
   /** Returns how full this node and each live peer is, by name. Earlier releases report nothing. */

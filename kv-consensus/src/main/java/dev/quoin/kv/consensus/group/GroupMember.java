@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * already in effect succeeds.
  */
 public final class GroupMember {
-  private record OtherVoters(RaftGroupMembers members, List<String> names) {}
 
   /** The voters of the membership at a log index: their majority, and the other nodes' names. */
   record Voters(
@@ -55,7 +54,6 @@ public final class GroupMember {
   private @Nullable NodeId notifiedLeader;
 
   private int notifiedTerm;
-  private volatile @Nullable OtherVoters otherVoters;
 
   private GroupMember(
       Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
@@ -137,22 +135,6 @@ public final class GroupMember {
   /** Returns the voting members. */
   public Collection<NodeId> voters() {
     return ids(group.node().getEffectiveMembers().getVotingMembers());
-  }
-
-  /** Returns the names of the other nodes that vote. Cheap enough to call for every write. */
-  List<String> otherVoters() {
-    RaftGroupMembers members = group.node().getEffectiveMembers();
-    OtherVoters cached = otherVoters;
-    if (cached == null || !cached.members.equals(members)) {
-      List<String> names =
-          ids(members.getVotingMembers()).stream()
-              .filter(voter -> !voter.equals(self()))
-              .map(NodeId::name)
-              .toList();
-      cached = new OtherVoters(members, names);
-      otherVoters = cached;
-    }
-    return cached.names;
   }
 
   /** Returns whether there is an uncommitted membership change, which may still be overwritten. */

@@ -40,6 +40,7 @@ public record GroupParts(
     SharedLog log,
     DiskSpace diskSpace,
     Admission admission,
+    PeerHealth peerHealth,
     PayloadBudget payloads,
     HistoryBudget history,
     RaftLoop loop,

@@ -29,6 +29,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
@@ -70,6 +71,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final Replica replica;
   private final GroupMember member;
   private final StateTransfer transfer;
+  private final HealthMonitor monitor;
   private final HistoryKeeper history;
   private final Executor readExecutor;
   private final StoredKeys keys;
@@ -120,6 +122,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
               leadership.changed(leader, term);
             });
     this.transfer = new StateTransfer(spec, parts, engine, member, replica);
+    this.monitor = new HealthMonitor(parts, member, replica, transfer);
   }
 
   /**
@@ -185,12 +188,23 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   /** Learners do not count: a move gives way when its target runs short. */
   private @Nullable KvException admit(Submission submission) {
-    return parts.admission().admit(spec.number(), member.otherVoters(), keys, submission.command());
+    return parts
+        .admission()
+        .admit(spec.number(), member.currentVoters().otherNodes(), keys, submission.command());
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */
   public boolean isStalledOnDisk() {
     return replica.isStalledOnDisk();
+  }
+
+  public ReplicaHealth health() {
+    return monitor.health();
+  }
+
+  /** Returns a node with a healthy replica if this one is sick, and otherwise null. */
+  public @Nullable String substitute() {
+    return monitor.substitute();
   }
 
   private void propose(Bytes payload, PendingEntry pending) {
@@ -400,7 +414,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         replica.appliedIndex(),
         log.state().snapshot().index(),
         engine.diskBytes(),
-        transfer.isInFlight());
+        // Clients of earlier releases know no other reason not to count on a replica.
+        transfer.isInFlight() || health().isSick());
   }
 
   /** Returns the current state machine, for queries of its in-memory state. */
@@ -420,6 +435,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /** Runs periodic work. Call it on each tick of the node. */
   public void tick() {
     replica.tick();
+    monitor.tick();
     snapshots.tick();
     history.tick(member);
   }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader repeats its snapshot offer with every heartbeat. An offer starts a new attempt if
  * the last one failed, or if the leader's log now starts after the state that was fetched.
+ *
+ * <p>A damaged replica is rebuilt in the same way, from a full copy. It keeps its log and its old
+ * engine until the copy is verified, so a rebuild never reduces the number of good copies.
  */
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
   private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** After this many failed attempts in a row, the replica counts as stalled. */
+  private static final int MAX_FAILURES = 5;
+
+  /** How long a damaged replica then applies entries again, so that its log can be truncated. */
+  private static final Duration REBUILD_PAUSE = Duration.ofSeconds(30);
 
   private final GroupSpec spec;
   private final GroupParts parts;
@@ -32,6 +42,9 @@ final class StateTransfer {
 
   /** The index of the leader's latest snapshot offer. */
   private volatile long offeredIndex;
+
+  private final AtomicInteger failures = new AtomicInteger();
+  private volatile long failedAtNanos;
 
   private int attempts;
   private @Nullable SnapshotInstall install;
@@ -58,7 +71,7 @@ final class StateTransfer {
       return true;
     }
     if (replica.appliedIndex() < index && inFlight.compareAndSet(false, true)) {
-      scheduler.execute(() -> attempt(index));
+      scheduler.execute(() -> attempt(index, others()));
     }
     return false;
   }
@@ -66,6 +79,29 @@ final class StateTransfer {
   /** Returns whether the replica is waiting for a snapshot. */
   boolean isInFlight() {
     return replica.appliedIndex() < offeredIndex;
+  }
+
+  /** Returns whether the replica is waiting for a snapshot that it repeatedly fails to fetch. */
+  boolean isFailing() {
+    return isInFlight() && failures.get() >= MAX_FAILURES;
+  }
+
+  /**
+   * Continues to rebuild a damaged replica from one of these nodes, or lets it apply entries if
+   * there are none. Call it on each tick. Does not block.
+   */
+  void rebuildFrom(List<String> nodes) {
+    boolean isPaused = failures.get() >= MAX_FAILURES;
+    if (isPaused
+        && !nodes.isEmpty()
+        && parts.platform().clock().nanos() - failedAtNanos >= REBUILD_PAUSE.toNanos()) {
+      failures.set(0);
+    }
+    boolean rebuilds = !nodes.isEmpty() && !isPaused;
+    replica.damage().setRepairing(rebuilds);
+    if (rebuilds && inFlight.compareAndSet(false, true)) {
+      scheduler.execute(() -> attempt(Math.max(offeredIndex, replica.appliedIndex()), nodes));
+    }
   }
 
   /** Cancels any transfer, and blocks until it no longer accesses the replica's directory. */
@@ -87,14 +123,13 @@ final class StateTransfer {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
-  private void attempt(long index) {
-    List<NodeId> from = others();
+  private void attempt(long index, List<String> from) {
     long indexBytes = engine.engine().indexMemory().peakBytes();
     if (from.isEmpty() || !parts.admission().tryReserveCopy(indexBytes)) {
       pause();
       return;
     }
-    String peer = from.get(attempts++ % from.size()).name();
+    String peer = from.get(attempts++ % from.size());
     SnapshotInstall attempt =
         new SnapshotInstall(
             engine,
@@ -104,8 +139,7 @@ final class StateTransfer {
             parts.snapshots(),
             index);
     if (register(attempt)) {
-      attempt
-          .begin()
+      (replica.damage().cause() == null ? attempt.begin() : attempt.beginFullCopy())
           .whenComplete(
               (applied, failure) -> {
                 parts.admission().releaseCopy(indexBytes);
@@ -120,7 +154,7 @@ final class StateTransfer {
    * Returns the nodes to ask, starting with the leader, which is sure to be recent enough. The
    * leader may be missing from the local member list if this replica missed its addition.
    */
-  private List<NodeId> others() {
+  private List<String> others() {
     List<NodeId> others = new ArrayList<>(member.members());
     others.remove(spec.self());
     NodeId leader = member.leader();
@@ -128,7 +162,7 @@ final class StateTransfer {
     if (leader != null && !leader.equals(spec.self())) {
       others.add(0, leader);
     }
-    return others;
+    return others.stream().map(NodeId::name).toList();
   }
 
   private void ended(String peer, @Nullable Long applied, @Nullable Throwable failure) {
@@ -136,6 +170,7 @@ final class StateTransfer {
       return;
     }
     if (applied != null) {
+      failures.set(0);
       LOG.log(
           System.Logger.Level.INFO,
           "group {0}: installing a snapshot from {1} that covers entries up to {2}",
@@ -144,6 +179,8 @@ final class StateTransfer {
           String.valueOf(applied));
       var unused = replica.replace(applied, engine::adopt).thenRun(() -> inFlight.set(false));
     } else {
+      failedAtNanos = parts.platform().clock().nanos();
+      failures.incrementAndGet();
       LOG.log(
           System.Logger.Level.WARNING,
           "group {0}: could not fetch a snapshot from {1}, will retry: {2}",

@@ -99,9 +99,16 @@ final class AppliedWaiters {
   /** Fails all current and future waiters. */
   void stop(KvException why) {
     KvException refusal = Failures.notApplied(why);
-    List<Waiter> all;
     synchronized (this) {
       stopped = refusal;
+    }
+    failAll(refusal);
+  }
+
+  /** Fails the current waiters. */
+  void failAll(KvException refusal) {
+    List<Waiter> all;
+    synchronized (this) {
       all = List.copyOf(waiters);
       waiters.clear();
     }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A write needs only its result, so a busy leader also postpones the engine batch, until it is
  * large enough or a read needs it. Small log entries then share the cost of one batch.
  *
- * <p>Any failure other than a full disk stops the applier permanently, because the engine's
- * contents are then unknown. Thread-safe.
+ * <p>Any failure other than a full disk or repairable {@link Damage} stops the applier permanently,
+ * because the engine's contents are then unknown. Thread-safe.
  */
 final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
@@ -70,6 +70,7 @@ final class Applier {
   private final AtomicReference<@Nullable Replacement> replacement = new AtomicReference<>();
   private final AtomicLong unsyncedBytes = new AtomicLong();
   private final StalledEntries stalled = new StalledEntries();
+  private final Damage damage = new Damage();
   private final EntryTraces traces;
   private final IntSupplier pendingCommands;
 
@@ -230,6 +231,11 @@ final class Applier {
         KvException.notApplied(
             ErrorCode.CLOSED, "the replica stopped before the write was applied");
     stalled.takeFrom(Long.MAX_VALUE);
+    failQueued(why);
+  }
+
+  /** Fails the callers of the queued entries, which the log still has. */
+  private void failQueued(KvException why) {
     for (Committed entry : queue.drain()) {
       if (entry.local() != null) {
         entry.local().inDoubt(why);
@@ -253,6 +259,9 @@ final class Applier {
       KeyspaceStateMachine target = machine;
       if (target != null && apply(target, next(applied + postponed.size() + 1))) {
         turns.run();
+      }
+      if (damage.pausesApplying()) {
+        failQueued(damage.tryElsewhere());
       }
     } catch (RuntimeException | Error e) {
       fail(e);
@@ -285,6 +294,11 @@ final class Applier {
         return false;
       }
       batch.forEach(Applier::inDoubt);
+      if (damage.record(e)) {
+        damage.blockApplying();
+        reopen(target);
+        return false;
+      }
       throw e;
     }
     if (postpones) {
@@ -348,14 +362,27 @@ final class Applier {
 
   /**
    * Keeps a batch that failed on a full disk for a retry, because entries must never be skipped.
-   * The state machine may have applied part of the batch in memory, so it is reopened from the
-   * engine.
    */
   private void stall(KeyspaceStateMachine failedMachine, List<Committed> batch) {
+    List<Committed> unwritten = new ArrayList<>(postponed);
+    unwritten.addAll(batch);
+    if (reopen(failedMachine)) {
+      stalled.stall(unwritten, clock.nanos());
+    } else {
+      batch.forEach(Applier::inDoubt);
+    }
+  }
+
+  /**
+   * Replaces a state machine that failed, and so may have applied part of a batch in memory, with
+   * one on the same engine. Returns false if the applier has stopped.
+   */
+  private boolean reopen(KeyspaceStateMachine failedMachine) {
+    postponed.clear();
+    postponedBytes = 0;
     synchronized (engineLock) {
       if (stopped) {
-        batch.forEach(Applier::inDoubt);
-        return;
+        return false;
       }
       KeyspaceStateMachine fresh = failedMachine.reopened();
       if (fresh.appliedIndex() > applied) {
@@ -364,10 +391,11 @@ final class Applier {
       applied = fresh.appliedIndex();
       machine = fresh;
     }
-    postponed.addAll(batch);
-    stalled.stall(List.copyOf(postponed), clock.nanos());
-    postponed.clear();
-    postponedBytes = 0;
+    return true;
+  }
+
+  Damage damage() {
+    return damage;
   }
 
   /** Returns whether committed entries are waiting for disk space. */
@@ -376,6 +404,9 @@ final class Applier {
   }
 
   private List<Committed> next(long from) {
+    if (damage.pausesApplying()) {
+      return List.of();
+    }
     if (isStalled()) {
       List<Committed> again = stalled.isDue(clock.nanos()) ? stalled.takeFrom(from) : List.of();
       if (isStalled() || !again.isEmpty()) {
@@ -431,7 +462,7 @@ final class Applier {
       if (stopped) {
         return;
       }
-      if (applied < next.index()) {
+      if (applied < next.index() || (applied == next.index() && damage.cause() != null)) {
         adopt(next.other());
       }
     }
@@ -449,6 +480,7 @@ final class Applier {
     durable = fresh.sync();
     log.appliedDurably(durable);
     machine = fresh;
+    damage.clear();
   }
 
   private void syncTurn() {

@@ -106,22 +106,30 @@ public final class Replica implements AutoCloseable {
    * keys, but fails with CONFLICT.
    */
   public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
-    if (applier.isStalled()) {
-      completion.failed(stalled());
+    KvException obstacle = obstacle();
+    if (obstacle != null) {
+      completion.failed(obstacle);
     } else {
       proposals.submit(write, deadlineNanos, completion);
     }
   }
 
-  private static KvException stalled() {
-    return KvException.notApplied(
-        ErrorCode.NO_SPACE,
-        "the disk is full and committed entries cannot be applied; writes resume once space is freed");
+  /** Returns why this replica cannot apply a write now, or null if it can. */
+  private @Nullable KvException obstacle() {
+    if (damage().pausesApplying()) {
+      return damage().tryElsewhere();
+    }
+    return !applier.isStalled()
+        ? null
+        : KvException.notApplied(
+            ErrorCode.NO_SPACE,
+            "the disk is full and committed entries cannot be applied; writes resume once space is freed");
   }
 
   private CompletableFuture<Applied> propose(Submission submission, long deadlineNanos) {
-    if (applier.isStalled()) {
-      return CompletableFuture.failedFuture(stalled());
+    KvException obstacle = obstacle();
+    if (obstacle != null) {
+      return CompletableFuture.failedFuture(obstacle);
     }
     KeyspaceStateMachine machine = applier.machine();
     if (machine != null
@@ -158,7 +166,8 @@ public final class Replica implements AutoCloseable {
   /**
    * Reads the current state on the caller's thread.
    *
-   * @throws KvException if the read fails; UNAVAILABLE while a snapshot is being installed
+   * @throws KvException if the read fails; UNAVAILABLE while a snapshot is being installed, and
+   *     instead of DAMAGED if another replica is healthy
    */
   public <T extends @Nullable Object> T read(Function<KeyspaceStateMachine, T> read) {
     KeyspaceStateMachine machine = applier.machine();
@@ -168,7 +177,25 @@ public final class Replica implements AutoCloseable {
     try {
       return read.apply(machine);
     } catch (KvException e) {
-      throw e.code() == ErrorCode.CLOSED && applier.machine() != machine ? replaced(e) : e;
+      if (applier.machine() != machine) {
+        throw e.code() == ErrorCode.CLOSED || e.code() == ErrorCode.DAMAGED ? replaced(e) : e;
+      }
+      throw damage().record(e) ? damage().tryElsewhere() : e;
+    }
+  }
+
+  public Damage damage() {
+    return applier.damage();
+  }
+
+  /**
+   * Fails the reads that are waiting for entries to be applied, so that they try another replica.
+   */
+  public void rejectWaitingReads() {
+    if (waiters.size() > 0) {
+      waiters.failAll(
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE, "this replica is not keeping up; try another replica"));
     }
   }
 
@@ -277,7 +304,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Replaces the state between two batches, unless {@code index} has been applied by then.
+   * Replaces the state between two batches, unless {@code index} has been applied by then. A
+   * damaged state is replaced unless a later entry has.
    *
    * @param index the applied index of the new state
    * @param other closes the engine and opens the new state. Runs on the apply thread while neither
@@ -312,7 +340,13 @@ public final class Replica implements AutoCloseable {
     KeyspaceStateMachine machine = leaderState();
     if (machine != null && machine.isServing()) {
       sessions.tick(machine);
-      expiries.tick(machine);
+      try {
+        expiries.tick(machine);
+      } catch (KvException e) {
+        if (!damage().record(e)) {
+          throw e;
+        }
+      }
     }
   }
 

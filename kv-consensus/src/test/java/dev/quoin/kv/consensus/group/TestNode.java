@@ -126,6 +126,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             log,
             new DiskSpace(platform.files(), directory, physical, 1 << 20),
             new Admission(id.name(), keyspace -> false),
+            new PeerHealth(),
             new dev.quoin.kv.consensus.raft.store.PayloadBudget(1 << 10),
             HistoryBudget.defaults(platform.clock()),
             driver.loop(),

@@ -408,6 +408,15 @@ public final class KeyspaceStateMachine {
     return index;
   }
 
+  /**
+   * Runs one step of a scrub, and returns whether its pass is complete. May block on disk.
+   *
+   * @throws KvException DAMAGED if a record is corrupt
+   */
+  public boolean scrub(Scrub scrub) {
+    return scrub.step(engine, tables.permanent());
+  }
+
   /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     checkServing();

@@ -96,6 +96,15 @@ final class Tables {
         .toList();
   }
 
+  /** Returns the tables in the order of their names, except the one that a split may drop. */
+  List<Table> permanent() {
+    return engine.tableNames().stream()
+        .filter(name -> !name.equals(CHANGED))
+        .sorted()
+        .map(engine::table)
+        .toList();
+  }
+
   boolean hasTransactions() {
     return engine.tableNames().contains(TRANSACTIONS);
   }

@@ -20,8 +20,10 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -32,6 +34,10 @@ import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -366,6 +372,37 @@ final class SimulatedNode {
   void rot() {
     corrupted = true;
     world.trace().say("a bit of " + name + " flips in " + disk.rot(random.nextLong()));
+  }
+
+  /**
+   * Changes the first byte of every copy of {@code text} in the files of the replicas, and returns
+   * how many there were. Unlike {@link #rot}, this is no reason for the node to stop.
+   */
+  int changeStored(String text) {
+    try {
+      return change(Path.of("/" + name, "groups"), text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private int change(Path groups, String text) throws IOException {
+    int changed = 0;
+    for (Path group : disk.list(groups)) {
+      for (Path engine : disk.list(group)) {
+        boolean isEngine = String.valueOf(engine.getFileName()).startsWith("engine-");
+        for (Path file : isEngine ? disk.list(engine) : List.<Path>of()) {
+          String content = new String(disk.readAll(file), StandardCharsets.ISO_8859_1);
+          for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+            try (StorageFile opened = disk.open(file, OpenMode.WRITE)) {
+              opened.write(ByteBuffer.wrap(new byte[] {'?'}), at);
+            }
+            changed++;
+          }
+        }
+      }
+    }
+    return changed;
   }
 
   /** Replaces a corrupted disk with an empty one, as an operator would. */

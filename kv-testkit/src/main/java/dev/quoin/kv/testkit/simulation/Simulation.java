@@ -33,8 +33,8 @@ import java.util.function.UnaryOperator;
  * and links fail at random. Depending on the seed, nodes join, leave, enter maintenance or are
  * replaced, and a pool is split while backups are taken. The simulation then reverts all faults,
  * and checks that the clients' results are consistent and that all replicas are equal. Some seeds
- * also check, on a second cluster, that the loss of one shard fails no call to another, or that a
- * cluster fills up without failing.
+ * also check, on a second cluster, that the loss of one shard fails no call to another, that one
+ * sick replica fails no call, or that a cluster fills up without failing.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -102,6 +102,9 @@ public final class Simulation {
     } else if (clients > 0 && Overfill.runsIn(seed)) {
       VirtualCluster small = Overfill.start(options, seed);
       return plus(outcome, small, () -> new Overfill(small).run());
+    } else if (clients > 0 && SickReplica.runsIn(seed)) {
+      VirtualCluster sick = SickReplica.start(options, seed);
+      return plus(outcome, sick, () -> SickReplica.of(sick).run());
     }
     return outcome;
   }

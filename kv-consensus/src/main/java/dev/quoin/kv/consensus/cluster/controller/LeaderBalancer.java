@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -78,7 +79,8 @@ final class LeaderBalancer {
     Map<String, NodeHeartbeat> live = peerNodes.live();
     Map<Long, String> leaders = leaders(live);
     Set<String> eligible = eligible(live);
-    if (state.isInMaintenance(self.name())) {
+    if (state.isInMaintenance(self.name())
+        || replication.health().values().stream().anyMatch(ReplicaHealth::isSick)) {
       eligible.remove(self.text());
     }
     boolean settled =
@@ -132,7 +134,7 @@ final class LeaderBalancer {
   private Set<String> eligible(Map<String, NodeHeartbeat> live) {
     Set<String> eligible = new TreeSet<>(Set.of(self.text()));
     for (NodeHeartbeat heartbeat : live.values()) {
-      if (!heartbeat.leaving() && heartbeat.identity().isMember()) {
+      if (!heartbeat.leaving() && !heartbeat.hasSickReplica() && heartbeat.identity().isMember()) {
         eligible.add(heartbeat.identity().id().text());
       }
     }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
-import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership away from a node that is shutting down, so that clients need not wait for an
- * election, whose disk is full, or that is in maintenance.
+ * election, that is in maintenance, or whose replica is sick.
  */
 public final class LeadershipHandover {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -26,12 +25,12 @@ public final class LeadershipHandover {
   private LeadershipHandover() {}
 
   /**
-   * Spreads the groups that this node leads over the eligible nodes. The future completes when the
-   * transfers have finished or timed out.
+   * Spreads those of the given groups that this node leads over the eligible nodes. The future
+   * completes when the transfers have finished or timed out.
    */
   public static CompletableFuture<?> handOver(
-      Replication replication, PeerNodes peerNodes, Platform platform) {
-    List<GroupMember> led = replication.members().stream().filter(GroupMember::leads).toList();
+      List<GroupMember> members, PeerNodes peerNodes, Platform platform) {
+    List<GroupMember> led = members.stream().filter(GroupMember::leads).toList();
     return withTimeout(led.stream().map(GroupMember::refresh).toList(), platform)
         .thenComposeAsync(
             done -> withTimeout(startTransfers(led, peerNodes.live()), platform),
@@ -43,7 +42,9 @@ public final class LeadershipHandover {
     Map<String, Integer> assigned = new HashMap<>();
     List<CompletableFuture<?>> transfers = new ArrayList<>();
     for (GroupMember member : led) {
-      NodeId successor = successor(LogPositions.of(member), live, assigned);
+      Map<String, NodeHeartbeat> healthy = new HashMap<>(live);
+      healthy.values().removeIf(node -> node.health().containsKey(member.group().id()));
+      NodeId successor = successor(LogPositions.of(member), healthy, assigned);
       if (successor != null) {
         assigned.merge(successor.name(), 1, Integer::sum);
         transfers.add(member.transferLeadership(successor).exceptionally(failure -> null));

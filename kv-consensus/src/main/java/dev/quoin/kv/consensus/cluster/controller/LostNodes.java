@@ -2,9 +2,11 @@ package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -14,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Marks the nodes that stay down as lost, so that placement rebuilds their replicas on other nodes,
- * and clears the mark when they return. Every node keeps the time, so a new catalog leader does not
- * start again. Not thread-safe.
+ * Marks the nodes that stay down or stalled as lost, so that placement rebuilds their replicas on
+ * other nodes, and clears the mark when they return. Every node keeps the time, so a new catalog
+ * leader does not start again. Not thread-safe.
  */
 final class LostNodes {
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -47,12 +49,13 @@ final class LostNodes {
       return;
     }
     nextNanos = now + PERIOD.toNanos();
-    Set<String> live = peerNodes.live().keySet();
+    Map<String, NodeHeartbeat> live = peerNodes.live();
+    live.values().removeIf(node -> node.health().containsValue(ReplicaHealth.STALLED));
     for (CatalogState.Node node : state.nodes().values()) {
       String name = node.name();
       if (!node.isMember()
           || name.equals(self)
-          || live.contains(name)
+          || live.containsKey(name)
           || peerNodes.via(name) != null) {
         downSinceNanos.remove(name);
         if (leadsCatalog && node.traits().isLost()) {
@@ -81,7 +84,7 @@ final class LostNodes {
                       LOG.log(
                           isLost ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
                           isLost
-                              ? "node {0} stays down; rebuilding its replicas on the other nodes"
+                              ? "node {0} stays down or stalled; rebuilding its replicas on the other nodes"
                               : "node {0} is back and gets replicas again",
                           node));
     }

@@ -12,7 +12,9 @@ import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.group.HealthMonitor;
 import dev.quoin.kv.consensus.group.LeadershipListener;
+import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
@@ -36,6 +38,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -123,6 +126,7 @@ public final class Replication implements AutoCloseable {
               log,
               diskSpace,
               new Admission(options.node(), this::isEssential),
+              new PeerHealth(),
               new PayloadBudget(PAYLOAD_BYTES),
               HistoryBudget.defaults(given.platform().clock()),
               driver.loop(),
@@ -154,7 +158,14 @@ public final class Replication implements AutoCloseable {
       PeriodicTask maintenance =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new LogMaintenance(log, options.logBytes(), diskSpace, groups, context.ring())::step,
+              new LogMaintenance(
+                      log,
+                      options.logBytes(),
+                      diskSpace,
+                      groups,
+                      context.ring(),
+                      parts.peerHealth())
+                  ::step,
               context.failed());
       opened.add(maintenance::close);
       PeriodicTask reclaimer =
@@ -163,6 +174,12 @@ public final class Replication implements AutoCloseable {
               new SpaceReclaimer(parts, physical, groups)::step,
               context.failed());
       opened.add(reclaimer::close);
+      PeriodicTask scrubber =
+          PeriodicTask.start(
+              given.platform().scheduler(),
+              new Scrubber(groups, given.platform().clock())::step,
+              context.failed());
+      opened.add(scrubber::close);
       complete = true;
     } finally {
       if (!complete) {
@@ -311,10 +328,34 @@ public final class Replication implements AutoCloseable {
         leadership(CatalogState.CATALOG_GROUP));
   }
 
-  /** Returns whether this node's disk has run out, so that it should give up leadership. */
-  public boolean lacksRoom() {
+  /** Returns whether this node's disk has run out or hangs, so that it should lead no group. */
+  public boolean hasUnusableDisk() {
     return diskSpace.use().isExhausted()
+        || isLogStalled()
         || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
+  }
+
+  private boolean isLogStalled() {
+    return parts.loop().syncNanos() >= HealthMonitor.STALL_TIMEOUT.toNanos();
+  }
+
+  /** Returns the local replicas that are not healthy, by group. */
+  public Map<Long, ReplicaHealth> health() {
+    Map<Long, ReplicaHealth> health = new TreeMap<>();
+    groups.all().forEach(replica -> health.put(replica.member().group().id(), replica.health()));
+    // The other kinds of replica can only share the fate of the log.
+    if (isLogStalled()) {
+      eventual.all().forEach(replica -> health.put(replica.group(), ReplicaHealth.STALLED));
+      if (catalog != null) {
+        health.put(CatalogState.CATALOG_GROUP, ReplicaHealth.STALLED);
+      }
+    }
+    health.values().removeIf(ReplicaHealth.HEALTHY::equals);
+    return health;
+  }
+
+  public PeerHealth peerHealth() {
+    return parts.peerHealth();
   }
 
   /** Returns the admission of writes, which knows how full each node is. */
@@ -468,7 +509,8 @@ public final class Replication implements AutoCloseable {
       long targetBytes,
       DiskSpace diskSpace,
       HostedGroups groups,
-      PeerDirectory nodes) {
+      PeerDirectory nodes,
+      PeerHealth peers) {
     private static final Duration IDLE = Duration.ofMillis(500);
 
     /** The log may grow to this multiple of its target size while a member is absent. */
@@ -496,12 +538,17 @@ public final class Replication implements AutoCloseable {
      */
     private void truncate(GroupMember member) {
       long surplus = log.releasableIndex(member.group().id());
-      List<NodeId> absent =
-          member.members().stream().filter(id -> !nodes.isLive(id.node().text())).toList();
+      List<NodeId> absent = member.members().stream().filter(id -> isAbsent(id, member)).toList();
       boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
       if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
         member.group().compactUpTo(surplus, absent);
       }
+    }
+
+    /** A stalled member would otherwise make the log grow without limit. */
+    private boolean isAbsent(NodeId other, GroupMember own) {
+      return !nodes.isLive(other.node().text())
+          || peers.of(other.name(), own.group().id()) == ReplicaHealth.STALLED;
     }
   }
 

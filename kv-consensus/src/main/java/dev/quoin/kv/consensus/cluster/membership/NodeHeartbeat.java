@@ -4,12 +4,14 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param leads the term of each group that it leads
  * @param catchingUp the applied index of each group in which it is still catching up
  * @param time its clock reading, or null if its release does not report one
+ * @param health its replicas that are not healthy, by group; empty if its release does not report
+ *     them
  * @param fullness how full it is, or null if its release does not report that or it has no replicas
  *     yet
  */
@@ -36,6 +40,7 @@ public record NodeHeartbeat(
     Map<Long, Integer> leads,
     Map<Long, Long> catchingUp,
     ClusterClock.@Nullable Reading time,
+    Map<Long, ReplicaHealth> health,
     @Nullable Fullness fullness) {
   private static final int FORMAT = 1;
 
@@ -48,10 +53,14 @@ public record NodeHeartbeat(
   /** The first of the {@link Fullness#numbers}; the others follow downwards. */
   private static final long FULLNESS = -4;
 
+  /** The health of group 0; those of the other groups follow downwards. */
+  private static final long HEALTH = -64;
+
   private static final int MAX_HOST_BYTES = 255;
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
 
   public NodeHeartbeat {
+    health = Collections.unmodifiableSortedMap(new TreeMap<>(health));
     leads = Collections.unmodifiableSortedMap(new TreeMap<>(leads));
     catchingUp = Collections.unmodifiableSortedMap(new TreeMap<>(catchingUp));
   }
@@ -60,6 +69,12 @@ public record NodeHeartbeat(
     return identity.node();
   }
 
+  /** Returns whether any of its replicas is sick. */
+  public boolean hasSickReplica() {
+    return health.values().stream().anyMatch(ReplicaHealth::isSick);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // The ordinals are part of the protocol.
   Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).bytes(identity.encode());
     out.text(endpoint.host()).number(endpoint.port());
@@ -77,6 +92,7 @@ public record NodeHeartbeat(
     for (int i = 0; i < numbers.size(); i++) {
       fields.put(FULLNESS - i, numbers.get(i));
     }
+    health.forEach((group, state) -> fields.put(HEALTH - group, (long) state.ordinal()));
     out.number(fields.size());
     fields.forEach((group, value) -> out.number(group).number(value));
     return out.finish();
@@ -108,6 +124,13 @@ public record NodeHeartbeat(
     for (long field = FULLNESS; catchingUp.containsKey(field); field--) {
       numbers.add(catchingUp.remove(field));
     }
+    Map<Long, ReplicaHealth> health = new TreeMap<>();
+    for (long field : List.copyOf(catchingUp.keySet())) {
+      if (field <= HEALTH) {
+        health.put(
+            HEALTH - field, ReplicaHealth.of(Objects.requireNonNull(catchingUp.remove(field))));
+      }
+    }
     return new NodeHeartbeat(
         identity,
         endpoint,
@@ -117,6 +140,7 @@ public record NodeHeartbeat(
         leads,
         catchingUp,
         time,
+        health,
         Fullness.of(numbers));
   }
 }

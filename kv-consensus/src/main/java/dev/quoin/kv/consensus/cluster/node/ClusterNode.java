@@ -36,6 +36,8 @@ import dev.quoin.kv.consensus.cluster.routing.EventualShard;
 import dev.quoin.kv.consensus.cluster.routing.RoutedShard;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
 import dev.quoin.kv.consensus.cluster.routing.ShardReads;
+import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.raft.loop.MicroRaftVersion;
 import dev.quoin.kv.consensus.replica.ReadResult;
@@ -44,6 +46,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -226,6 +229,7 @@ public final class ClusterNode implements Cluster {
         local == null ? Map.of() : local.leads(),
         local == null ? Map.of() : local.catchingUp(),
         clock.reading(),
+        replicaHealth(),
         local == null ? null : local.admission().own());
   }
 
@@ -286,17 +290,27 @@ public final class ClusterNode implements Cluster {
   }
 
   private boolean avoidsLeading(Replication local) {
-    return local.lacksRoom() || view.state().isInMaintenance(options.node());
+    return local.hasUnusableDisk() || view.state().isInMaintenance(options.node());
   }
 
-  /** Transfers leadership away while this node avoids it, unless the other nodes do too. */
+  /** Transfers leadership away from this node or its sick replicas, if others can take it. */
   private void handOverIfAvoiding() {
     Replication local = lifecycle.replication();
     long now = platform.clock().nanos();
     boolean isDue = handover.isDone() && now - lastHandoverNanos >= HANDOVER_INTERVAL.toNanos();
-    if (local != null && !leaving && isDue && avoidsLeading(local)) {
+    if (local == null || leaving || !isDue) {
+      return;
+    }
+    List<GroupMember> unfit =
+        avoidsLeading(local)
+            ? local.members()
+            : local.groups().all().stream()
+                .filter(replica -> replica.member().leads() && replica.health().isSick())
+                .map(GroupReplica::member)
+                .toList();
+    if (!unfit.isEmpty()) {
       lastHandoverNanos = now;
-      handover = LeadershipHandover.handOver(local, peerNodes, platform);
+      handover = LeadershipHandover.handOver(unfit, peerNodes, platform);
     }
   }
 
@@ -310,7 +324,10 @@ public final class ClusterNode implements Cluster {
     Replication local = lifecycle.replication();
     if (local != null) {
       local.measure();
-      local.admission().retain(peerNodes.live().keySet());
+      Map<String, Map<Long, ReplicaHealth>> live = new TreeMap<>();
+      peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
+      local.peerHealth().update(live);
+      local.admission().retain(live.keySet());
     }
     ClusterCalls calls = lifecycle.calls();
     if (local != null && calls != null && !leaving) {
@@ -521,6 +538,12 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public Map<Long, ReplicaHealth> replicaHealth() {
+    Replication local = lifecycle.replication();
+    return local == null ? Map.of() : local.health();
+  }
+
+  @Override
   public Map<String, Fullness> fullness() {
     Replication local = lifecycle.replication();
     return local == null ? Map.of() : local.admission().reports();
@@ -626,7 +649,7 @@ public final class ClusterNode implements Cluster {
     pace.recordActivity();
     Replication local = lifecycle.replication();
     if (local != null && !failure.isDone()) {
-      LeadershipHandover.handOver(local, peerNodes, platform).join();
+      LeadershipHandover.handOver(local.members(), peerNodes, platform).join();
       lifecycle.awaitIdle();
     }
     try {

@@ -271,9 +271,12 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<Response.Changes.Part> pollLocalFirst(
       @Nullable GroupReplica local, Query.ReadChanges query, long deadlineNanos) {
-    // A replica that is cut off from its leader would report no changes, so skip it.
+    // A replica that is sick or cut off from its leader may report no changes, so skip it.
     CompletableFuture<Response.Changes.Part> here =
-        local == null || local.member().leader() == null || isCutOff(local)
+        local == null
+                || local.member().leader() == null
+                || isCutOff(local)
+                || local.substitute() != null
             ? unavailable()
             : local.replica().changes(query);
     if (!here.isCompletedExceptionally()) {
@@ -316,20 +319,18 @@ public final class RoutedShard implements Shard {
       return unavailable();
     }
     GroupReplica local = context.groups.get(group);
-    boolean cannotCatchUp =
-        local != null && (isCutOff(local) || (local.isStalledOnDisk() && !local.member().leads()));
-    if (local != null && !(cannotCatchUp && consistency == Consistency.LINEARIZABLE)) {
+    String substitute = local == null ? null : local.substitute();
+    boolean needsLeader = substitute == null && consistency == Consistency.LINEARIZABLE;
+    if (local != null && substitute == null && !(needsLeader && isCutOff(local))) {
       return local.read(query, consistency, seen, deadlineNanos);
     }
-    String node = consistency == Consistency.LINEARIZABLE ? leader() : anyReplica();
+    String node = substitute != null ? substitute : needsLeader ? leader() : anyReplica();
     if (node == null) {
       return unavailable();
     }
     long end = context.retries.attemptDeadline(waitedNanos, deadlineNanos);
     return context.retries.abandonIf(
-        consistency == Consistency.LINEARIZABLE
-            ? isRerouted(node)
-            : () -> !replicas.get().contains(node),
+        needsLeader ? isRerouted(node) : () -> !replicas.get().contains(node),
         Outcome.NOT_APPLIED,
         context.others.read(node, group, query, consistency, seen, end));
   }

@@ -343,4 +343,11 @@ public final class RaftLoop implements Executor {
   LoopListener listener() {
     return listener;
   }
+
+  /**
+   * Returns how long the running sync of the log has taken, or 0 if none is running. Thread-safe.
+   */
+  public long syncNanos() {
+    return gate.syncNanos();
+  }
 }

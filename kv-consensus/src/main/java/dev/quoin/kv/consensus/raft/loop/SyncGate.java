@@ -29,6 +29,7 @@ final class SyncGate {
     final List<Held> held;
     final List<Runnable> flushed = new ArrayList<>();
     long position;
+    long startedNanos;
     volatile boolean done;
 
     Round(List<Held> held) {
@@ -49,7 +50,7 @@ final class SyncGate {
   private final Set<NodeState> unflushed = new LinkedHashSet<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private final Queue<Runnable> writers = new ArrayDeque<>();
-  private @Nullable Round inFlight;
+  private volatile @Nullable Round inFlight;
 
   /** When the current sync started or keep-alives were last sent, whichever is later. */
   private long silentSince;
@@ -128,8 +129,9 @@ final class SyncGate {
     if (round.position <= synced) {
       complete(round);
     } else {
-      inFlight = round;
       silentSince = loop.clock().nanos();
+      round.startedNanos = silentSince;
+      inFlight = round;
       syncExecutor.execute(() -> sync(round));
     }
     return true;
@@ -152,6 +154,12 @@ final class SyncGate {
         outbox.send(each.target, EarlyAck.of(response));
       }
     }
+  }
+
+  /** Returns how long the running sync has taken so far, or 0 if none is running. Thread-safe. */
+  long syncNanos() {
+    Round round = inFlight;
+    return round == null || round.done ? 0 : loop.clock().nanos() - round.startedNanos;
   }
 
   /** Throws if a write to the log has failed. */

@@ -45,10 +45,15 @@ public final class SnapshotInstall implements AutoCloseable {
    */
   public CompletableFuture<Long> begin() {
     if (parts.engine().applied() == 0) {
-      copy.begin();
-    } else {
-      difference.begin();
+      return beginFullCopy();
     }
+    difference.begin();
+    return parts.done();
+  }
+
+  /** Like {@link #begin}, but reuses nothing of the local engine. */
+  public CompletableFuture<Long> beginFullCopy() {
+    copy.begin();
     return parts.done();
   }
 

@@ -24,7 +24,8 @@ class LeadershipHandoverTest {
     NodeIdentity identity = NodeIdentity.fresh(node, 7).asJoiner("c").incarnation(incarnation);
     Endpoint endpoint = new Endpoint("localhost", 1);
     present.put(
-        node, new NodeHeartbeat(identity, endpoint, 1, leaving, 2, led, Map.of(), null, null));
+        node,
+        new NodeHeartbeat(identity, endpoint, 1, leaving, 2, led, Map.of(), null, Map.of(), null));
   }
 
   @Test

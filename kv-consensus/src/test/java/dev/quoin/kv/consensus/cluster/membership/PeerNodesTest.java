@@ -67,6 +67,7 @@ class PeerNodesTest {
           Map.of(4L, 2),
           Map.of(5L, 600L),
           new ClusterClock.Reading(7, 8),
+          Map.of(),
           null);
     }
 

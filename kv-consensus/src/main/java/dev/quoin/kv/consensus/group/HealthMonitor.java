@@ -1,0 +1,134 @@
+package dev.quoin.kv.consensus.group;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import io.microraft.RaftRole;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the health of one replica by its progress, and acts on it: while the replica is sick,
+ * reads go to a healthy one, and damaged data is replaced with a copy from there. Thread-safe,
+ * except that {@link #tick} must not be called concurrently.
+ */
+public final class HealthMonitor {
+  /** How long a sync or a committed entry may take before the replica counts as stalled. */
+  public static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
+
+  /** A pause of the whole process looks like a stall, but not for this many ticks. */
+  private static final int MIN_STALLED_TICKS = 3;
+
+  private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
+
+  private final long group;
+  private final GroupParts parts;
+  private final GroupMember member;
+  private final Replica replica;
+  private final StateTransfer transfer;
+
+  // The applied index at which committed entries have been waiting, since when, and for how long.
+  private long waitingAtIndex = -1;
+  private long waitingSinceNanos;
+  private int waitingTicks;
+
+  private volatile long stalledAtIndex = -1;
+  private ReplicaHealth logged = ReplicaHealth.HEALTHY;
+
+  HealthMonitor(GroupParts parts, GroupMember member, Replica replica, StateTransfer transfer) {
+    this.group = member.group().id();
+    this.parts = parts;
+    this.member = member;
+    this.replica = replica;
+    this.transfer = transfer;
+  }
+
+  /** Returns the replica's current health. Cheap enough to call for every read. */
+  ReplicaHealth health() {
+    if (replica.damage().cause() != null) {
+      return ReplicaHealth.DAMAGED;
+    } else if (replica.isStalledOnDisk() || !parts.diskSpace().hasRoom(1)) {
+      return ReplicaHealth.FULL;
+    } else if (parts.loop().syncNanos() >= STALL_TIMEOUT.toNanos()
+        || replica.appliedIndex() == stalledAtIndex
+        || transfer.isFailing()) {
+      return ReplicaHealth.STALLED;
+    }
+    return transfer.isInFlight() || member.leader() == null || member.role() == RaftRole.LEARNER
+        ? ReplicaHealth.CATCHING_UP
+        : ReplicaHealth.HEALTHY;
+  }
+
+  /** Returns the node that serves reads instead of this one, or null if this one serves them. */
+  @Nullable String substitute() {
+    List<String> healthy = health().isSick() ? healthyPeers() : List.of();
+    return healthy.isEmpty() ? null : healthy.get(0);
+  }
+
+  /** Returns the other voters that are healthy, starting with the leader. */
+  private List<String> healthyPeers() {
+    NodeId leader = member.leader();
+    List<String> healthy = new ArrayList<>(2);
+    for (String node : member.currentVoters().otherNodes()) {
+      if (parts.peerHealth().of(node, group) == ReplicaHealth.HEALTHY) {
+        healthy.add(leader != null && leader.name().equals(node) ? 0 : healthy.size(), node);
+      }
+    }
+    return healthy;
+  }
+
+  void tick() {
+    trackProgress();
+    ReplicaHealth health = health();
+    List<String> healthy = healthyPeers();
+    replica.damage().setRepairable(!healthy.isEmpty());
+    if (health.isSick() && !healthy.isEmpty()) {
+      replica.rejectWaitingReads();
+    }
+    // A leader must keep applying, so it is rebuilt once it has handed over.
+    boolean rebuilds = health == ReplicaHealth.DAMAGED && !member.leads() && isNextToRebuild();
+    transfer.rebuildFrom(rebuilds ? healthy : List.of());
+    log(health);
+  }
+
+  private void trackProgress() {
+    long applied = replica.appliedIndex();
+    long now = parts.platform().clock().nanos();
+    if (replica.committedIndex() <= applied || transfer.isInFlight() || applied != waitingAtIndex) {
+      waitingAtIndex = replica.committedIndex() <= applied ? -1 : applied;
+      waitingSinceNanos = now;
+      waitingTicks = 0;
+      stalledAtIndex = -1;
+    } else if (++waitingTicks >= MIN_STALLED_TICKS
+        && now - waitingSinceNanos >= STALL_TIMEOUT.toNanos()) {
+      stalledAtIndex = applied;
+    }
+  }
+
+  /** The damaged replicas of a group are rebuilt one at a time, in the order of their names. */
+  private boolean isNextToRebuild() {
+    return member.currentVoters().otherNodes().stream()
+        .noneMatch(
+            node ->
+                node.compareTo(member.self().name()) < 0
+                    && parts.peerHealth().of(node, group) == ReplicaHealth.DAMAGED);
+  }
+
+  private void log(ReplicaHealth health) {
+    if (health == logged || health == ReplicaHealth.CATCHING_UP) {
+      return;
+    }
+    logged = health;
+    KvException damage = replica.damage().cause();
+    LOG.log(
+        health.isSick() ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
+        "the replica of group {0} on node {1} is {2}{3}",
+        Long.toString(group),
+        member.self().name(),
+        health.isSick() ? health.text() : "healthy again",
+        damage == null ? "" : ": " + damage.getMessage());
+  }
+}
