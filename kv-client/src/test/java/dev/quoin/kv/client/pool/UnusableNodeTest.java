@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes with which the handshake fails for good, as it does with an untrusted certificate. */
+/** Nodes with which the handshake fails permanently, as it does with an untrusted certificate. */
 class UnusableNodeTest {
   private final ClusterFixture cluster = new ClusterFixture();
 

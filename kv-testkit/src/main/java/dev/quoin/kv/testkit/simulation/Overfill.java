@@ -74,17 +74,13 @@ final class Overfill {
   }
 
   /** Starts a cluster in which every node holds every shard. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
-    return VirtualCluster.start(options.nodes(3).shards(2), seed);
+  static VirtualCluster start(long seed) {
+    return VirtualCluster.start(SimulationOptions.usual(), seed);
   }
 
   /** Creates the check, in which a random one of the two resources runs out. */
   Overfill(VirtualCluster cluster) {
-    this(
-        cluster,
-        hasIndexOnHeap(cluster) && cluster.world().random().nextBoolean()
-            ? Resource.MEMORY
-            : Resource.DISK);
+    this(cluster, cluster.world().random().nextBoolean() ? Resource.MEMORY : Resource.DISK);
   }
 
   Overfill(VirtualCluster cluster, Resource resource) {
@@ -93,12 +89,6 @@ final class Overfill {
     this.resource = resource;
     this.value = Bytes.copyOf(new byte[resource == Resource.DISK ? DISK_VALUE_BYTES : 1]);
     this.smallest = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-  }
-
-  private static boolean hasIndexOnHeap(VirtualCluster cluster) {
-    cluster.run(Duration.ofSeconds(1));
-    return Objects.requireNonNull(cluster.node("n1").cluster()).fullness().values().stream()
-        .anyMatch(node -> node.memory().usedBytes() > 0);
   }
 
   /** Returns the number of batches written, or throws an {@link AssertionError} for a violation. */

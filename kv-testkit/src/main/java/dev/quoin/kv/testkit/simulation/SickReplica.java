@@ -62,8 +62,8 @@ final class SickReplica {
   }
 
   /** Starts a cluster in which every node holds every shard, and most lead one. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
-    return VirtualCluster.start(options.nodes(3).shards(2), seed);
+  static VirtualCluster start(long seed) {
+    return VirtualCluster.start(SimulationOptions.usual(), seed);
   }
 
   /** Creates the check with a random fault on a random node. */

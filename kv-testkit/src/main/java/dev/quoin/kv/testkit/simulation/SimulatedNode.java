@@ -464,16 +464,16 @@ final class SimulatedNode {
 
   /** Reports the free space of a disk of {@link #diskBytes}. */
   private final class SizedDisk extends ForwardingFiles {
-    private final CrashableFiles files;
+    private final CrashableFiles stored;
 
-    SizedDisk(CrashableFiles files) {
-      super(files);
-      this.files = files;
+    SizedDisk(CrashableFiles stored) {
+      super(stored);
+      this.stored = stored;
     }
 
     @Override
     public long usableBytes(Path path) {
-      return diskBytes == Long.MAX_VALUE ? diskBytes : Math.max(0, diskBytes - files.usedBytes());
+      return diskBytes == Long.MAX_VALUE ? diskBytes : Math.max(0, diskBytes - stored.usedBytes());
     }
   }
 

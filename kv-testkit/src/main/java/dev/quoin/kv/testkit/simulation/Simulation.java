@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.tck.history.History;
 import dev.quoin.kv.tck.history.Operation;
 import dev.quoin.kv.tck.history.TransactionHistory;
@@ -96,14 +97,16 @@ public final class Simulation {
     MembershipChange membership = MembershipChange.of(seed);
     VirtualCluster cluster = membership.start(options, LogLimits.of(seed), seed);
     Outcome outcome = explained(cluster, seed, () -> run(cluster, membership, seed));
+    // The last two checks depend on the sizes and the file format of the mmap engine.
+    boolean knowsEngine = clients > 0 && options.engine() instanceof MmapEngineFactory;
     if (clients > 0 && ShardOutage.runsIn(seed)) {
       VirtualCluster wide = ShardOutage.start(options, seed);
       return plus(outcome, wide, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
-    } else if (clients > 0 && Overfill.runsIn(seed)) {
-      VirtualCluster small = Overfill.start(options, seed);
+    } else if (knowsEngine && Overfill.runsIn(seed)) {
+      VirtualCluster small = Overfill.start(seed);
       return plus(outcome, small, () -> new Overfill(small).run());
-    } else if (clients > 0 && SickReplica.runsIn(seed)) {
-      VirtualCluster sick = SickReplica.start(options, seed);
+    } else if (knowsEngine && SickReplica.runsIn(seed)) {
+      VirtualCluster sick = SickReplica.start(seed);
       return plus(outcome, sick, () -> SickReplica.of(sick).run());
     }
     return outcome;

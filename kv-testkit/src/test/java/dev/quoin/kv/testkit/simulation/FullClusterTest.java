@@ -85,7 +85,7 @@ class FullClusterTest {
   @ParameterizedTest
   @EnumSource
   void loadStopsAtTheSmallestNodeAndResumesAfterDeletes(Overfill.Resource resource) {
-    try (VirtualCluster cluster = Overfill.start(SimulationOptions.usual(), 1)) {
+    try (VirtualCluster cluster = Overfill.start(1)) {
       assertThat(new Overfill(cluster, resource).run()).as("batches").isGreaterThan(100);
     }
   }
