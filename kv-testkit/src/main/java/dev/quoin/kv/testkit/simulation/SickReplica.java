@@ -110,6 +110,11 @@ final class SickReplica {
       expect(number, timed(() -> readThrough(node, number)));
       expect(number, timed(() -> keyspace.get(key(number)).map(Entry::value).orElse(Bytes.EMPTY)));
     }
+    if (fault == Fault.HUNG_SYNCS
+        && Objects.requireNonNull(node.cluster()).replicas().stream()
+            .anyMatch(replica -> victim.equals(replica.leader()))) {
+      throw new AssertionError(victim + " still leads although its syncs hang");
+    }
     node.slowSyncs(0);
 
     cluster.until(victim + " to report " + fault, () -> wasReported);

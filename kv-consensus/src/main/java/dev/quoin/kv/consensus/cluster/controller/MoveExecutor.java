@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 final class MoveExecutor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long the target node may be unreachable before the move is abandoned. */
+  /** How long the target node may be unreachable or stalled before the move is abandoned. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   /** Limits the copying that competes with clients. Groups without a majority do not count. */
@@ -113,7 +114,7 @@ final class MoveExecutor {
    */
   private boolean canStart(Move move, CatalogState state) {
     Group group = state.groups().get(move.group());
-    if (group == null || (move.add() != null && !isLive(move.add()))) {
+    if (group == null || (move.add() != null && !canReceive(move.add()))) {
       return false;
     }
     boolean isForBalance = move.remove() != null && state.usable().contains(move.remove());
@@ -121,6 +122,13 @@ final class MoveExecutor {
         && (!isForBalance
             || group.replicas().stream()
                 .allMatch(node -> node.equals(move.remove()) || isLive(node)));
+  }
+
+  /** A stalled node would never finish its copy, and would keep other moves from starting. */
+  private boolean canReceive(String node) {
+    NodeHeartbeat heartbeat = peerNodes.live().get(new NodeId(node).name());
+    Map<Long, ReplicaHealth> health = heartbeat == null ? replication.health() : heartbeat.health();
+    return isLive(node) && !health.containsValue(ReplicaHealth.STALLED);
   }
 
   private void step(ActiveMove active, Progress progress, CatalogState state) {
@@ -243,7 +251,7 @@ final class MoveExecutor {
       // The move must end before placement can replace its new replica.
       return !state.usable().contains(node);
     }
-    if (isLive(node)) {
+    if (canReceive(node)) {
       progress.lastLiveNanos = clock.nanos();
     }
     return state.pinned().contains(active.move().group())

@@ -346,9 +346,8 @@ public final class Replication implements AutoCloseable {
     // The other kinds of replica can only share the fate of the log.
     if (isLogStalled()) {
       eventual.all().forEach(replica -> health.put(replica.group(), ReplicaHealth.STALLED));
-      if (catalog != null) {
-        health.put(CatalogState.CATALOG_GROUP, ReplicaHealth.STALLED);
-      }
+      // Also without a replica of the catalog, so that a node without replicas gets none.
+      health.put(CatalogState.CATALOG_GROUP, ReplicaHealth.STALLED);
     }
     health.values().removeIf(ReplicaHealth.HEALTHY::equals);
     return health;

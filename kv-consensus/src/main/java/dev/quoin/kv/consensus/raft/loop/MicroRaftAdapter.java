@@ -14,6 +14,7 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReportListener;
 import io.microraft.transport.Transport;
@@ -217,8 +218,9 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   }
 
   /**
-   * Sends a leader's requests immediately, because its entries only count once they are flushed.
-   * Every other message vouches for a vote, a term or entries, and waits until they are durable.
+   * Sends a leader's requests immediately, because its entries only count once they are flushed,
+   * and because it must be able to hand over while its disk hangs. Every other message vouches for
+   * a vote, a term or entries, and waits until they are durable.
    */
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
@@ -227,7 +229,9 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       return;
     }
     boolean afterSync =
-        !(message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest);
+        !(message instanceof AppendEntriesRequest
+            || message instanceof InstallSnapshotRequest
+            || message instanceof TriggerLeaderElectionRequest);
     RaftMessage fixed = fixes.outbound(message);
     if (message instanceof InstallSnapshotResponse request
         && !machine.hasState(request.getSnapshotIndex())) {
