@@ -249,7 +249,10 @@ groups:
   - name: quoin-storage
     rules:
       - alert: QuoinDamage
-        expr: quoin_storage_damages_total > 0
+        # A cluster repairs damage, so there the alert ends after an hour.
+        expr: >-
+          increase(quoin_storage_damages_total[1h]) > 0
+          or (quoin_storage_damages_total > 0 unless on (job, instance) quoin_raft_replicas)
         labels:
           severity: critical
         annotations:

@@ -98,7 +98,7 @@ final class LayoutFacts {
                 case HEALTHY, CATCHING_UP -> null;
                 case STALLED -> "check the node's disk and its log";
                 case DAMAGED ->
-                    "they are rebuilt once a healthy replica is reachable; check the disk";
+                    "they are rebuilt if another replica is healthy; see entry 2 of docs/guides/operations.md";
                 case FULL -> "free disk space on the node";
               };
           if (advice != null) {

@@ -22,6 +22,12 @@ public final class HealthMonitor {
   /** A pause of the whole process looks like a stall, but not for this many ticks. */
   private static final int MIN_STALLED_TICKS = 3;
 
+  /** How long damage is known before a rebuild begins, so that the other replicas know of it. */
+  private static final Duration REBUILD_DELAY = Duration.ofSeconds(1);
+
+  /** How long a rebuild waits for its turn. The replica before it may never be able to finish. */
+  private static final Duration TURN_TIMEOUT = Duration.ofMinutes(30);
+
   private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
 
   private final long group;
@@ -36,6 +42,8 @@ public final class HealthMonitor {
   private int waitingTicks;
 
   private volatile long stalledAtIndex = -1;
+  private boolean wasDamaged;
+  private long damagedSinceNanos;
   private ReplicaHealth logged = ReplicaHealth.HEALTHY;
 
   HealthMonitor(GroupParts parts, GroupMember member, Replica replica, StateTransfer transfer) {
@@ -88,8 +96,11 @@ public final class HealthMonitor {
     if (health.isSick() && !healthy.isEmpty()) {
       replica.rejectWaitingReads();
     }
+    boolean isDamaged = health == ReplicaHealth.DAMAGED;
+    damagedSinceNanos = wasDamaged ? damagedSinceNanos : parts.platform().clock().nanos();
+    wasDamaged = isDamaged;
     // A leader must keep applying, so it is rebuilt once it has handed over.
-    boolean rebuilds = health == ReplicaHealth.DAMAGED && !member.leads() && isNextToRebuild();
+    boolean rebuilds = isDamaged && !member.leads() && isNextToRebuild();
     transfer.rebuildFrom(rebuilds ? healthy : List.of());
     log(health);
   }
@@ -110,6 +121,10 @@ public final class HealthMonitor {
 
   /** The damaged replicas of a group are rebuilt one at a time, in the order of their names. */
   private boolean isNextToRebuild() {
+    long waitedNanos = parts.platform().clock().nanos() - damagedSinceNanos;
+    if (waitedNanos < REBUILD_DELAY.toNanos() || waitedNanos >= TURN_TIMEOUT.toNanos()) {
+      return waitedNanos >= TURN_TIMEOUT.toNanos();
+    }
     return member.currentVoters().otherNodes().stream()
         .noneMatch(
             node ->

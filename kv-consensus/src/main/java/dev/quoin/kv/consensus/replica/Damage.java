@@ -15,7 +15,7 @@ public final class Damage {
   private volatile boolean isInTheWay;
   private volatile boolean isRepairing;
 
-  /** Returns the first corruption that was found, or null if the engine is intact. */
+  /** Returns the latest corruption that was found, or null if the engine is intact. */
   public @Nullable KvException cause() {
     return cause;
   }
@@ -32,13 +32,42 @@ public final class Damage {
 
   /** Records a failure of the engine, and returns whether it is damage that can be repaired. */
   boolean record(Throwable failure) {
-    if (!(failure instanceof KvException known) || known.code() != ErrorCode.DAMAGED) {
+    return failure instanceof KvException known
+        && known.code() == ErrorCode.DAMAGED
+        && recordRead(known);
+  }
+
+  /**
+   * Like {@link #record}, for a read. There an I/O error means a bad sector or a truncated file.
+   */
+  boolean recordRead(KvException failure) {
+    if (!isUnreadable(failure)) {
       return false;
     }
-    if (cause == null) {
-      cause = known;
-    }
+    cause = failure;
     return isRepairable;
+  }
+
+  /** Returns whether a read has failed on data that another replica may have intact. */
+  public static boolean isUnreadable(KvException failure) {
+    return failure.code() == ErrorCode.DAMAGED || failure.code() == ErrorCode.IO_ERROR;
+  }
+
+  /** Returns whether another replica is healthy. */
+  public boolean isRepairable() {
+    return isRepairable;
+  }
+
+  /**
+   * Forgets damage that a complete scrub no longer finds, because its entries were overwritten.
+   *
+   * @param before the {@link #cause} when that scrub began
+   */
+  @SuppressWarnings("ReferenceEquality") // Every later failure is another object.
+  public void forgetIfUnchanged(@Nullable KvException before) {
+    if (cause == before && !isInTheWay) {
+      cause = null;
+    }
   }
 
   /** Records that the next committed entry needs the damaged data. */

@@ -167,7 +167,7 @@ public final class Replica implements AutoCloseable {
    * Reads the current state on the caller's thread.
    *
    * @throws KvException if the read fails; UNAVAILABLE while a snapshot is being installed, and
-   *     instead of DAMAGED if another replica is healthy
+   *     instead of DAMAGED or IO_ERROR if another replica is healthy
    */
   public <T extends @Nullable Object> T read(Function<KeyspaceStateMachine, T> read) {
     KeyspaceStateMachine machine = applier.machine();
@@ -180,7 +180,7 @@ public final class Replica implements AutoCloseable {
       if (applier.machine() != machine) {
         throw e.code() == ErrorCode.CLOSED || e.code() == ErrorCode.DAMAGED ? replaced(e) : e;
       }
-      throw damage().record(e) ? damage().tryElsewhere() : e;
+      throw damage().recordRead(e) ? damage().tryElsewhere() : e;
     }
   }
 

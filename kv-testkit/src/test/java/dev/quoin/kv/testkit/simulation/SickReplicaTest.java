@@ -70,6 +70,31 @@ class SickReplicaTest {
   }
 
   @Test
+  void shardWithDifferentDamageOnEachReplicaServesAllEntriesAndHealsWhenTheyAreRewritten() {
+    try (VirtualCluster cluster = start(3, 1)) {
+      Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      fill(keyspace, 5);
+      cluster.run(Duration.ofSeconds(2));
+      for (int i = 1; i <= 3; i++) {
+        assertThat(cluster.node("n" + i).changeStored("value-" + i)).isPositive();
+      }
+      cluster.run(Duration.ofSeconds(80));
+      assertThat(cluster.nodes()).noneMatch(name -> node(cluster, name).replicaHealth().isEmpty());
+      for (int i = 1; i <= 3; i++) {
+        assertThat(keyspace.get(utf8("key-" + i)).orElseThrow().value())
+            .isEqualTo(utf8("value-" + i));
+      }
+
+      fill(keyspace, 5);
+      cluster.until(
+          "all replicas to be healthy",
+          () ->
+              cluster.nodes().stream()
+                  .allMatch(name -> node(cluster, name).replicaHealth().isEmpty()));
+    }
+  }
+
+  @Test
   void soleReplicaReportsDamageAndKeepsServingItsOtherEntries() {
     try (VirtualCluster cluster = start(1, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);

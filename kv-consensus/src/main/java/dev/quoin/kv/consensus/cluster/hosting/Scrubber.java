@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.core.state.Scrub;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads this node's Raft replicas in the background, one after another, so that damage is found and
@@ -36,6 +37,7 @@ final class Scrubber {
 
   private long current = NO_GROUP;
   private Scrub scrub = new Scrub();
+  private @Nullable KvException damageBefore;
 
   Scrubber(HostedGroups groups, Clock clock) {
     this.groups = groups;
@@ -53,8 +55,11 @@ final class Scrubber {
     for (GroupReplica replica : groups.all()) {
       long group = replica.member().group().id();
       if (group > finished) {
-        scrub = group == current ? scrub : new Scrub();
-        current = group;
+        if (group != current) {
+          current = group;
+          scrub = new Scrub();
+          damageBefore = replica.replica().damage().cause();
+        }
         finished = isComplete(replica) ? group : finished;
         return pause(MIN_STEP_PAUSE, STEP_PAUSE_FACTOR * (clock.nanos() - began));
       }
@@ -66,7 +71,11 @@ final class Scrubber {
 
   private boolean isComplete(GroupReplica replica) {
     try {
-      return replica.replica().read(machine -> machine.scrub(scrub));
+      boolean isComplete = replica.replica().read(machine -> machine.scrub(scrub));
+      if (isComplete && damageBefore != null) {
+        replica.replica().damage().forgetIfUnchanged(damageBefore);
+      }
+      return isComplete;
     } catch (KvException e) {
       // The replica records damage itself. Otherwise it is being closed or replaced.
       LOG.log(System.Logger.Level.DEBUG, "the scrub of group " + current + " has ended early", e);

@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Completion;
+import dev.quoin.kv.consensus.replica.Damage;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.core.operation.Command;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -322,7 +324,12 @@ public final class RoutedShard implements Shard {
     String substitute = local == null ? null : local.substitute();
     boolean needsLeader = substitute == null && consistency == Consistency.LINEARIZABLE;
     if (local != null && substitute == null && !(needsLeader && isCutOff(local))) {
-      return local.read(query, consistency, seen, deadlineNanos);
+      CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
+      return local.replica().damage().isRepairable()
+          ? read
+          : orElsewhere(
+              read,
+              other -> context.others.read(other, group, query, consistency, seen, deadlineNanos));
     }
     String node = substitute != null ? substitute : needsLeader ? leader() : anyReplica();
     if (node == null) {
@@ -333,6 +340,23 @@ public final class RoutedShard implements Shard {
         needsLeader ? isRerouted(node) : () -> !replicas.get().contains(node),
         Outcome.NOT_APPLIED,
         context.others.read(node, group, query, consistency, seen, end));
+  }
+
+  /**
+   * Repeats a read that fails on damage on each other replica in turn. None of them is healthy, but
+   * their damage is probably in other entries.
+   */
+  private CompletableFuture<ReadResult> orElsewhere(
+      CompletableFuture<ReadResult> first, Function<String, CompletableFuture<ReadResult>> read) {
+    return first.exceptionallyCompose(
+        failure -> {
+          CompletableFuture<ReadResult> result = first;
+          for (String node :
+              Damage.isUnreadable(Failure.of(failure)) ? replicas.get() : List.<String>of()) {
+            result = result.exceptionallyCompose(again -> read.apply(node));
+          }
+          return result;
+        });
   }
 
   private <T> CompletableFuture<T> unavailable() {

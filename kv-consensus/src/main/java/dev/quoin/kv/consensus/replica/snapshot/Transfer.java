@@ -4,8 +4,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.Scrub;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.time.Duration;
@@ -165,7 +167,15 @@ abstract class Transfer {
     long applied;
     try (StorageEngine engine = opener.open(parts.engine().home().incoming())) {
       engine.verify();
-      applied = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine)).appliedIndex();
+      KeyspaceStateMachine machine =
+          KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
+      Scrub scrub = new Scrub();
+      // An engine without checksums of its own has verified only its structure.
+      boolean isVerified = engine.capabilities().contains(Capability.CHECKSUMS);
+      while (!isVerified) {
+        isVerified = machine.scrub(scrub);
+      }
+      applied = machine.appliedIndex();
       engine.sync();
     }
     if (applied < parts.index()) {
