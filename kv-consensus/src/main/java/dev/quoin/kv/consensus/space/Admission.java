@@ -172,18 +172,27 @@ public final class Admission {
     boolean needsMemory = growth.memoryBytes() > 0;
     boolean needsDisk = growth.diskBytes() > 0;
     if (needsMemory && !fullness.memory().allows(growth.memoryPriority())) {
+      if (growth.memoryPriority() == Priority.TOMBSTONES) {
+        return noSpace(
+            "the index memory of node %s is full (%s), and a delete in an eventual pool needs more of it until its tombstone is purged; drop a keyspace, or give the node a larger heap"
+                .formatted(report.node, fullness.memory().describe()));
+      }
       return noSpace(
           fullness.memory().isFull() ? fullness.memoryWarning(report.node) : null, report);
     } else if (needsDisk && !fullness.disk().allows(growth.diskPriority())) {
       return noSpace(fullness.disk().isFull() ? fullness.diskWarning(report.node) : null, report);
-    } else if ((growth.memoryPriority() == Priority.DATA && report.memoryAllowance.get() <= 0)
-        || (growth.diskPriority() == Priority.DATA && report.diskAllowance.get() <= 0)) {
+    } else if ((isPaced(growth.memoryPriority()) && report.memoryAllowance.get() <= 0)
+        || (isPaced(growth.diskPriority()) && report.diskAllowance.get() <= 0)) {
       return KvException.notApplied(
           ErrorCode.OVERLOADED,
           "writes arrive faster than node %s reports its remaining memory and disk space; retry shortly"
               .formatted(report.node));
     }
     return null;
+  }
+
+  private static boolean isPaced(Priority priority) {
+    return priority == Priority.DATA || priority == Priority.TOMBSTONES;
   }
 
   /** Returns the failure for a full node or, without a warning, for background work before that. */

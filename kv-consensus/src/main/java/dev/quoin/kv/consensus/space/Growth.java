@@ -86,11 +86,15 @@ final class Growth {
     return this;
   }
 
-  /** Adds the writes to an eventual shard. Tombstones are deletes, and do not count. */
+  /** Adds the writes to an eventual shard. A tombstone stays in both indexes until it is purged. */
   Growth add(List<Cell> cells) {
     for (Cell cell : cells) {
-      if (!cell.isTombstone()) {
-        addEntry(cell.keyspace(), cell.key(), cell.stored().length(), false);
+      if (cell.isTombstone()) {
+        memoryBytes +=
+            (stored.contains(cell.keyspace(), cell.key()) ? 1L : 2L) * MEMORY_BYTES_PER_KEY;
+        memoryPriority = memoryPriority == Priority.DATA ? Priority.DATA : Priority.TOMBSTONES;
+      } else {
+        addEntry(cell.keyspace(), cell.key(), cell.stored().length(), cell.expires());
       }
     }
     return this;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.space;
 
 /**
- * The order in which work gives way as memory or disk runs short. Reads, deletes and client
+ * The order in which work gives way as memory or disk runs short. Reads, other deletes and client
  * sessions have no priority, because they never give way.
  */
 public enum Priority {
@@ -10,6 +10,9 @@ public enum Priority {
 
   /** Writes that add data. They stop at the limit. */
   DATA(0),
+
+  /** Deletes in an eventual pool, whose tombstones take more memory than the entries did. */
+  TOMBSTONES(1),
 
   /** Locks, accounts, changes of expiry and the repair of a shard. They use the headroom. */
   ESSENTIAL(3);

@@ -38,6 +38,12 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
         && ValueHeader.expiresAtMillis(stored) == TOMBSTONE_EXPIRY;
   }
 
+  /** Returns whether the cell has an expiry, without verifying its checksum. */
+  public boolean expires() {
+    return stored.length() >= ValueHeader.MAX_BYTES
+        && ValueHeader.expiresAtMillis(stored) != ValueHeader.NEVER;
+  }
+
   public Version version() {
     return header().version();
   }

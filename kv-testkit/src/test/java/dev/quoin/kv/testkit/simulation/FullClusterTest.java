@@ -172,19 +172,27 @@ class FullClusterTest {
   }
 
   @Test
-  void eventualReplicaWithFullMemoryRejectsNewKeysButNotDeletes() {
+  void eventualReplicaWithFullMemoryRejectsNewKeysAndLaterDeletesUntilAKeyspaceIsDropped() {
     try (VirtualCluster cluster = start(1, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
       call(cluster, new Request.CreateKeyspace("carts", "fast", RouteRule.single()));
       cluster.run(Duration.ofSeconds(2));
       Keyspace carts = cluster.client().keyspace("carts");
       load(carts, 0, 3_000);
-      fillMemory(cluster, "n1", 103);
+      carts.delete(utf8("key-0"));
+      fillMemory(cluster, "n1", 101);
 
       assertFails(ErrorCode.NO_SPACE, () -> carts.put(utf8("new"), VALUE));
       carts.put(utf8("key-1"), utf8("overwritten"));
       carts.delete(utf8("key-2"));
-      assertThat(carts.count(KeyRange.all())).isEqualTo(2_999);
+      assertThat(carts.count(KeyRange.all())).isEqualTo(2_998);
+
+      Runnable deleteAll =
+          () -> IntStream.range(3, 3_000).forEach(i -> carts.delete(utf8("key-" + i)));
+      assertFails(ErrorCode.NO_SPACE, deleteAll::run, "drop a keyspace");
+      assertThat(fullness(cluster, "n1").memory().isExhausted()).isFalse();
+      call(cluster, new Request.DropKeyspace("carts"));
+      cluster.until("the drop to make room", () -> !fullness(cluster, "n1").memory().isFull());
     }
   }
 
