@@ -54,6 +54,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /** How long a snapshot is kept after a peer last read it. */
   private static final Duration SNAPSHOT_RETENTION = Duration.ofSeconds(60);
 
+  private static final Duration SCARCE_SNAPSHOT_RETENTION = Duration.ofSeconds(5);
+
   /**
    * How long a sequential read waits for this replica to catch up with its session. The leader
    * sends its commit index with every heartbeat, 100 ms apart.
@@ -186,16 +188,18 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
   }
 
-  /** Learners do not count: a move gives way when its target runs short. */
   private @Nullable KvException admit(Submission submission) {
-    return parts
-        .admission()
-        .admit(spec.number(), member.currentVoters().otherNodes(), keys, submission.command());
+    return parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */
   public boolean isStalledOnDisk() {
     return replica.isStalledOnDisk();
+  }
+
+  /** Returns whether a transfer shares the engine's files, so that compacting would free none. */
+  public boolean isPinned() {
+    return snapshots.isPinning() || transfer.isRunning();
   }
 
   public ReplicaHealth health() {
@@ -436,7 +440,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   public void tick() {
     replica.tick();
     monitor.tick();
-    snapshots.tick();
+    if (parts.diskSpace().isScarce()) {
+      snapshots.releaseUnread(SCARCE_SNAPSHOT_RETENTION.toNanos());
+    } else {
+      snapshots.tick();
+    }
     history.tick(member);
   }
 

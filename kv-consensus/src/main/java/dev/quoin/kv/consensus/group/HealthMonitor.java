@@ -88,6 +88,24 @@ public final class HealthMonitor {
     return healthy;
   }
 
+  /**
+   * Returns the other nodes that must have room for a write. A move gives way if its learner runs
+   * short, and a stalled voter would not apply the deletes that make room. Cheap.
+   */
+  List<String> followers() {
+    List<String> voters = member.currentVoters().otherNodes();
+    for (int i = 0; i < voters.size(); i++) {
+      if (isStalled(voters.get(i))) {
+        return voters.stream().filter(node -> !isStalled(node)).toList();
+      }
+    }
+    return voters;
+  }
+
+  private boolean isStalled(String node) {
+    return parts.peerHealth().of(node, group) == ReplicaHealth.STALLED;
+  }
+
   void tick() {
     trackProgress();
     ReplicaHealth health = health();

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
   private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(8);
 
   /** After this many failed attempts in a row, the replica counts as stalled. */
   private static final int MAX_FAILURES = 5;
@@ -79,6 +80,11 @@ final class StateTransfer {
   /** Returns whether the replica is waiting for a snapshot. */
   boolean isInFlight() {
     return replica.appliedIndex() < offeredIndex;
+  }
+
+  /** Returns whether an attempt is running now, as opposed to waiting for the next. */
+  synchronized boolean isRunning() {
+    return install != null && !install.isDone();
   }
 
   /** Returns whether the replica is waiting for a snapshot that it repeatedly fails to fetch. */
@@ -192,6 +198,8 @@ final class StateTransfer {
   }
 
   private void pause() {
-    scheduler.schedule(() -> inFlight.set(false), PAUSE);
+    // Each attempt costs the peer a checkpoint, so one that keeps failing is repeated less often.
+    scheduler.schedule(
+        () -> inFlight.set(false), failures.get() < MAX_FAILURES ? PAUSE : LONG_PAUSE);
   }
 }

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.group.GroupParts;
+import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -69,7 +70,9 @@ final class SpaceReclaimer {
       engine.snapshot().close();
     }
     long written = groups.lastWrite(group);
+    GroupReplica replica = groups.get(group);
     if (!parts.diskSpace().use().allows(Priority.BACKGROUND)
+        && (replica == null || !replica.isPinned())
         && written != compacted.getOrDefault(group, -1L)) {
       engine.compact();
       compacted.put(group, written);

@@ -152,6 +152,10 @@ final class DifferenceSource {
     closeMatching(state -> now - state.usedAtNanos >= keepNanos);
   }
 
+  synchronized boolean isOpen() {
+    return !snapshots.isEmpty();
+  }
+
   synchronized void close() {
     closed = true;
     closeMatching(state -> true);

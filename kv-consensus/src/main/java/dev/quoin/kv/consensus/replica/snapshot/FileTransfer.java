@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -54,7 +55,9 @@ final class FileTransfer extends Transfer {
       }
     }
     manifest = opened;
-    files.createDirectories(home.clearIncoming());
+    Path incoming = home.clearIncoming();
+    home.checkRoom(opened.bytes());
+    files.createDirectories(incoming);
     next();
   }
 

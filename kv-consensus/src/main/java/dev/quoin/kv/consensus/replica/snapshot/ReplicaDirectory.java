@@ -31,6 +31,9 @@ public final class ReplicaDirectory {
   private static final String SNAPSHOT = "snapshot-";
   private static final String DELETED_SUFFIX = ".gone";
 
+  /** The disk space that a snapshot leaves free for the active engine and the log. */
+  private static final long MIN_FREE_BYTES = 64L << 20;
+
   private final FileStore files;
   private final Path root;
   private volatile long number;
@@ -157,6 +160,17 @@ public final class ReplicaDirectory {
       }
     }
     files.delete(home);
+  }
+
+  /** Throws NO_SPACE unless a snapshot can take this much more of the disk. */
+  void checkRoom(long bytes) throws IOException {
+    long usable = files.usableBytes(root);
+    if (usable - bytes < MIN_FREE_BYTES) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "not enough disk space for a snapshot in %s: it needs %s more MiB, %s MiB are free, and %s MiB must stay free"
+              .formatted(root, bytes >> 20, usable >> 20, MIN_FREE_BYTES >> 20));
+    }
   }
 
   FileStore files() {

@@ -4,7 +4,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.storage.Capability;
+import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
@@ -105,6 +108,14 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
 
   @Override
   public void checkpoint(Path target) {
+    if (!engine.capabilities().contains(Capability.LINKED_CHECKPOINT)) {
+      EngineStatistics size = engine.statistics();
+      try {
+        home.checkRoom(Math.max(0, size.diskBytes() - size.pendingBytes()));
+      } catch (IOException e) {
+        throw ReplicaDirectory.failed(target, e);
+      }
+    }
     engine.checkpoint(target);
   }
 

@@ -57,6 +57,11 @@ public final class SnapshotInstall implements AutoCloseable {
     return parts.done();
   }
 
+  /** Returns whether the attempt has succeeded, failed or been cancelled. */
+  public boolean isDone() {
+    return parts.done().isDone();
+  }
+
   private void fallBackToCopy(Throwable why) {
     if (!parts.done().isDone()) {
       parts.listener().copying(why);

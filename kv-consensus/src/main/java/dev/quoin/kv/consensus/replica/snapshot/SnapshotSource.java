@@ -68,7 +68,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
 
   @Override
   public synchronized CompletableFuture<SnapshotManifest> open(long index) {
-    usedAtNanos = platform.clock().nanos();
+    // Only reads keep a checkpoint, so that a peer that cannot store it gets a newer one in time.
     if (current != null && current.manifest().index() >= index) {
       return CompletableFuture.completedFuture(current.manifest());
     }
@@ -214,11 +214,21 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   }
 
   /** Removes the snapshots that have not been read recently. Call it regularly. */
-  public synchronized void tick() {
-    differences.tick(keepNanos);
-    if (current != null && platform.clock().nanos() - usedAtNanos >= keepNanos) {
+  public void tick() {
+    releaseUnread(keepNanos);
+  }
+
+  /** Removes the snapshots that have not been read for this long. */
+  public synchronized void releaseUnread(long nanos) {
+    differences.tick(nanos);
+    if (current != null && platform.clock().nanos() - usedAtNanos >= nanos) {
       releaseCheckpoint();
     }
+  }
+
+  /** Returns whether a snapshot keeps the engine's obsolete files on disk. */
+  public synchronized boolean isPinning() {
+    return current != null || creating != null || differences.isOpen();
   }
 
   /** Returns whether a checkpoint is available on disk. */

@@ -50,9 +50,6 @@ abstract class Transfer {
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** The disk space that a transfer leaves free for the active engine and the log. */
-  private static final long MIN_FREE_BYTES = 64L << 20;
-
   final Parts parts;
   private final Consumer<Throwable> onFailure;
 
@@ -83,21 +80,10 @@ abstract class Transfer {
     Duration delay = Duration.ofNanos(parts.throttle().take(bytes));
     Step next =
         () -> {
-          checkRoom();
+          parts.engine().home().checkRoom(0);
           send(request, handler, MAX_ATTEMPTS);
         };
     parts.scheduler().schedule(() -> step(next), delay);
-  }
-
-  private void checkRoom() throws IOException {
-    ReplicaDirectory home = parts.engine().home();
-    long usable = home.files().usableBytes(home.engine());
-    if (usable < MIN_FREE_BYTES) {
-      throw KvException.notApplied(
-          ErrorCode.NO_SPACE,
-          "not enough disk space to receive a snapshot: %s bytes are free, but %s must stay free"
-              .formatted(usable, MIN_FREE_BYTES));
-    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the outcome is reported through parts.done()

@@ -114,6 +114,22 @@ class SnapshotTest {
   }
 
   @Test
+  void checkpointExpiresIfAPeerKeepsOpeningItWithoutReading() {
+    try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
+      ahead.apply(1, 10);
+      for (int attempt = 0; attempt < 2; attempt++) {
+        var unused = ahead.source.open(10);
+        ahead.scheduler.runAll();
+        assertThat(ahead.source.isPinning()).isTrue();
+        ahead.clock.advance(Duration.ofSeconds(15));
+      }
+      ahead.source.tick();
+      ahead.scheduler.runAll();
+      assertThat(ahead.source.isPinning()).isFalse();
+    }
+  }
+
+  @Test
   void snapshotRequestForANewerLogIndexMakesTheSenderReplaceItsCheckpoint() {
     try (SnapshotNode ahead = node(TestEngine.MMAP, "a")) {
       ahead.apply(1, 10);
