@@ -203,6 +203,10 @@ public final class Repair {
       state.peers.keySet().retainAll(members.all());
       updateBehind(state, members, live, now);
       advancePurgeTime(replica, state);
+      // Without a live peer, no comparison computes it.
+      if (replica.store().takeNeedsDigest()) {
+        startComputingDigest(replica);
+      }
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class LastWriteWinsStore {
   private final Duration grace;
   private final ContentDigest digest = new ContentDigest();
   private final ContentPages pages;
+  private final AtomicBoolean needsDigest = new AtomicBoolean();
   private final RecentWrites recent = new RecentWrites();
 
   /** The digest changes of the current batch. */
@@ -371,11 +373,20 @@ public final class LastWriteWinsStore {
     pages.restart();
   }
 
+  /** Returns whether a {@link #drop} has had to wait for the digest since the last call. */
+  public boolean takeNeedsDigest() {
+    return needsDigest.getAndSet(false);
+  }
+
   /** Drops the matching keyspaces with all their entries. */
   public void drop(IntPredicate isDropped) {
     for (int keyspace : pages.keyspaces()) {
       // A keyspace can be subtracted only from a complete digest; otherwise a later call drops it.
-      if (isDropped.test(keyspace) && pages.sums() != null) {
+      if (isDropped.test(keyspace)) {
+        if (pages.sums() == null) {
+          needsDigest.set(true);
+          return;
+        }
         pages.forget(keyspace);
         recent.clear();
         engine.dropTable(tables.of(keyspace));
