@@ -8,7 +8,6 @@ import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
-import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -36,7 +35,6 @@ import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
-import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.lease.Leases;
@@ -500,92 +498,5 @@ public final class Replication implements AutoCloseable {
   @Override
   public void close() {
     opened.close();
-  }
-
-  /** Keeps a node's shared log near its target size. Not thread-safe. */
-  private record LogMaintenance(
-      SharedLog log,
-      long targetBytes,
-      DiskSpace diskSpace,
-      HostedGroups groups,
-      PeerDirectory nodes,
-      PeerHealth peers) {
-    private static final Duration IDLE = Duration.ofMillis(500);
-
-    /** The log may grow to this multiple of its target size while a member is absent. */
-    private static final int GROWTH_FOR_ABSENT = 4;
-
-    /**
-     * Divides the target size on a nearly full disk, so that the log can cycle through two files.
-     */
-    private static final int SHRINK_IF_SCARCE = 8;
-
-    /** Runs one step and returns the delay until the next. Blocks. */
-    Duration step() {
-      log.setTargetBytes(diskSpace.isScarce() ? targetBytes / SHRINK_IF_SCARCE : targetBytes);
-      groups.all().forEach(replica -> truncate(replica.member()));
-      if (diskSpace.canCompact()) {
-        return log.compact() ? Duration.ZERO : IDLE;
-      }
-      log.dropObsolete();
-      return IDLE;
-    }
-
-    /**
-     * Truncates a group's log. Followers also keep entries for an absent member, because they may
-     * be the leader when it returns, unless disk space is scarce.
-     */
-    private void truncate(GroupMember member) {
-      long surplus = log.releasableIndex(member.group().id());
-      List<NodeId> absent = member.members().stream().filter(id -> isAbsent(id, member)).toList();
-      boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
-      if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
-        member.group().compactUpTo(surplus, absent);
-      }
-    }
-
-    /** A stalled member would otherwise make the log grow without limit. */
-    private boolean isAbsent(NodeId other, GroupMember own) {
-      return !nodes.isLive(other.node().text())
-          || peers.of(other.name(), own.group().id()) == ReplicaHealth.STALLED;
-    }
-  }
-
-  /** Wraps an application's listener so that its exceptions cannot affect replication. */
-  private record GuardedClusterListener(ClusterListener listener, ListenerGuard guard)
-      implements ClusterListener {
-    GuardedClusterListener(ClusterListener listener) {
-      this(listener, new ListenerGuard(listener));
-    }
-
-    @Override
-    public void logSynced(long nanos) {
-      guard.tell(() -> listener.logSynced(nanos));
-    }
-
-    @Override
-    public void ledBy(long group, @Nullable String leader, int term) {
-      guard.tell(() -> listener.ledBy(group, leader, term));
-    }
-
-    @Override
-    public void proposed(int commands, int bytes) {
-      guard.tell(() -> listener.proposed(commands, bytes));
-    }
-
-    @Override
-    public void applied(int entries, long nanos) {
-      guard.tell(() -> listener.applied(entries, nanos));
-    }
-
-    @Override
-    public void repaired(long group, String node, int entries, long bytes) {
-      guard.tell(() -> listener.repaired(group, node, entries, bytes));
-    }
-
-    @Override
-    public void readRound(int reads, long nanos) {
-      guard.tell(() -> listener.readRound(reads, nanos));
-    }
   }
 }
