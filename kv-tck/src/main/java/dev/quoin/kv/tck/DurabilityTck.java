@@ -179,7 +179,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void aFailedSyncIsReportedOnceAndFailsLaterWrites() {
+  void aFailedSyncIsReportedOnceAndFailsLaterWrites() throws Exception {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
     EngineEvents reported = new EngineEvents();
     Path directory = scratch.resolve("failing");
@@ -205,6 +205,10 @@ abstract class DurabilityTck extends StorageSuite {
           .as("%s", durability)
           .isNotNull();
     }
+    // If background work hit the failure first, its thread may not have reached the listener yet.
+    Awaits.until(
+        "the failure to be reported",
+        () -> reported.failures().stream().anyMatch(failure -> failure.startsWith("device")));
     assertThat(reported.failures().stream().filter(failure -> failure.startsWith("device")))
         .containsExactly("device failed: " + directory);
     closeQuietly(failing);
