@@ -1,9 +1,12 @@
 package dev.quoin.kv.consensus.group;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotInstall;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
   private static final Duration PAUSE = Duration.ofMillis(250);
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(8);
+  private static final Duration NO_SPACE_PAUSE = Duration.ofSeconds(8);
 
   /** After this many failed attempts in a row, the replica counts as stalled. */
   private static final int MAX_FAILURES = 5;
@@ -132,7 +135,7 @@ final class StateTransfer {
   private void attempt(long index, List<String> from) {
     long indexBytes = engine.engine().indexMemory().peakBytes();
     if (from.isEmpty() || !parts.admission().tryReserveCopy(indexBytes)) {
-      pause();
+      pause(PAUSE);
       return;
     }
     String peer = from.get(attempts++ % from.size());
@@ -193,13 +196,16 @@ final class StateTransfer {
           Long.toString(spec.number()),
           peer,
           failure == null ? "" : failure.getMessage());
-      pause();
+      // A lack of space lasts, and each attempt costs the peer a checkpoint.
+      boolean lacksSpace =
+          failure != null
+              && Futures.unwrap(failure) instanceof KvException known
+              && known.code() == ErrorCode.NO_SPACE;
+      pause(lacksSpace && failures.get() >= MAX_FAILURES ? NO_SPACE_PAUSE : PAUSE);
     }
   }
 
-  private void pause() {
-    // Each attempt costs the peer a checkpoint, so one that keeps failing is repeated less often.
-    scheduler.schedule(
-        () -> inFlight.set(false), failures.get() < MAX_FAILURES ? PAUSE : LONG_PAUSE);
+  private void pause(Duration time) {
+    scheduler.schedule(() -> inFlight.set(false), time);
   }
 }
