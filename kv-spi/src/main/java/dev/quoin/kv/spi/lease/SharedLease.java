@@ -43,7 +43,7 @@ public final class SharedLease implements AutoCloseable {
   public Optional<Hold> tryLock(String name, Duration timeout) {
     Clock clock = Platform.system().clock();
     long start = clock.nanos();
-    while (true) {
+    for (boolean isFirst = true; ; isFirst = false) {
       Lease lease = lease();
       Duration left = timeout.minusNanos(clock.nanos() - start);
       boolean waits = left.compareTo(Duration.ZERO) > 0;
@@ -51,10 +51,9 @@ public final class SharedLease implements AutoCloseable {
         return waits ? Optional.of(lease.lock(name).lock(left)) : lease.lock(name).tryLock();
       } catch (KvException e) {
         // After a timeout, one more attempt distinguishes a busy lock from an unreachable store.
+        boolean isLost = e.code() == ErrorCode.CLOSED && !lease.isValid();
         boolean repeats =
-            waits
-                && (e.code() == ErrorCode.DEADLINE_EXCEEDED
-                    || (e.code() == ErrorCode.CLOSED && !lease.isValid()));
+            waits ? isLost || e.code() == ErrorCode.DEADLINE_EXCEEDED : isLost && isFirst;
         if (!repeats) {
           throw e;
         }
