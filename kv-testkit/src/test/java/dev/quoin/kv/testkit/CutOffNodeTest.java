@@ -11,12 +11,16 @@ import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients can still reach a node that is partitioned from its peers, and must not wait for it. */
 class CutOffNodeTest {
+  private static final Bytes KEY = Bytes.utf8("key");
   private static final int READERS = 20;
   private static final Duration BOUND = Duration.ofSeconds(2);
 
@@ -52,5 +56,40 @@ class CutOffNodeTest {
         cluster.join();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2", "n3"})
+  void sequentialReadNeverReturnsTheStaleValueOfAPartitionedReplica(String node) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1);
+        Kv client = cluster.client()) {
+      Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(KEY, Bytes.utf8("before"));
+      cluster.run(BOUND);
+      cluster.cut(node);
+      keyspace.put(KEY, Bytes.utf8("after"));
+      // The client avoids a node for a while after a failed call.
+      cluster.run(BOUND.multipliedBy(2));
+
+      assertThat(readConcurrently(cluster, keyspace, Consistency.EVENTUAL))
+          .as("the partitioned replica serves reads")
+          .contains("before");
+      assertThat(readConcurrently(cluster, keyspace, Consistency.SEQUENTIAL)).containsOnly("after");
+    }
+  }
+
+  /** The client spreads concurrent reads over all replicas. */
+  private static List<String> readConcurrently(
+      VirtualCluster cluster, Keyspace keyspace, Consistency consistency) {
+    List<String> values = new CopyOnWriteArrayList<>();
+    for (int reader = 0; reader < READERS; reader++) {
+      cluster.thread(
+          consistency + " reader " + reader,
+          () ->
+              values.add(
+                  keyspace.get(KEY, ReadOptions.of(consistency)).orElseThrow().value().toUtf8()));
+    }
+    cluster.join();
+    return values;
   }
 }

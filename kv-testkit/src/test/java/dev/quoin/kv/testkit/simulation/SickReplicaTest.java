@@ -123,4 +123,18 @@ class SickReplicaTest {
       assertThat(fill(keyspace, 10)).hasSize(10);
     }
   }
+
+  @Test
+  void leaderWhoseSyncFailsStopsAndTheOtherNodesKeepServing() {
+    try (VirtualCluster cluster = start(3, 1)) {
+      Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      fill(keyspace, 5);
+      String failing = leader(cluster);
+      cluster.node(failing).failSyncs();
+      assertThat(fill(keyspace, 10)).hasSize(10);
+      assertThat(cluster.nodes())
+          .filteredOn(name -> !cluster.node(name).isRunning())
+          .containsExactly(failing);
+    }
+  }
 }
