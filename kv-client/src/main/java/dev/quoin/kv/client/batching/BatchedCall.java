@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -86,7 +87,7 @@ final class BatchedCall implements Pending, Reply {
   @Override
   public void cancel() {
     boolean unsent = batcher.withdraw(this);
-    Outcome outcome = unsent || !request.isWrite() ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT;
+    Outcome outcome = unsent ? Outcome.NOT_APPLIED : Outcomes.ifUnknown(request.isWrite());
     failed(new KvException(ErrorCode.CANCELLED, outcome, "the call was cancelled"));
     resend.cancel();
   }

@@ -2,8 +2,8 @@ package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.BulkheadOptions;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -243,7 +243,7 @@ public final class Bulkhead implements Interceptor {
       failed(
           new KvException(
               ErrorCode.DEADLINE_EXCEEDED,
-              request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
+              Outcomes.ifUnknown(request.isWrite()),
               "the deadline passed and the transport did not time out the call;"
                   + " the process is overloaded, or a listener or tracer blocks an I/O thread"));
       cancel();

@@ -2,7 +2,7 @@ package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -87,7 +87,7 @@ public final class Calls {
     }
     throw new KvException(
         ErrorCode.INTERNAL,
-        request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
+        Outcomes.ifUnknown(request.isWrite()),
         "the node responded to %s with %s instead of %s"
             .formatted(
                 request.getClass().getSimpleName(),

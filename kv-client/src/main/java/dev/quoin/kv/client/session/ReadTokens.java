@@ -4,9 +4,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
@@ -173,7 +173,7 @@ public final class ReadTokens {
           reply.failed(
               new KvException(
                   ErrorCode.INTERNAL,
-                  request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
+                  Outcomes.ifUnknown(request.isWrite()),
                   "the node returned a malformed read token: " + e.getMessage(),
                   e));
           return;

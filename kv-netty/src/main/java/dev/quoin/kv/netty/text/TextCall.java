@@ -2,7 +2,7 @@ package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
@@ -120,11 +120,11 @@ final class TextCall implements Responder, Runnable {
    * automatically resend the command, even though it may have been applied.
    */
   void abandon(ByteBuf out) {
-    boolean isRead = step.isDirect() && !step.request().isWrite();
+    boolean mayWrite = !step.isDirect() || step.request().isWrite();
     step.onResponse(
         new Response.Failed(
             ErrorCode.UNAVAILABLE,
-            isRead ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT,
+            Outcomes.ifUnknown(mayWrite),
             "the node shut down before the request completed"),
         out);
   }

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -123,7 +124,7 @@ final class Call implements RequestService.Write {
 
   /** Converts an unexpected exception. Running out of memory or threads is not a bug. */
   private KvException unexpected(Throwable failure) {
-    Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    Outcome outcome = Outcomes.ifUnknown(request.isWrite());
     if (failure instanceof OutOfMemoryError) {
       return new KvException(
           ErrorCode.OVERLOADED, outcome, "the node ran out of memory: " + failure, failure);

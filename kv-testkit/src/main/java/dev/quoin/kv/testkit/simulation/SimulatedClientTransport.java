@@ -3,6 +3,7 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -175,7 +176,7 @@ final class SimulatedClientTransport implements ClientTransport {
       }
 
       void abandon(ErrorCode code) {
-        Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+        Outcome outcome = Outcomes.ifUnknown(request.isWrite());
         failed(new KvException(code, outcome, node + " did not respond"));
       }
 

@@ -13,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class Outcomes {
   private Outcomes() {}
 
+  /**
+   * Returns the outcome of a request that may have been executed, but whose result is unknown: a
+   * write is IN_DOUBT, and a read, which changes nothing, is NOT_APPLIED.
+   */
+  public static Outcome ifUnknown(boolean isWrite) {
+    return isWrite ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+  }
+
   /** Returns the outcome of two attempts or steps together. Their order does not matter. */
   public static Outcome combine(Outcome one, Outcome other) {
     return one.compareTo(other) >= 0 ? one : other;

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -147,7 +148,7 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
   /** Logs a bug and fails the call with {@code INTERNAL}. A write may already have been applied. */
   private void failInternal(String what, Throwable cause) {
     LOG.log(System.Logger.Level.ERROR, what, cause);
-    Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    Outcome outcome = Outcomes.ifUnknown(request.isWrite());
     fail(new KvException(ErrorCode.INTERNAL, outcome, what + ": " + cause, cause));
   }
 

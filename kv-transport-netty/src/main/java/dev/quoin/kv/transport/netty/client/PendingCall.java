@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -132,7 +133,7 @@ final class PendingCall extends Mailbox.Task implements Call {
 
   /** Fails the call. The outcome is {@code IN_DOUBT} if it is a write that was already sent. */
   void failed(ErrorCode code, String message) {
-    Outcome outcome = sent && request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    Outcome outcome = sent ? Outcomes.ifUnknown(request.isWrite()) : Outcome.NOT_APPLIED;
     failed(new KvException(code, outcome, message));
   }
 
