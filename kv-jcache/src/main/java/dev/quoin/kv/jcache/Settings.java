@@ -3,6 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +81,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
         throw new CacheException("Cannot find " + uri + " on the class path");
       }
       Properties file = new Properties();
-      file.load(new StringReader(StoreOpener.decode(in.readAllBytes())));
+      file.load(new StringReader(ByteOrderMark.decode(in.readAllBytes())));
       return file;
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("Cannot read the cache settings in " + uri + ": " + e, e);

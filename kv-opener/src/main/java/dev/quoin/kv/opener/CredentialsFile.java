@@ -2,6 +2,7 @@ package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.internal.connect.FallbackSupplier;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.io.IOException;
@@ -81,7 +82,7 @@ public final class CredentialsFile implements FallbackSupplier<Credentials> {
    * Returns the first line of {@code source}, or throws {@code INVALID_ARGUMENT} if it is empty.
    */
   public static String firstLine(InputStream in, String source) throws IOException {
-    return requireSecret(StoreOpener.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0], source);
+    return requireSecret(ByteOrderMark.decode(in.readNBytes(MAX_BYTES)).split("\\R", 2)[0], source);
   }
 
   private static String requireSecret(String line, String source) {

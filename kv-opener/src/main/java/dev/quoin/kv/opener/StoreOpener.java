@@ -211,13 +211,6 @@ public final class StoreOpener {
     return factory;
   }
 
-  /** Decodes a text file. Editors on Windows save UTF-16, or UTF-8 with a byte order mark. */
-  public static String decode(byte[] bytes) {
-    boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
-    String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
   /** Returns whether a setting has a value. */
   public boolean isSet(String name) {
     return !text(name).isBlank();

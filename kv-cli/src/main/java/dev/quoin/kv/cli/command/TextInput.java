@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,35 +16,15 @@ import java.nio.charset.StandardCharsets;
 
 /** Converts text input to UTF-8 according to its byte-order mark (BOM). */
 public final class TextInput {
-  private static final int MAX_BOM_BYTES = 3;
-
   private TextInput() {}
 
   /** Strips the BOM, if any, and transcodes UTF-16 to UTF-8. Other input is passed through. */
   public static InputStream utf8(InputStream in) throws IOException {
-    PushbackInputStream file = new PushbackInputStream(in, MAX_BOM_BYTES);
-    byte[] start = file.readNBytes(MAX_BOM_BYTES);
-    int bom = bomLength(start);
-    file.unread(start, bom, start.length - bom);
-    return bom == 2
-        ? new Decoded(
-            file, start[0] == (byte) 0xFE ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE)
-        : file;
-  }
-
-  /** Returns the length of the BOM in {@code start}: 3 for UTF-8, 2 for UTF-16, or 0 if absent. */
-  public static int bomLength(byte[] start) {
-    if (start.length >= 3
-        && start[0] == (byte) 0xEF
-        && start[1] == (byte) 0xBB
-        && start[2] == (byte) 0xBF) {
-      return 3;
-    }
-    boolean utf16 =
-        start.length >= 2
-            && ((start[0] == (byte) 0xFE && start[1] == (byte) 0xFF)
-                || (start[0] == (byte) 0xFF && start[1] == (byte) 0xFE));
-    return utf16 ? 2 : 0;
+    PushbackInputStream file = new PushbackInputStream(in, ByteOrderMark.MAX_BYTES);
+    byte[] start = file.readNBytes(ByteOrderMark.MAX_BYTES);
+    ByteOrderMark mark = ByteOrderMark.of(start);
+    file.unread(start, mark.length(), start.length - mark.length());
+    return mark.charset().equals(UTF_8) ? file : new Decoded(file, mark.charset());
   }
 
   /** Returns whether the first {@code length} bytes are valid UTF-8. */

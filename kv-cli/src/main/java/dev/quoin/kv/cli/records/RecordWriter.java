@@ -7,6 +7,7 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.JsonOutput;
 import dev.quoin.kv.cli.command.TextInput;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ final class RecordWriter {
    * LineEndings}).
    */
   private void writeMarker(Bytes key, Bytes value) throws IOException {
-    boolean looksLikeBom = !begun && TextInput.bomLength(key.toByteArray()) > 0;
+    boolean looksLikeBom = !begun && ByteOrderMark.of(key.toByteArray()) != ByteOrderMark.NONE;
     boolean looksLikePreamble =
         !begun
             && isNamedCsv

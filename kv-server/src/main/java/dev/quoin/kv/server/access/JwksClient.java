@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -59,7 +60,7 @@ final class JwksClient {
       throw new IOException("HTTP " + status + "; " + advice(status));
     }
     try {
-      return TokenKeys.published(body.toString(UTF_8).replace("\uFEFF", ""));
+      return TokenKeys.published(ByteOrderMark.decode(body.toByteArray()));
     } catch (JoseException | RuntimeException e) {
       throw new IOException(
           "the response is not a JWKS; for an OpenID provider, use the jwks_uri in its"
@@ -139,7 +140,7 @@ final class JwksClient {
     String setting = "quoin.security.tokens.jwks.bearer-file: ";
     String token;
     try {
-      token = new String(files.readAll(file), UTF_8).replace("\uFEFF", "").strip();
+      token = ByteOrderMark.decode(files.readAll(file)).strip();
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, setting + "cannot read " + file + ": " + e, e);

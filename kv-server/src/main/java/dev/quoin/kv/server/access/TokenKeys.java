@@ -2,6 +2,7 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
   static TokenKeys readAllowingNone(Path file, FileStore files) {
     String content;
     try {
-      content = new String(files.readAll(file), StandardCharsets.UTF_8).replace("\uFEFF", "");
+      content = ByteOrderMark.decode(files.readAll(file));
     } catch (NoSuchFileException e) {
       content = "";
     } catch (IOException e) {

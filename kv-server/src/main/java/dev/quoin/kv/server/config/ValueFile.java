@@ -3,6 +3,7 @@ package dev.quoin.kv.server.config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,13 +76,11 @@ record ValueFile(String variable, String file, String setting) {
   }
 
   private String decode(byte[] bytes) {
-    String raw = new String(bytes, StandardCharsets.ISO_8859_1);
-    boolean utf16 = raw.startsWith("\u00fe\u00ff") || raw.startsWith("\u00ff\u00fe");
-    String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    String text = ByteOrderMark.decode(bytes);
     if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
       throw invalid(file + " has an unknown encoding; save it as UTF-8");
     }
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    return text;
   }
 
   private KvException invalid(String problem) {
