@@ -793,6 +793,54 @@
           <version>3.8.0</version>
         </plugin>
         <plugin>
+          <!-- Lists the libraries of an archive, with the licenses that their POMs declare. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <!-- The last version that runs on Maven 3.8. -->
+          <version>2.7.1</version>
+          <executions>
+            <execution>
+              <id>dependencies</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                <thirdPartyFilename>dependencies.txt</thirdPartyFilename>
+                <includedScopes>compile,runtime</includedScopes>
+                <excludedGroups>dev\.quoin</excludedGroups>
+                <failOnMissing>true</failOnMissing>
+                <!-- Otherwise a change in another module's POM would not update the list. -->
+                <force>true</force>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <!-- Writes the software bill of materials (SBOM) of an archive. Maven skips it when offline. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <id>sbom</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <projectType>application</projectType>
+                <includeProvidedScope>false</includeProvidedScope>
+                <outputDirectory>${project.build.directory}/sbom</outputDirectory>
+                <outputFormat>json</outputFormat>
+                <skipAttach>true</skipAttach>
+                <skipNotDeployed>false</skipNotDeployed>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>

@@ -27,6 +27,35 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-cli</artifactId>
+      <!-- Whole libraries are left out here and not by a filter below, so that the SBOM omits them too. -->
+      <exclusions>
+        <!-- Annotations that only compilers read. -->
+        <exclusion>
+          <groupId>com.google.android</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.code.findbugs</groupId>
+          <artifactId>jsr305</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>j2objc-annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>animal-sniffer-annotations</artifactId>
+        </exclusion>
+        <!-- Only gRPC's channelz service and binary log use it. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java-util</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -116,11 +145,6 @@
           <createDependencyReducedPom>false</createDependencyReducedPom>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-            <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-              <projectName>Quoin</projectName>
-              <addHeader>false</addHeader>
-            </transformer>
-            <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
           </transformers>
           <filters>
             <filter>
@@ -139,11 +163,20 @@
                 <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/proguard/**</exclude>
+                <!-- The archives have these in licenses/, where they do not overwrite each other. -->
+                <exclude>COPYRIGHT.txt</exclude>
+                <exclude>LICENSE.txt</exclude>
+                <exclude>META-INF/*LICENSE*</exclude>
+                <exclude>META-INF/DEPENDENCIES</exclude>
+                <exclude>META-INF/NOTICE*</exclude>
+                <exclude>META-INF/license/**</exclude>
                 <!-- These codecs and handlers are unused, in both copies of Netty. -->
+                <exclude>**/netty/handler/codec/compression/**</exclude>
                 <exclude>**/netty/handler/codec/http/multipart/**</exclude>
                 <exclude>**/netty/handler/codec/http/websocketx/**</exclude>
                 <exclude>**/netty/handler/codec/rtsp/**</exclude>
                 <exclude>**/netty/handler/codec/serialization/**</exclude>
+                <exclude>**/netty/handler/codec/socks*/**</exclude>
                 <exclude>**/netty/handler/codec/spdy/**</exclude>
                 <exclude>**/netty/handler/ipfilter/**</exclude>
                 <exclude>**/netty/handler/pcap/**</exclude>
@@ -157,11 +190,46 @@
                 <include>com/google/rpc/*</include>
               </includes>
             </filter>
-            <!-- Nodes do not offer gRPC's channelz service. -->
+            <!-- Nodes offer neither gRPC's channelz service nor its binary log. -->
             <filter>
               <artifact>io.grpc:grpc-services</artifact>
               <excludes>
+                <exclude>io/grpc/binarylog/**</exclude>
                 <exclude>io/grpc/channelz/**</exclude>
+              </excludes>
+            </filter>
+            <!-- The messages for plugins of protoc. -->
+            <filter>
+              <artifact>com.google.protobuf:protobuf-java</artifact>
+              <excludes>
+                <exclude>com/google/protobuf/compiler/**</exclude>
+              </excludes>
+            </filter>
+            <!-- The Public Suffix List, for the unused InternetDomainName. -->
+            <filter>
+              <artifact>com.google.guava:guava</artifact>
+              <excludes>
+                <exclude>com/google/thirdparty/**</exclude>
+              </excludes>
+            </filter>
+            <!-- The instrumentation of libraries that the distribution does not have. -->
+            <filter>
+              <artifact>io.micrometer:micrometer-core</artifact>
+              <excludes>
+                <exclude>io/micrometer/core/aop/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/commonspool2/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/db/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/httpcomponents/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/hystrix/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/jersey/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/jetty/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/jpa/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/kafka/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/logging/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/mongodb/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/okhttp3/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/tomcat/**</exclude>
+                <exclude>io/micrometer/core/instrument/dropwizard/**</exclude>
               </excludes>
             </filter>
             <!-- Drop platform-specific files for systems other than Linux, macOS and Windows. -->
@@ -243,11 +311,6 @@
                   <exclude>io.netty:netty-tcnative-*</exclude>
                   <exclude>software.amazon.*:*</exclude>
                   <exclude>org.reactivestreams:reactive-streams</exclude>
-                  <!-- Annotations that only compilers read. -->
-                  <exclude>com.google.code.findbugs:jsr305</exclude>
-                  <exclude>com.google.errorprone:error_prone_annotations</exclude>
-                  <exclude>com.google.j2objc:j2objc-annotations</exclude>
-                  <exclude>org.codehaus.mojo:animal-sniffer-annotations</exclude>
                 </excludes>
               </artifactSet>
             </configuration>
@@ -322,6 +385,17 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <configuration>
+          <outputName>quoin.cdx</outputName>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
@@ -361,6 +435,7 @@
             <configuration>
               <systemPropertyVariables>
                 <quoin.dist.archives>${project.build.directory}</quoin.dist.archives>
+                <quoin.dist.build>offline=${session.offline}</quoin.dist.build>
                 <quoin.dist.version>${project.version}</quoin.dist.version>
               </systemPropertyVariables>
             </configuration>

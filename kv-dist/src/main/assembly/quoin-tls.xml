@@ -14,4 +14,7 @@
       <fileMode>0644</fileMode>
     </file>
   </files>
+  <componentDescriptors>
+    <componentDescriptor>licenses.xml</componentDescriptor>
+  </componentDescriptors>
 </assembly>

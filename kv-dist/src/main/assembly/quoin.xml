@@ -31,13 +31,12 @@
   </fileSets>
   <files>
     <file>
-      <source>../LICENSE</source>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
       <source>${project.build.directory}/lib/quoin.jar</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
   </files>
+  <componentDescriptors>
+    <componentDescriptor>licenses.xml</componentDescriptor>
+  </componentDescriptors>
 </assembly>

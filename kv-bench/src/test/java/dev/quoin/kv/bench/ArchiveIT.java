@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.bench.run.ChildProcess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the launcher of the distribution with the benchmarks' archive, once that is packaged. */
 class ArchiveIT {
+  private static final Pattern LIBRARY = Pattern.compile("\\((([\\w.-]+):[\\w.-]+):\\S+ - ");
+  private static final Pattern ROW = Pattern.compile("(?m)^(\\S+:\\S+) +(\\S.*\\.txt)$");
+
   @TempDir Path home;
 
   @Test
-  void launcherRunsABenchmarkOnceTheArchiveIsUnpacked() throws Exception {
+  void unpackedArchiveRunsABenchmarkAndHasTheLicensesOfItsLibraries() throws Exception {
     Path kv = Files.createDirectories(home.resolve("bin")).resolve("kv");
     Files.copy(Path.of("../kv-dist/src/main/dist/bin/kv"), kv);
     // The benchmarks use none of the distribution's jars.
@@ -43,5 +51,29 @@ class ArchiveIT {
         "tar", List.of("tar", "-xzf", archive, "-C", home.toString(), "--strip-components=1"));
 
     assertThat(ChildProcess.output("kv", command)).containsPattern("put, random order +ops/s +\\d");
+    assertEveryLibraryHasItsLicense(home.resolve("licenses"));
+  }
+
+  /** The jars are unmodified, so unlike in the main archive they keep their own notices. */
+  private static void assertEveryLibraryHasItsLicense(Path licenses) throws IOException {
+    Set<String> licensed = new HashSet<>();
+    for (Path directory : List.of(licenses, licenses.resolve("bench"))) {
+      Matcher row = ROW.matcher(Files.readString(directory.resolve("README.txt")));
+      while (row.find()) {
+        licensed.add(row.group(1));
+        assertThat(row.group(2).split(" ", -1))
+            .allSatisfy(file -> assertThat(directory.resolve(file)).isNotEmptyFile());
+      }
+    }
+    String libraries = Files.readString(licenses.resolve("bench/dependencies.txt"));
+    assertThat(libraries).contains("(com.h2database:h2-mvstore:");
+    assertThat(
+            LIBRARY
+                .matcher(libraries)
+                .results()
+                .filter(library -> !licensed.contains(library.group(2) + ":*"))
+                .map(library -> library.group(1)))
+        .as("the libraries with a row in kv-bench/src/main/licenses/README.txt")
+        .isSubsetOf(licensed);
   }
 }

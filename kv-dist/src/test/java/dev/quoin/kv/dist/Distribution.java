@@ -30,9 +30,14 @@ final class Distribution {
    * by a background process that could outlive the test.
    */
   static Distribution unpack(Path directory) throws Exception {
+    return unpack(directory, "quoin-" + VERSION);
+  }
+
+  /** Unpacks only the named archive. */
+  static Distribution unpack(Path directory, String archive) throws Exception {
     Distribution unpacked =
         new Distribution(directory.resolve("quoin-" + VERSION), Path.of("/dev/null"));
-    unpacked.add("quoin-" + VERSION);
+    unpacked.add(archive);
     return unpacked;
   }
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.dist.Distribution.Answer;
+import dev.quoin.kv.dist.Licenses.Library;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,9 +22,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the unpacked archive as a user with only a Java runtime would run it. */
 class DistributionTest {
@@ -230,6 +233,29 @@ class DistributionTest {
     assertThat(kv.home().resolve("share/systemd/quoin.service")).isNotEmptyFile();
     assertThat(kv.home().resolve("share/man/man1/kv.1")).content().contains("kv put KEY [VALUE]");
     assertThat(kv.home().resolve("share/zsh/site-functions/_kv")).content().startsWith("#compdef");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"quoin-", "quoin-aws-", "quoin-rocks-", "quoin-tls-"})
+  void archiveHasTheLicenseAndNoticesOfEveryBundledLibrary(String prefix, @TempDir Path empty)
+      throws Exception {
+    Licenses licenses = new Licenses(Distribution.unpack(empty, prefix + Distribution.VERSION));
+    assertThat(licenses.libraries())
+        .extracting(Library::artifact)
+        .contains("jline-reader", "protobuf-java", "slf4j-api", "rocksdbjni", "sts");
+    assertThat(licenses.omissions()).as("omissions in kv-dist/src/main/licenses").isEmpty();
+  }
+
+  @Test
+  @DisabledIfSystemProperty(
+      named = "quoin.dist.build",
+      matches = "offline=true",
+      disabledReason = "Maven skips the SBOM plugin when offline")
+  void sbomListsExactlyTheBundledLibraries() throws Exception {
+    String sbom = Files.readString(kv.home().resolve("share/sbom/quoin.cdx.json"));
+    Pattern thirdParty = Pattern.compile("\"purl\" *: *\"(pkg:maven/(?!dev\\.quoin/)[^?\"]+)");
+    assertThat(thirdParty.matcher(sbom).results().map(url -> url.group(1)))
+        .hasSameElementsAs(new Licenses(kv).libraries().stream().map(Library::packageUrl).toList());
   }
 
   @Test
