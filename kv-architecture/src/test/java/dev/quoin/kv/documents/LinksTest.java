@@ -25,7 +25,8 @@ final class LinksTest {
 
   static Stream<Path> pages() {
     return Stream.concat(
-        Block.documents().stream(), Stream.of(Path.of("CONTRIBUTING.md"), Path.of("CHANGELOG.md")));
+        Block.documents().stream(),
+        Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md").map(Path::of));
   }
 
   @ParameterizedTest

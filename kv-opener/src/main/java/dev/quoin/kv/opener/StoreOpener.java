@@ -19,7 +19,6 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

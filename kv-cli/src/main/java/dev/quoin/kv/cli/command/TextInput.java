@@ -12,7 +12,6 @@ import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 
 /** Converts text input to UTF-8 according to its byte-order mark (BOM). */
 public final class TextInput {

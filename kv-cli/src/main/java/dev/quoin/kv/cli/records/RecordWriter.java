@@ -5,7 +5,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.JsonOutput;
-import dev.quoin.kv.cli.command.TextInput;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.spi.internal.ByteOrderMark;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.quoin.kv.server.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;

@@ -6,7 +6,6 @@ import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
