@@ -34,6 +34,17 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-testkit</artifactId>
+      <!-- Only the conformance kits need these. The archive would bundle them without listing them. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

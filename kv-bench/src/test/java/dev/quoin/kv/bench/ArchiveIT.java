@@ -7,17 +7,19 @@ import dev.quoin.kv.bench.run.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the launcher of the distribution with the benchmarks' archive, once that is packaged. */
 class ArchiveIT {
-  private static final Pattern LIBRARY = Pattern.compile("\\((([\\w.-]+):[\\w.-]+):\\S+ - ");
+  private static final Pattern LIBRARY = Pattern.compile("\\((([\\w.-]+):([\\w.-]+)):(\\S+) - ");
   private static final Pattern ROW = Pattern.compile("(?m)^(\\S+:\\S+) +(\\S.*\\.txt)$");
 
   @TempDir Path home;
@@ -51,11 +53,12 @@ class ArchiveIT {
         "tar", List.of("tar", "-xzf", archive, "-C", home.toString(), "--strip-components=1"));
 
     assertThat(ChildProcess.output("kv", command)).containsPattern("put, random order +ops/s +\\d");
-    assertEveryLibraryHasItsLicense(home.resolve("licenses"));
+    assertEveryLibraryHasItsLicense();
   }
 
   /** The jars are unmodified, so unlike in the main archive they keep their own notices. */
-  private static void assertEveryLibraryHasItsLicense(Path licenses) throws IOException {
+  private void assertEveryLibraryHasItsLicense() throws IOException {
+    Path licenses = home.resolve("licenses");
     Set<String> licensed = new HashSet<>();
     for (Path directory : List.of(licenses, licenses.resolve("bench"))) {
       Matcher row = ROW.matcher(Files.readString(directory.resolve("README.txt")));
@@ -65,15 +68,19 @@ class ArchiveIT {
             .allSatisfy(file -> assertThat(directory.resolve(file)).isNotEmptyFile());
       }
     }
-    String libraries = Files.readString(licenses.resolve("bench/dependencies.txt"));
-    assertThat(libraries).contains("(com.h2database:h2-mvstore:");
-    assertThat(
-            LIBRARY
-                .matcher(libraries)
-                .results()
-                .filter(library -> !licensed.contains(library.group(2) + ":*"))
-                .map(library -> library.group(1)))
-        .as("the libraries with a row in kv-bench/src/main/licenses/README.txt")
-        .isSubsetOf(licensed);
+    List<String> prefixes = new ArrayList<>(List.of("kv-"));
+    Matcher library = LIBRARY.matcher(Files.readString(licenses.resolve("bench/dependencies.txt")));
+    while (library.find()) {
+      assertThat(licensed)
+          .as("the rows of kv-bench/src/main/licenses/README.txt and of kv-dist's")
+          .containsAnyOf(library.group(1), library.group(2) + ":*");
+      prefixes.add(library.group(3) + "-" + library.group(4));
+    }
+    try (Stream<Path> jars = Files.list(home.resolve("lib/bench"))) {
+      assertThat(jars.map(jar -> jar.getFileName().toString()))
+          .filteredOn(jar -> prefixes.stream().noneMatch(jar::startsWith))
+          .as("the jars that dependencies.txt does not list")
+          .isEmpty();
+    }
   }
 }
