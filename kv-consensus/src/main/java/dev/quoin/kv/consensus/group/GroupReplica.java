@@ -33,7 +33,6 @@ import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -88,7 +87,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.parts = parts;
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
     this.replicaDir = replicaDir;
-    this.readExecutor = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
+    this.readExecutor = new ReadQueue(parts.platform());
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.maxEntryBytes = log.maxEntryBytes();

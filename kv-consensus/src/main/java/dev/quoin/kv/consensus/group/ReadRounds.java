@@ -4,16 +4,18 @@ import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * It is therefore enough to ask for the {@link Standing} of the leader and of a majority, in any
  * order, after the read began. With three replicas, this node and one other make that majority, so
  * even a follower needs only one round trip, and no Raft loop takes part.
+ *
+ * <p>A round asks only as many peers as it needs, those that last responded in time to count. The
+ * others are asked once per {@link #tick}, and as soon as a peer fails or disagrees. The reads of
+ * one {@link Burst} share their requests.
  */
 public final class ReadRounds {
   /** The result of a round in which the replicas disagree, as during an election or a move. */
@@ -83,13 +89,23 @@ public final class ReadRounds {
     // Guarded by this.
     private List<Round> waiting = new ArrayList<>();
     private boolean isInFlight;
+    private boolean isWanted = true;
+
+    /** When this peer last responded to an unfinished round, as a value of {@link #votes}. */
+    volatile long lastVote;
 
     Peer(String node) {
       this.node = node;
     }
 
-    synchronized void add(Round round) {
+    /** Queues a round. Unless {@code isPreferred}, it is sent only along with another. */
+    synchronized void add(Round round, boolean isPreferred) {
       waiting.add(round);
+      isWanted |= isPreferred;
+    }
+
+    synchronized void markWanted() {
+      isWanted = true;
     }
 
     private synchronized List<Round> take() {
@@ -103,7 +119,7 @@ public final class ReadRounds {
     private void send() {
       List<Round> rounds;
       synchronized (this) {
-        if (isInFlight || waiting.isEmpty()) {
+        if (isInFlight || !isWanted || waiting.isEmpty()) {
           return;
         }
         rounds = take();
@@ -111,6 +127,7 @@ public final class ReadRounds {
           return;
         }
         isInFlight = true;
+        isWanted = false;
       }
       List<Long> groups = new ArrayList<>(rounds.size());
       rounds.forEach(round -> groups.add(round.group));
@@ -118,7 +135,7 @@ public final class ReadRounds {
           calls
               .standings(node, groups, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete(
-                  (standings, failure) -> together(() -> ended(rounds, standings, failure)));
+                  (standings, failure) -> Burst.run(() -> ended(rounds, standings, failure)));
     }
 
     private void ended(
@@ -131,8 +148,18 @@ public final class ReadRounds {
         }
       }
       for (int i = 0; i < rounds.size(); i++) {
-        rounds.get(i).count(standings == null ? Standing.NONE : standings.get(i), failure);
+        Round round = rounds.get(i);
+        Standing standing = standings == null ? Standing.NONE : standings.get(i);
+        if (round.index.isDone()) {
+          continue;
+        } else if (round.own.agreesWith(standing)) {
+          lastVote = votes.incrementAndGet();
+        } else {
+          peers.values().forEach(Peer::markWanted);
+        }
+        round.count(standing, failure);
       }
+      Burst.atEnd(sendAll);
     }
   }
 
@@ -140,27 +167,18 @@ public final class ReadRounds {
   private final Clock clock;
   private final Map<String, Peer> peers = new ConcurrentSkipListMap<>();
 
-  /** The number of threads inside {@link #together}, each of which sends when it leaves. */
-  private final AtomicInteger gathering = new AtomicInteger();
+  private final Runnable sendAll = () -> peers.values().forEach(peer -> peer.sender.run());
+  private final AtomicLong votes = new AtomicLong();
 
   public ReadRounds(GroupPeers calls, Clock clock) {
     this.calls = calls;
     this.clock = clock;
   }
 
-  /** Runs a task on the calling thread, and then sends one request per peer for its reads. */
-  public void together(Runnable task) {
-    gathering.incrementAndGet();
-    try {
-      task.run();
-    } finally {
-      gathering.decrementAndGet();
-      send();
-    }
-  }
-
-  private void send() {
-    peers.values().forEach(peer -> peer.sender.run());
+  /** Asks all peers, in case a preferred one has become slow. Call it on each tick of the node. */
+  public void tick() {
+    peers.values().forEach(Peer::markWanted);
+    sendAll.run();
   }
 
   /**
@@ -183,12 +201,14 @@ public final class ReadRounds {
       return CompletableFuture.completedFuture(missingVotes == 0 ? own.commitIndex() : UNCONFIRMED);
     }
     Round round = new Round(member.group().id(), own, missingVotes, nodes.size());
-    for (String node : nodes) {
-      peers.computeIfAbsent(node, Peer::new).add(round);
+    List<Peer> asked = new ArrayList<>(nodes.size());
+    nodes.forEach(node -> asked.add(peers.computeIfAbsent(node, Peer::new)));
+    asked.sort(Comparator.comparingLong(peer -> -peer.lastVote));
+    for (int i = 0; i < asked.size(); i++) {
+      // A follower also needs its leader, whichever voter that is.
+      asked.get(i).add(round, !leads || i < missingVotes);
     }
-    if (gathering.get() == 0) {
-      send();
-    }
+    Burst.atEnd(sendAll);
     return round.index;
   }
 }

@@ -14,12 +14,12 @@ import dev.quoin.kv.core.operation.QueryCodec;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -48,17 +48,16 @@ public final class ShardService {
    * Registers the services.
    *
    * @param shards returns a local replica, or null; must be thread-safe
-   * @param together runs a task on the calling thread, so that its reads share a quorum round
    */
   public static void start(
-      PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards, Executor together) {
+      PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards) {
     ShardService service = new ShardService(calls, shards);
     service.serveCommands(clock);
     service.serveSnapshots();
     calls.serve(
         Kind.STANDINGS,
         (from, input) -> CompletableFuture.completedFuture(service.standings(input)));
-    calls.serve(Kind.READ_MANY, (from, input) -> service.readMany(input, clock.nanos(), together));
+    calls.serve(Kind.READ_MANY, (from, input) -> service.readMany(input, clock.nanos()));
   }
 
   private void serveCommands(Clock clock) {
@@ -114,12 +113,12 @@ public final class ShardService {
   }
 
   /** Omits the result of a read that fails. The caller repeats it alone and then gets the error. */
-  private CompletableFuture<Bytes> readMany(Bytes input, long now, Executor together) {
+  private CompletableFuture<Bytes> readMany(Bytes input, long now) {
     List<ShardRequest> requests =
         new BinaryReader(input, "reads")
             .list("reads", in -> ShardRequest.decode(in.bytes("read", PeerCalls.MAX_BYTES)));
     List<CompletableFuture<Optional<Bytes>>> results = new ArrayList<>();
-    together.execute(
+    Burst.run(
         () -> {
           for (ShardRequest request : requests) {
             LocalShard shard = shards.apply(request.group());

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.Burst;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -130,6 +131,10 @@ public final class PendingEntry {
     }
     decided();
     onEnded.accept(commands);
+    Burst.run(() -> complete(results, failure));
+  }
+
+  private void complete(@Nullable List<Result> results, @Nullable KvException failure) {
     for (int i = 0; i < commands.size(); i++) {
       if (results != null) {
         commands.get(i).applied(index, results.get(i));

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -29,7 +30,7 @@ final class ReadBatcher {
   private final Clock clock;
   private final int limit;
   private final ReplicaListener listener;
-  private final SerialTask turns;
+  private final Runnable turns;
   private List<Read> next = new ArrayList<>();
   private List<Read> inFlight = List.of();
   private boolean round;
@@ -43,7 +44,7 @@ final class ReadBatcher {
     this.clock = clock;
     this.limit = limit;
     this.listener = listener;
-    this.turns = new SerialTask(this::turn);
+    this.turns = new SerialTask(this::turn)::run;
   }
 
   /** Completes once this replica has applied all that any earlier read or write observed. */
@@ -63,7 +64,7 @@ final class ReadBatcher {
       }
     }
     if (refusal == null) {
-      turns.run();
+      Burst.atEnd(turns);
     } else {
       read.fail(refusal);
     }
@@ -92,7 +93,7 @@ final class ReadBatcher {
                 inFlight = List.of();
               }
               listener.readRound(reads.size(), clock.nanos() - began);
-              turns.run();
+              Burst.atEnd(turns);
               serve(reads, index, failure);
             });
   }

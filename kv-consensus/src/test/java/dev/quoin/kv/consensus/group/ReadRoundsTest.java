@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.LoopbackTransport;
@@ -91,8 +92,7 @@ class ReadRoundsTest implements GroupPeers {
   @Test
   void leaderReplyConfirmsOnlyLinearizableReadsStartedBeforeTheRequestWasSent() {
     List<CompletableFuture<Long>> early = new ArrayList<>();
-    rounds.together(
-        () -> early.addAll(List.of(rounds.confirm(follower), rounds.confirm(follower))));
+    Burst.run(() -> early.addAll(List.of(rounds.confirm(follower), rounds.confirm(follower))));
     CompletableFuture<Long> late = rounds.confirm(follower);
     assertThat(calls).extracting(Call::groups).containsExactly(2);
 
@@ -112,6 +112,56 @@ class ReadRoundsTest implements GroupPeers {
         .response
         .completeExceptionally(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "silent"));
     assertThat(both).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  /** Completes a round that asks both followers, and returns the one that responded first. */
+  private String confirmWithBothFollowers() {
+    CompletableFuture<Long> index = rounds.confirm(leader);
+    String faster = calls.get(1).node;
+    calls.get(1).respond(following);
+    calls.get(0).respond(following);
+    assertThat(index).isCompletedWithValue(leading.commitIndex());
+    calls.clear();
+    return faster;
+  }
+
+  @Test
+  void leaderAsksOnlyTheFollowerThatRespondedFirst() {
+    String faster = confirmWithBothFollowers();
+
+    CompletableFuture<Long> index = rounds.confirm(leader);
+
+    assertThat(calls).extracting(Call::node).containsExactly(faster);
+    calls.get(0).respond(following);
+    assertThat(index).isCompletedWithValue(leading.commitIndex());
+  }
+
+  @Test
+  void leaderSwitchesToTheOtherFollowerIfThePreferredOneIsSilentUntilTheNextTick() {
+    String silent = confirmWithBothFollowers();
+    CompletableFuture<Long> index = rounds.confirm(leader);
+
+    rounds.tick();
+    calls.get(1).respond(following);
+    CompletableFuture<Long> next = rounds.confirm(leader);
+    calls.get(2).respond(following);
+
+    assertThat(List.of(index, next)).allMatch(CompletableFuture::isDone);
+    assertThat(calls.subList(1, 3)).extracting(Call::node).doesNotContain(silent);
+  }
+
+  @Test
+  void leaderAsksTheOtherFollowerAtOnceIfThePreferredOneFails() {
+    var unused = confirmWithBothFollowers();
+    CompletableFuture<Long> index = rounds.confirm(leader);
+
+    calls
+        .get(0)
+        .response
+        .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "down"));
+    calls.get(1).respond(following);
+
+    assertThat(index).isCompletedWithValue(leading.commitIndex());
   }
 
   @Override

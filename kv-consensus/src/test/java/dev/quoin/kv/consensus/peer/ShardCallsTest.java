@@ -54,7 +54,7 @@ class ShardCallsTest {
   private final long soon = pair.deadlineIn(Duration.ofSeconds(1));
 
   ShardCallsTest() {
-    ShardService.start(pair.b, pair.time, group -> group == GROUP ? replica : null, Runnable::run);
+    ShardService.start(pair.b, pair.time, group -> group == GROUP ? replica : null);
   }
 
   /** A stub that returns preset results and records the arguments of its calls. */

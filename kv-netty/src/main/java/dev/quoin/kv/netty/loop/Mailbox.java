@@ -1,10 +1,11 @@
 package dev.quoin.kv.netty.loop;
 
+import dev.quoin.kv.spi.internal.Burst;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,10 @@ public final class Mailbox implements Runnable {
 
   private final AtomicReference<@Nullable Task> newest = new AtomicReference<>();
 
-  /** The number of threads inside {@link #together}, which defers waking the loop. */
-  private final AtomicInteger batchingThreads = new AtomicInteger();
+  /** Whether the loop has been asked to call {@link #run}, and has not started to. */
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
 
+  private final Runnable wakeUp = this::wake;
   private final Executor loop;
   private final Runnable afterBatch;
 
@@ -47,41 +49,47 @@ public final class Mailbox implements Runnable {
    *     never run
    */
   public boolean post(Task task) {
-    Task before = newest.get();
-    task.older = before;
-    while (!newest.compareAndSet(before, task)) {
-      before = newest.get();
-      task.older = before;
-    }
-    // The loop is woken by the thread that made the queue non-empty, or at the end of together().
-    return before != null || batchingThreads.get() > 0 || wake();
+    add(task);
+    return wake();
   }
 
-  /** Runs {@code task} on the calling thread, then wakes the loop once for everything it posted. */
-  public void together(Runnable task) {
-    batchingThreads.incrementAndGet();
-    try {
-      task.run();
-    } finally {
-      batchingThreads.decrementAndGet();
-      if (newest.get() != null) {
-        wake();
-      }
-    }
+  /**
+   * Queues a task that may be lost if the event loop has shut down. Within a {@link Burst}, the
+   * loop is woken only at its end.
+   */
+  public void postInBurst(Task task) {
+    add(task);
+    Burst.atEnd(wakeUp);
+  }
+
+  private void add(Task task) {
+    do {
+      task.older = newest.get();
+    } while (!newest.compareAndSet(task.older, task));
   }
 
   private boolean wake() {
+    if (isScheduled.get() || !isScheduled.compareAndSet(false, true)) {
+      return true;
+    }
+    boolean isAccepted = false;
     try {
       loop.execute(this);
-      return true;
+      isAccepted = true;
     } catch (RejectedExecutionException e) {
-      return false;
+      LOG.log(Level.DEBUG, "cannot wake an event loop that has shut down", e);
+    } finally {
+      if (!isAccepted) {
+        isScheduled.set(false);
+      }
     }
+    return isAccepted;
   }
 
   /** Runs the queued tasks and then the after-batch callback. Called by the event loop. */
   @Override
   public void run() {
+    isScheduled.set(false);
     deliverAll();
     afterBatch.run();
   }

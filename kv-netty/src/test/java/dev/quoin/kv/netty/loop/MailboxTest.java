@@ -3,11 +3,13 @@ package dev.quoin.kv.netty.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.tck.Awaits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,7 +21,7 @@ class MailboxTest {
   private final Mailbox mailbox = new Mailbox(loop::add, () -> delivered.add("flush"));
 
   private void post(String name) {
-    mailbox.post(
+    mailbox.postInBurst(
         new Mailbox.Task() {
           @Override
           protected void deliver() {
@@ -47,11 +49,11 @@ class MailboxTest {
 
   @Test
   void tasksPostedInABatchWakeTheEventLoopOnlyWhenTheBatchEnds() {
-    mailbox.together(
+    Burst.run(
         () -> {
           post("a");
           assertThat(loop).isEmpty();
-          mailbox.together(() -> post("b"));
+          Burst.run(() -> post("b"));
           post("c");
         });
     runLoop();
@@ -62,7 +64,7 @@ class MailboxTest {
   void tasksPostedToTheEventLoopStillRunWhenThePostingCallbackThrows() {
     assertThatThrownBy(
             () ->
-                mailbox.together(
+                Burst.run(
                     () -> {
                       post("a");
                       throw new IllegalStateException("broken on purpose");
@@ -70,8 +72,19 @@ class MailboxTest {
         .hasMessage("broken on purpose");
     runLoop();
     assertThat(delivered).contains("a");
-    mailbox.together(() -> {});
+    Burst.run(() -> {});
     assertThat(loop).isEmpty();
+  }
+
+  @Test
+  void unfinishedBurstDoesNotDelayTheTasksOfAnotherThread() {
+    Burst.run(
+        () -> {
+          post("a");
+          CompletableFuture.runAsync(() -> post("b")).join();
+          runLoop();
+          assertThat(delivered).containsExactly("a", "b", "flush");
+        });
   }
 
   @Test
@@ -88,11 +101,10 @@ class MailboxTest {
           new Thread(
               () -> {
                 for (int round = 0; round < rounds; round++) {
-                  Runnable one = () -> shared.post(new CountingTask(deliveries));
                   if (batches) {
-                    shared.together(one);
+                    Burst.run(() -> shared.postInBurst(new CountingTask(deliveries)));
                   } else {
-                    one.run();
+                    shared.post(new CountingTask(deliveries));
                   }
                 }
               });

@@ -2,9 +2,7 @@ package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.spi.routing.ReadToken;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -21,10 +19,10 @@ final class AnswerCollector {
 
   /** Merges the read tokens of all responses. */
   static ReadToken seen(List<Answer> answers) {
-    Map<Long, Long> seen = new HashMap<>();
+    ReadToken seen = ReadToken.NOTHING;
     for (Answer answer : answers) {
-      answer.seen().seen().forEach((group, index) -> seen.merge(group, index, Math::max));
+      seen = seen.merge(answer.seen());
     }
-    return seen.isEmpty() ? ReadToken.NOTHING : new ReadToken(seen);
+    return seen;
   }
 }

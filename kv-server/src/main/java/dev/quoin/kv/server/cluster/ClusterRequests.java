@@ -16,6 +16,7 @@ import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.server.dispatch.RequestService.Caller;
 import dev.quoin.kv.server.dispatch.RequestService.Pages;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -114,7 +115,7 @@ public final class ClusterRequests implements RequestService {
     RequestType type = RequestType.of(request);
     boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
     if (type == RequestType.MANY) {
-      many(routing, (Request.Many) request, receiver);
+      Burst.run(() -> many(routing, (Request.Many) request, receiver));
     } else if (!isPutOrDelete || !writeDirectly(routing, request, receiver)) {
       route(routing, request, receiver);
     }

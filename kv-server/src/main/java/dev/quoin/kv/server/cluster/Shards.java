@@ -246,9 +246,9 @@ final class Shards {
 
   /** Builds a read token only if the client uses them, to avoid the allocation. */
   static ReadToken seen(RoutingContext routing, long group, long index) {
-    return routing.context().readToken() == null || index < 1
+    return routing.context().readToken() == null
         ? ReadToken.NOTHING
-        : new ReadToken(Map.of(group, index));
+        : ReadToken.NOTHING.with(group, index);
   }
 
   /** Clients with a shard map contact the leader themselves, and no request is forwarded twice. */

@@ -1,41 +1,66 @@
 package dev.quoin.kv.spi.internal;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an I/O thread wake other threads once for all the responses that it has read. A thread that
- * is woken at once often preempts the reader, handles one response and sleeps again. Not part of
- * the SPI.
+ * Lets a thread that produces many messages or tasks wake their consumers once, after the last. A
+ * thread that is woken at once often preempts the producer, handles one item and sleeps again. Not
+ * part of the SPI.
  */
 public final class Burst {
-
-  private static final ThreadLocal<@Nullable Burst> CURRENT = new ThreadLocal<>();
-
-  private final List<Runnable> deferred = new ArrayList<>(1);
+  /** The wake-ups that this thread has deferred, or null outside a burst. */
+  private static final ThreadLocal<@Nullable Queue<Runnable>> DEFERRED = new ThreadLocal<>();
 
   private Burst() {}
 
-  /** Runs a task that must not block, and then the wake-ups that it deferred. */
+  /**
+   * Runs a task, and then the wake-ups that it deferred. The task must not wait for the threads
+   * that it wakes. A burst within another is part of the outer one.
+   */
   public static void run(Runnable task) {
-    Burst outer = CURRENT.get();
-    Burst burst = new Burst();
-    CURRENT.set(burst);
+    if (DEFERRED.get() != null) {
+      task.run();
+      return;
+    }
+    Queue<Runnable> deferred = new ArrayDeque<>(4);
+    DEFERRED.set(deferred);
     try {
       task.run();
     } finally {
-      CURRENT.set(outer);
-      burst.deferred.forEach(Runnable::run);
+      try {
+        runAll(deferred);
+      } finally {
+        DEFERRED.set(null);
+      }
     }
   }
 
-  /** Runs a wake-up at the end of this thread's burst, only once. Returns false outside a burst. */
-  public static boolean defer(Runnable wakeUp) {
-    Burst burst = CURRENT.get();
-    if (burst != null && !burst.deferred.contains(wakeUp)) {
-      burst.deferred.add(wakeUp);
+  /** Continues after a wake-up that throws, because the other consumers would sleep forever. */
+  private static void runAll(Queue<Runnable> deferred) {
+    try {
+      while (!deferred.isEmpty()) {
+        deferred.remove().run();
+      }
+    } finally {
+      if (!deferred.isEmpty()) {
+        runAll(deferred);
+      }
     }
-    return burst != null;
+  }
+
+  /**
+   * Runs a wake-up at the end of this thread's burst, or at once outside a burst. Calls with the
+   * same instance share one run. A wake-up may defer others, which run after those deferred
+   * earlier.
+   */
+  public static void atEnd(Runnable wakeUp) {
+    Queue<Runnable> deferred = DEFERRED.get();
+    if (deferred == null) {
+      wakeUp.run();
+    } else if (!deferred.contains(wakeUp)) {
+      deferred.add(wakeUp);
+    }
   }
 }

@@ -3,9 +3,7 @@ package dev.quoin.kv.spi.routing;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The log positions that a session has observed. A replica serves a {@code SEQUENTIAL} read only
@@ -35,19 +33,16 @@ public record ReadToken(Map<Long, Long> seen) {
    * below 1.
    */
   public ReadToken {
-    seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
-    seen.forEach(
-        (group, index) -> {
-          if (group < 0 || index < 1) {
-            throw new IllegalArgumentException(
-                "group %s, index %s (expected: group >= 0 and index >= 1)".formatted(group, index));
-          }
-        });
+    seen = Positions.copyOf(seen);
+  }
+
+  private Positions positions() {
+    return (Positions) seen;
   }
 
   /** Returns the log index that a replica of the group must have applied, or 0 if there is none. */
   public long index(long group) {
-    return seen.getOrDefault(group, 0L);
+    return positions().index(group);
   }
 
   /** Returns the history of the cluster with the given ID, a positive number of up to 48 bits. */
@@ -68,22 +63,12 @@ public record ReadToken(Map<Long, Long> seen) {
 
   /** Returns this token's positions under the given history, which must be positive. */
   public ReadToken withHistory(long history) {
-    if (history == history()) {
-      return this;
-    }
-    Map<Long, Long> named = new TreeMap<>(seen);
-    named.put(HISTORY_GROUP, history);
-    return new ReadToken(named);
+    return history == history() ? this : new ReadToken(positions().with(HISTORY_GROUP, history));
   }
 
   /** Returns this token advanced to {@code index} in one group. An index never decreases. */
   public ReadToken with(long group, long index) {
-    if (index <= index(group)) {
-      return this;
-    }
-    Map<Long, Long> more = new TreeMap<>(seen);
-    more.put(group, index);
-    return new ReadToken(more);
+    return index <= index(group) ? this : new ReadToken(positions().with(group, index));
   }
 
   /** Returns a token with the higher index of the two tokens for each group. */
@@ -91,15 +76,12 @@ public record ReadToken(Map<Long, Long> seen) {
     if (seen.isEmpty() || other.seen.isEmpty()) {
       return seen.isEmpty() ? other : this;
     }
-    Map<Long, Long> both = new TreeMap<>(seen);
-    other.seen.forEach((group, index) -> both.merge(group, index, Math::max));
-    return new ReadToken(both);
+    return new ReadToken(positions().merge(other.positions()));
   }
 
   /** Returns this token restricted to one group, for use in a request to that group. */
   public ReadToken only(long group) {
-    long index = index(group);
-    return index == 0 ? NOTHING : new ReadToken(Map.of(group, index));
+    return NOTHING.with(group, index(group));
   }
 
   /**
@@ -109,9 +91,10 @@ public record ReadToken(Map<Long, Long> seen) {
   public Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(seen.size());
     long previous = -1;
-    for (Map.Entry<Long, Long> entry : seen.entrySet()) {
-      out.number(entry.getKey() - previous - 1).number(entry.getValue());
-      previous = entry.getKey();
+    Positions all = positions();
+    for (int i = 0; i < all.size(); i++) {
+      out.number(all.groupAt(i) - previous - 1).number(all.indexAt(i));
+      previous = all.groupAt(i);
     }
     return out.finish();
   }
@@ -130,7 +113,7 @@ public record ReadToken(Map<Long, Long> seen) {
     BinaryReader in = new BinaryReader(input, "read token");
     in.format(FORMAT);
     int count = in.number("groups", 0, in.remaining() / 2);
-    Map<Long, Long> seen = new TreeMap<>();
+    long[] pairs = new long[2 * count];
     long previous = -1;
     for (int i = 0; i < count; i++) {
       long distance = in.number();
@@ -142,9 +125,10 @@ public record ReadToken(Map<Long, Long> seen) {
       if (index < 1) {
         throw in.malformed("index: " + index + " (expected: >= 1)");
       }
-      seen.put(previous, index);
+      pairs[2 * i] = previous;
+      pairs[2 * i + 1] = index;
     }
     in.end();
-    return new ReadToken(seen);
+    return new ReadToken(new Positions(pairs));
   }
 }

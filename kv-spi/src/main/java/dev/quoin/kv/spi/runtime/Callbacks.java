@@ -49,9 +49,7 @@ public final class Callbacks implements Executor {
   @Override
   public void execute(Runnable task) {
     queue.add(new QueuedTask(task));
-    if (!Burst.defer(wake)) {
-      wake();
-    }
+    Burst.atEnd(wake);
   }
 
   private void wake() {

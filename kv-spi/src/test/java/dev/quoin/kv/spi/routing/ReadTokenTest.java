@@ -7,7 +7,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,5 +84,29 @@ class ReadTokenTest {
     assertThat(token.isForeignTo(ReadToken.historyOf("other"))).isTrue();
     assertThat(token.withHistory(1).history()).isEqualTo(1);
     assertThat(ReadToken.NOTHING.with(3, 9).isForeignTo(history)).isFalse();
+  }
+
+  @Test
+  void tokenBehavesLikeASortedMapOfTheHighestIndexes() {
+    Random random = new Random(1);
+    for (int round = 0; round < 500; round++) {
+      Map<Long, Long> expected = new TreeMap<>();
+      ReadToken[] halves = {ReadToken.NOTHING, ReadToken.NOTHING};
+      for (int i = random.nextInt(12); i > 0; i--) {
+        long group = random.nextInt(8);
+        long index = 1 + random.nextInt(5);
+        int half = random.nextInt(2);
+        expected.merge(group, index, Math::max);
+        halves[half] = halves[half].with(group, index);
+      }
+
+      ReadToken token = ReadToken.decode(halves[0].merge(halves[1]).encode());
+
+      assertThat(token.seen()).containsExactlyEntriesOf(expected).hasSameHashCodeAs(expected);
+      assertThat(token).isEqualTo(new ReadToken(expected));
+      for (long group = 0; group < 9; group++) {
+        assertThat(token.index(group)).isEqualTo(expected.getOrDefault(group, 0L));
+      }
+    }
   }
 }

@@ -79,8 +79,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
         group -> {
           Replication own = replication.get();
           return own == null ? null : own.shard(group);
-        },
-        rounds::together);
+        });
   }
 
   PeerCalls peers() {
@@ -120,6 +119,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   void tick() {
     calls.tick();
     retries.tick();
+    rounds.tick();
   }
 
   /** Fails all queued and in-flight requests and stops serving. Idempotent. */

@@ -50,7 +50,7 @@ final class ShardRoutes {
     this.eventual =
         new EventualShard.Context(
             groups::get, ring, calls.shards(), groups.stamps(), view, node.clock());
-    this.reads = new ShardReads(raft, calls.rounds(), node.shards());
+    this.reads = new ShardReads(raft, node.shards());
   }
 
   Shard get(long group) {

@@ -3,9 +3,9 @@ package dev.quoin.kv.consensus.cluster.routing;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Shard;
-import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +20,13 @@ import java.util.function.LongFunction;
  * that leads some of the other shards gets one request. A read that fails there is repeated alone.
  * Thread-safe. Needs {@link Feature#SHARED_READS}.
  */
-public record ShardReads(
-    RoutedShard.Context context, ReadRounds rounds, LongFunction<Shard> shards) {
+public record ShardReads(RoutedShard.Context context, LongFunction<Shard> shards) {
   /** Implements {@link Cluster#read}. */
   public List<CompletableFuture<ReadResult>> read(
       List<ShardQuery> queries, Consistency consistency, long deadlineNanos) {
     List<CompletableFuture<ReadResult>> results = new ArrayList<>(queries.size());
     Map<String, List<Remote>> byLeader = new TreeMap<>();
-    rounds.together(
+    Burst.run(
         () -> {
           for (ShardQuery query : queries) {
             String leader =

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.binary;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.Mailbox;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
@@ -161,7 +162,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   @Override
   public void together(Runnable task) {
-    connection.together(task);
+    Burst.run(task);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -80,6 +81,11 @@ final class NativeServerHandler extends FrameHandler {
   }
 
   // ---- incoming frames
+
+  @Override
+  protected void bufferEnded() {
+    dispatch();
+  }
 
   @Override
   protected boolean isPaused(ChannelHandlerContext handlerContext) {
@@ -186,13 +192,12 @@ final class NativeServerHandler extends FrameHandler {
   }
 
   private static KvException internal(NativeResponder call, String prefix, Throwable cause) {
-    Outcome outcome = call.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    Outcome outcome = Outcomes.ifUnknown(call.isWrite());
     return new KvException(ErrorCode.INTERNAL, outcome, prefix + cause, cause);
   }
 
   @Override
   protected void batchEnded(ChannelHandlerContext handlerContext) {
-    dispatch();
     Objects.requireNonNull(mailbox).deliverAll();
     endBatch();
   }
@@ -220,7 +225,7 @@ final class NativeServerHandler extends FrameHandler {
   void post(Mailbox.Task task) {
     Mailbox box = Objects.requireNonNull(mailbox);
     if (!ctx().executor().inEventLoop()) {
-      box.post(task);
+      box.postInBurst(task);
       return;
     }
     box.deliver(task);
@@ -228,11 +233,6 @@ final class NativeServerHandler extends FrameHandler {
       flushIsDue = true;
       execute(this::endBatch);
     }
-  }
-
-  /** Runs a task on the calling thread and delivers the responses that it produces as one batch. */
-  void together(Runnable task) {
-    Objects.requireNonNull(mailbox).together(task);
   }
 
   /** Schedules a task on the event loop, or drops it if the loop has shut down. */

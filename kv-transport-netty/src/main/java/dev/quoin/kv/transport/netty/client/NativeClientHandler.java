@@ -3,7 +3,6 @@ package dev.quoin.kv.transport.netty.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.Mailbox;
-import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -201,11 +200,6 @@ final class NativeClientHandler extends FrameHandler {
   }
 
   // ---- incoming frames
-
-  @Override
-  public void channelRead(ChannelHandlerContext handlerContext, Object message) {
-    Burst.run(() -> super.channelRead(handlerContext, message));
-  }
 
   @Override
   protected void frame(ChannelHandlerContext handlerContext, FrameReader frame) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Burst;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -48,6 +49,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
   /** Called when the input is invalid. No further frames are delivered. */
   protected abstract void broken(ChannelHandlerContext ctx, KvException why);
+
+  /** Called after the frames of each receive buffer, within their {@link Burst}. */
+  protected void bufferEnded() {}
 
   /** Called after all frames of one or more receive buffers have been handled. */
   protected abstract void batchEnded(ChannelHandlerContext ctx);
@@ -139,6 +143,14 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void consume(ChannelHandlerContext ctx, ByteBuf in) {
+    Burst.run(
+        () -> {
+          split(ctx, in);
+          bufferEnded();
+        });
+  }
+
+  private void split(ChannelHandlerContext ctx, ByteBuf in) {
     try {
       while (!ended && in.isReadable()) {
         if (toSkip > 0) {
