@@ -126,7 +126,8 @@ public final class Replication implements AutoCloseable {
               new PayloadBudget(HeapShare.of(64, 32 << 20)),
               HistoryBudget.defaults(given.platform().clock()),
               driver.loop(),
-              new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS),
+              driver.afterTurn(
+                  new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS)),
               new BoundedExecutor(given.platform().scheduler()::execute, READING_THREADS),
               context.rounds(),
               context.router(),

@@ -8,6 +8,15 @@ public interface LoopDriver extends AutoCloseable {
   RaftLoop loop();
 
   /**
+   * Returns an executor for tasks that may block and that a turn often starts. While the loop is
+   * idle, a driver may run such a task on its own thread after the turn. {@code pool} runs all
+   * others.
+   */
+  default Executor afterTurn(Executor pool) {
+    return pool;
+  }
+
+  /**
    * Stops the loop and waits for the current turn to end. Terminate the loop's groups first.
    * Idempotent; must not be called from the loop.
    */

@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.raft.loop;
 
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Threads;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,32 +10,42 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a loop with two threads that take turns. One runs the loop and sleeps while it is idle.
- * When a turn requests a sync, the same thread performs the sync, and the other thread takes over
- * the loop if work arrives meanwhile. Under light load, a write thus becomes durable without a
- * thread handoff.
+ * Drives a loop with threads that take turns. One runs the loop and sleeps while it is idle. When a
+ * turn leaves a job that may block, the same thread performs it, and another thread takes over the
+ * loop if work arrives meanwhile. Under light load, a write is thus made durable and applied
+ * without a thread handoff.
  */
 public final class LoopThreads implements LoopDriver {
-  /** How often the standby thread checks for due timers while syncs are occurring. */
+  /** One thread may sync and one run a follow-up, and the loop still needs a third. */
+  private static final int THREADS = 3;
+
+  /** How often a standby thread checks for due timers while jobs are occurring. */
   private static final long POLL_NANOS = 20_000_000;
 
+  /**
+   * A task that a turn has started, and the executor for it if the loop's thread has other work.
+   */
+  private record FollowUp(Runnable task, Executor pool) {}
+
   private final RaftLoop loop;
-  private final Worker first = new Worker();
-  private final Worker second = new Worker();
-  private final CountDownLatch running = new CountDownLatch(2);
+  private final List<Worker> workers = Stream.generate(Worker::new).limit(THREADS).toList();
+  private final CountDownLatch running = new CountDownLatch(THREADS);
 
   /** The worker that currently has exclusive use of the loop, or null. */
   private final AtomicReference<@Nullable Worker> driver = new AtomicReference<>();
 
-  /** The sync that the last turn requested. Accessed only by the current driver. */
+  // What the last turn has left to do. Accessed only by the current driver.
   private @Nullable Runnable sync;
+  private @Nullable FollowUp followUp;
 
-  /** The number of syncs started. */
-  private final AtomicInteger syncs = new AtomicInteger();
+  /** The number of jobs started. */
+  private final AtomicInteger jobs = new AtomicInteger();
 
+  private volatile boolean isFollowingUp;
   private volatile boolean closed;
 
   private LoopThreads(Function<Executor, RaftLoop> factory) {
@@ -41,15 +53,18 @@ public final class LoopThreads implements LoopDriver {
   }
 
   /**
-   * Implements {@link Starter} with two threads, whose names are {@code name} followed by {@code
-   * -loop-1} and {@code -loop-2}.
+   * Implements {@link Starter} with threads whose names are {@code name} followed by {@code -loop-}
+   * and a number.
    */
   public static LoopThreads start(
       Threads threads, String name, Function<Executor, RaftLoop> factory) {
     LoopThreads driver = new LoopThreads(factory);
-    driver.loop.onWork(driver::wake);
-    threads.start(name + "-loop-1", () -> driver.run(driver.first, driver.second));
-    threads.start(name + "-loop-2", () -> driver.run(driver.second, driver.first));
+    Runnable wakeUp = driver::wake;
+    driver.loop.onWork(() -> Burst.atEnd(wakeUp));
+    for (int i = 0; i < THREADS; i++) {
+      Worker worker = driver.workers.get(i);
+      threads.start(name + "-loop-" + (i + 1), () -> driver.run(worker));
+    }
     return driver;
   }
 
@@ -58,19 +73,33 @@ public final class LoopThreads implements LoopDriver {
     return loop;
   }
 
-  private void run(Worker self, Worker standby) {
+  @Override
+  public Executor afterTurn(Executor pool) {
+    return task -> {
+      if (loop.inLoop() && followUp == null && !isFollowingUp) {
+        followUp = new FollowUp(task, pool);
+      } else {
+        pool.execute(task);
+      }
+    };
+  }
+
+  private void run(Worker self) {
     self.thread = Thread.currentThread();
     boolean needed = true;
     while (!closed) {
       if (needed && driver.compareAndSet(null, self)) {
-        Runnable due = runTurns(self);
+        Runnable job = runTurns(self);
+        self.isBusy = job != null;
         driver.set(null);
-        if (due != null) {
-          syncs.incrementAndGet();
-          if (standby.parkedIndefinitely || loop.hasExternalTasks()) {
+        if (job != null) {
+          jobs.incrementAndGet();
+          Worker standby = standby();
+          if (standby != null && (standby.parkedIndefinitely || loop.hasExternalTasks())) {
             standby.wake();
           }
-          due.run();
+          job.run();
+          self.isBusy = false;
         }
       } else {
         needed = standBy(self);
@@ -79,14 +108,13 @@ public final class LoopThreads implements LoopDriver {
     running.countDown();
   }
 
-  /** Runs turns until one requests a sync, and returns that sync. Returns null once closed. */
+  /** Runs turns until one leaves a job, and returns that job. Returns null once closed. */
   private @Nullable Runnable runTurns(Worker self) {
     while (!closed) {
       boolean worked = loop.runTurn();
-      Runnable due = sync;
-      if (due != null) {
-        sync = null;
-        return due;
+      Runnable job = takeJob();
+      if (job != null) {
+        return job;
       }
       if (!worked) {
         self.sleepFor(() -> closed ? 0 : loop.nanosUntilWork());
@@ -95,53 +123,99 @@ public final class LoopThreads implements LoopDriver {
     return null;
   }
 
+  /** Returns the last turn's sync, or else its follow-up if the loop has nothing more to do. */
+  private @Nullable Runnable takeJob() {
+    Runnable due = sync;
+    FollowUp next = followUp;
+    sync = null;
+    followUp = null;
+    if (next == null) {
+      return due;
+    }
+    if (due != null || loop.nanosUntilWork() <= 0) {
+      runOrHalt(() -> next.pool.execute(next.task));
+      return due;
+    }
+    isFollowingUp = true;
+    return () -> {
+      runOrHalt(next.task);
+      // An interrupt status would keep this thread from sleeping.
+      Thread.interrupted();
+      isFollowingUp = false;
+    };
+  }
+
+  private void runOrHalt(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      loop.halt(e);
+    }
+  }
+
   /**
-   * Sleeps while the other thread runs the loop, or briefly while it syncs. Returns whether the
-   * loop has no driver.
+   * Returns the worker that takes over a loop without a driver, or null if a worker has just
+   * finished its job and is about to.
+   */
+  private @Nullable Worker standby() {
+    for (Worker worker : workers) {
+      if (!worker.isBusy) {
+        return worker;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Sleeps while another thread runs the loop, or briefly while that performs a job. Returns
+   * whether the loop has no driver.
    */
   private boolean standBy(Worker self) {
-    int seen = self.syncsSeen;
+    int seen = self.jobsSeen;
     self.sleepFor(
         () -> {
           if (closed || (driver.get() == null && loop.hasExternalTasks())) {
             return 0;
           }
           self.parkedIndefinitely = true;
-          if (syncs.get() == seen) {
+          if (jobs.get() == seen && driver.get() != null) {
             return Long.MAX_VALUE;
           }
           self.parkedIndefinitely = false;
           return POLL_NANOS;
         });
     self.parkedIndefinitely = false;
-    self.syncsSeen = syncs.get();
+    self.jobsSeen = jobs.get();
     return driver.get() == null;
   }
 
   /** Wakes a thread to run the loop. May be called from any thread. */
   private void wake() {
     Worker now = driver.get();
-    if (now != null) {
-      now.wake();
-    } else {
-      // A worker that calls this after its sync returns to the loop itself and needs no wakeup.
-      Thread caller = Thread.currentThread();
-      if (caller != first.thread && caller != second.thread) {
-        first.wake();
-        second.wake();
-      }
+    // A worker that calls this at the end of its job returns to the loop itself.
+    Worker next = now != null || isWorker(Thread.currentThread()) ? now : standby();
+    if (next != null) {
+      next.wake();
     }
   }
 
+  private boolean isWorker(Thread thread) {
+    for (Worker worker : workers) {
+      if (worker.thread == thread) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
-   * Stops both threads and waits uninterruptibly for them, including any sync in progress.
-   * Preserves the interrupt status. Idempotent; must not be called from the loop.
+   * Stops the threads and waits uninterruptibly for them, including any job in progress. Preserves
+   * the interrupt status. Idempotent; must not be called from the loop.
    */
   @Override
   public void close() {
     closed = true;
-    first.wake();
-    second.wake();
+    workers.forEach(Worker::wake);
     boolean interrupted = false;
     while (true) {
       try {
@@ -156,16 +230,19 @@ public final class LoopThreads implements LoopDriver {
     }
   }
 
-  /** The sleep state of one of the two threads. */
+  /** The state of one thread. */
   private static final class Worker {
     private volatile @Nullable Thread thread;
     private volatile boolean sleeping;
 
-    /** Whether the thread sleeps without a timeout, and so must be woken when a sync starts. */
+    /** Whether the thread performs a job. */
+    private volatile boolean isBusy;
+
+    /** Whether the thread sleeps without a timeout, and so must be woken when a job starts. */
     private volatile boolean parkedIndefinitely;
 
-    /** The sync count when this thread last woke. Confined to this thread. */
-    private int syncsSeen;
+    /** The job count when this thread last woke. Confined to this thread. */
+    private int jobsSeen;
 
     /** Sets {@link #sleeping} before computing the timeout, so that no wakeup is lost. */
     void sleepFor(LongSupplier timeoutNanos) {

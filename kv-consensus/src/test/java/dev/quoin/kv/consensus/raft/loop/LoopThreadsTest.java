@@ -16,8 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -152,11 +155,89 @@ class LoopThreadsTest {
   }
 
   @Test
-  void closingTheRaftEventLoopStopsBothOfItsThreads() throws Exception {
+  void closingTheRaftEventLoopStopsAllOfItsThreads() throws Exception {
     LoopThreads driver = start();
     driver.close();
     driver.close();
-    assertThat(threads).extracting(Thread::getName).contains("test-loop-1", "test-loop-2");
-    Awaits.until("both threads have ended", () -> threads.stream().noneMatch(Thread::isAlive));
+    assertThat(threads)
+        .extracting(Thread::getName)
+        .contains("test-loop-1", "test-loop-2", "test-loop-3");
+    Awaits.until("all threads have ended", () -> threads.stream().noneMatch(Thread::isAlive));
+  }
+
+  @Test
+  void idleLoopRunsAFollowUpOnTheThreadOfItsTurn() throws Exception {
+    Queue<Runnable> pool = new ConcurrentLinkedQueue<>();
+    List<Thread> seen = new CopyOnWriteArrayList<>();
+    try (LoopThreads driver = start()) {
+      Executor afterTurn = driver.afterTurn(pool::add);
+      driver
+          .loop()
+          .execute(
+              () -> {
+                seen.add(Thread.currentThread());
+                afterTurn.execute(() -> seen.add(Thread.currentThread()));
+                afterTurn.execute(() -> {});
+              });
+
+      Awaits.until(() -> seen.size() == 2);
+    }
+    assertThat(seen.get(1)).isSameAs(seen.get(0));
+    assertThat(pool).as("the second task of the turn").hasSize(1);
+  }
+
+  @Test
+  void loopKeepsRunningWhileAFollowUpAndASyncAreBothBlocked() throws Exception {
+    CountDownLatch blocked = new CountDownLatch(2);
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    Runnable block =
+        () -> {
+          blocked.countDown();
+          released.join();
+        };
+    Barrier hanging =
+        new Barrier() {
+          @Override
+          public long written() {
+            return 1;
+          }
+
+          @Override
+          public void sync() {
+            block.run();
+          }
+        };
+    Queue<Runnable> pool = new ConcurrentLinkedQueue<>();
+    try (LoopThreads driver = start(hanging)) {
+      RaftLoop loop = driver.loop();
+      Executor afterTurn = driver.afterTurn(pool::add);
+      try {
+        loop.execute(() -> afterTurn.execute(block));
+        Awaits.until(() -> blocked.getCount() == 1);
+        loop.execute(() -> loop.whenDurable(() -> {}));
+        Awaits.until(() -> blocked.getCount() == 0);
+
+        loop.schedule(() -> afterTurn.execute(block), Duration.ofMillis(300).toNanos(), false);
+
+        Awaits.until("a timer passes the next task to the pool", () -> pool.size() == 1);
+      } finally {
+        released.complete(true);
+      }
+    }
+    assertThat(halts).isEmpty();
+  }
+
+  @Test
+  void followUpThatThrowsHaltsTheLoop() throws Exception {
+    RuntimeException defect = new IllegalStateException("broken on purpose");
+    try (LoopThreads driver = start()) {
+      Runnable broken =
+          () -> {
+            throw defect;
+          };
+      driver.loop().execute(() -> driver.afterTurn(task -> {}).execute(broken));
+
+      Awaits.until(() -> halts.contains(defect));
+    }
   }
 }
