@@ -175,8 +175,15 @@ final class OperationCostTest {
     }
   }
 
-  /** Waits for the message without allocating. The test's timeout interrupts the wait. */
+  /**
+   * Sends a lone message and waits for it without allocating. The test's timeout interrupts the
+   * wait.
+   */
   private static void send(PeerLink link, Bytes payload, AtomicLong received) {
+    // A link treats a message that follows another closely as part of a batch.
+    for (long began = System.nanoTime(); System.nanoTime() - began < 200_000; ) {
+      Thread.onSpinWait();
+    }
     long before = received.get();
     boolean sent = link.send(1, payload);
     while (received.get() == before) {

@@ -70,7 +70,8 @@ public final class NettyTransport {
   /** Returns a new node-to-node transport. The caller must close it to stop its event loops. */
   public static PeerTransport peer(NettyOptions options) {
     return new NettyPeers(
-        name -> EventLoops.open(name, options.threadsOr(processors() > 2 ? 2 : 1), options.epoll()),
+        options.threadsOr(processors() > 2 ? 2 : 1),
+        options.epoll(),
         new PeerSettings(
             options.platform(),
             options.maxFrameBytes(),

@@ -2,7 +2,6 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.netty.server.TlsHandlers;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.tls.Tls;
@@ -12,6 +11,7 @@ import dev.quoin.kv.transport.netty.codec.Welcome;
 import dev.quoin.kv.transport.netty.codec.WelcomeHandler;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -38,7 +38,7 @@ public final class Dial {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(64 << 10, 128 << 10);
 
-  private final EventLoops loops;
+  private final ChannelFactory<? extends Channel> sockets;
   private final EventLoop loop;
   private final Endpoint endpoint;
   private final Hello hello;
@@ -55,13 +55,14 @@ public final class Dial {
   /**
    * Creates an attempt.
    *
+   * @param sockets creates channels that suit {@code loop}
    * @param loop the event loop of the new connection
    * @param tls the TLS configuration, or null for plaintext
    * @param next called on the loop after the handshake; returns the handler for the connection
    * @param failed called once, instead of {@code next}, if the attempt fails
    */
   public Dial(
-      EventLoops loops,
+      ChannelFactory<? extends Channel> sockets,
       EventLoop loop,
       Endpoint endpoint,
       Hello hello,
@@ -69,7 +70,7 @@ public final class Dial {
       @Nullable Tls tls,
       Function<Welcome, ChannelHandler> next,
       Consumer<KvException> failed) {
-    this.loops = loops;
+    this.sockets = sockets;
     this.loop = loop;
     this.endpoint = endpoint;
     this.hello = hello;
@@ -124,7 +125,7 @@ public final class Dial {
     ChannelFuture connected =
         new Bootstrap()
             .group(loop)
-            .channel(loops.socket())
+            .channelFactory(sockets)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.SO_KEEPALIVE, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.netty.codec.Hello;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ReflectiveChannelFactory;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +97,7 @@ public final class NettyClient implements ClientTransport {
         CompletableFuture<Connection> result) {
       dial =
           new Dial(
-              loops,
+              new ReflectiveChannelFactory<>(loops.socket()),
               loop,
               endpoint,
               Hello.of(settings.maxFrameBytes(), Hello.CLIENT, settings.clusterId(), "")

@@ -3,9 +3,9 @@ package dev.quoin.kv.transport.netty.peer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.transport.netty.client.Dial;
@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * A link to another node that reconnects automatically. Messages are queued, up to a byte limit,
  * while the link connects or the channel is not writable. Queued messages are dropped when the
  * connection fails or cannot be established. Thread-safe; the connection runs on one event loop.
+ *
+ * <p>Without TLS, the sender of a lone message writes it to the socket itself. Messages that follow
+ * each other closely go to the event loop, which sends many in one write.
  */
 final class NettyPeerLink implements PeerLink {
   private static final Logger LOG = System.getLogger(NettyPeerLink.class.getName());
@@ -36,6 +39,9 @@ final class NettyPeerLink implements PeerLink {
 
   /** The estimated memory overhead of a queued message, in bytes. */
   private static final int MESSAGE_OVERHEAD = 64;
+
+  /** A message that follows a direct write sooner than this is probably one of many. */
+  private static final long QUIET_NANOS = 50_000;
 
   private enum State {
     UNUSED,
@@ -47,22 +53,24 @@ final class NettyPeerLink implements PeerLink {
 
   private final Endpoint endpoint;
   private final Hello hello;
-  private final EventLoops loops;
   private final EventLoop loop;
   private final PeerSettings settings;
   private final Consumer<NettyPeerLink> whenClosed;
   private final Mailbox mailbox;
+
+  /** The size of the messages that have not been flushed to the channel. */
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /** Written only by the event loop, except that any thread may set CLOSED. */
   private volatile State state = State.UNUSED;
 
+  private volatile @Nullable PeerClientHandler connection;
+  private volatile long writtenAtNanos;
   private volatile @Nullable String problem;
   private volatile Runnable refused = () -> {};
 
   // Accessed only on the event loop.
   private final Queue<Message> waiting = new ArrayDeque<>();
-  private @Nullable PeerClientHandler connection;
   private @Nullable Dial dial;
   private int failures;
 
@@ -70,16 +78,15 @@ final class NettyPeerLink implements PeerLink {
       Endpoint endpoint,
       String clusterId,
       String self,
-      EventLoops loops,
       EventLoop loop,
       PeerSettings settings,
       Consumer<NettyPeerLink> whenClosed) {
     this.endpoint = endpoint;
     this.hello = Hello.of(settings.maxFrameBytes(), Hello.PEER, clusterId, self);
-    this.loops = loops;
     this.loop = loop;
     this.settings = settings;
     this.whenClosed = whenClosed;
+    this.writtenAtNanos = settings.platform().clock().nanos() - QUIET_NANOS;
     this.mailbox = new Mailbox(loop, this::sendAndFlush);
   }
 
@@ -89,17 +96,32 @@ final class NettyPeerLink implements PeerLink {
     if (now == State.CLOSED || now == State.BACKING_OFF) {
       return false;
     }
+    if (now == State.CONNECTED && tryWrite(group, payload)) {
+      return true;
+    }
     int bytes = payload.length() + MESSAGE_OVERHEAD;
     long before = queuedBytes.getAndAdd(bytes);
     if (before > 0 && before + bytes > settings.maxQueuedBytes()) {
       queuedBytes.addAndGet(-bytes);
       return false;
     }
-    if (mailbox.post(new Message(group, payload))) {
-      return true;
+    mailbox.postInBurst(new Message(group, payload));
+    return true;
+  }
+
+  /** Writes a message on the calling thread, unless it could overtake another or join a batch. */
+  private boolean tryWrite(long group, Bytes payload) {
+    PeerClientHandler to = connection;
+    Clock clock = settings.platform().clock();
+    if (to == null
+        || settings.tls() != null
+        || queuedBytes.get() > 0
+        || clock.nanos() - writtenAtNanos < QUIET_NANOS
+        || !to.tryWrite(group, payload)) {
+      return false;
     }
-    queuedBytes.addAndGet(-bytes);
-    return false;
+    writtenAtNanos = clock.nanos();
+    return true;
   }
 
   @Override
@@ -156,17 +178,22 @@ final class NettyPeerLink implements PeerLink {
 
   private void sendAndFlush() {
     PeerClientHandler to = connection;
-    while (to != null && to.isWritable() && !waiting.isEmpty()) {
-      Message message = waiting.remove();
-      queuedBytes.addAndGet(-message.bytes());
-      try {
-        to.write(message.group, message.payload);
-      } catch (KvException e) {
-        LOG.log(Level.WARNING, "dropped a message to {0}: {1}", endpoint, e.getMessage());
+    long bytes = 0;
+    try {
+      while (to != null && to.isWritable() && !waiting.isEmpty()) {
+        Message message = waiting.remove();
+        bytes += message.bytes();
+        try {
+          to.write(message.group, message.payload);
+        } catch (KvException e) {
+          LOG.log(Level.WARNING, "dropped a message to {0}: {1}", endpoint, e.getMessage());
+        }
       }
-    }
-    if (to != null && to == connection) {
-      to.flush();
+      if (to != null && to == connection) {
+        to.flush();
+      }
+    } finally {
+      queuedBytes.addAndGet(-bytes);
     }
   }
 
@@ -176,7 +203,7 @@ final class NettyPeerLink implements PeerLink {
     }
     Dial attempt =
         new Dial(
-            loops,
+            LinkChannel::new,
             loop,
             endpoint,
             hello,

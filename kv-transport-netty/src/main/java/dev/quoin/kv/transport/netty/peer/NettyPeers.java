@@ -17,7 +17,6 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /**
  * The node-to-node transport: a node's peer listeners and links, on event loops that are separate
@@ -33,17 +32,24 @@ public final class NettyPeers implements PeerTransport {
               KvException.notApplied(
                   ErrorCode.UNSUPPORTED, "this port accepts connections only from other nodes"));
 
-  private final Function<String, EventLoops> loopsByName;
+  private final int threads;
+  private final boolean epoll;
   private final PeerSettings settings;
   private final EventLoops linkLoops;
   private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
   private final Set<NettyPeerLink> links = ConcurrentHashMap.newKeySet();
 
-  /** Creates a transport. {@code loopsByName} creates event loops, given a thread name prefix. */
-  public NettyPeers(Function<String, EventLoops> loopsByName, PeerSettings settings) {
-    this.loopsByName = loopsByName;
+  /**
+   * Creates a transport.
+   *
+   * @param threads the number of event loops for the links, and for each listener
+   * @param epoll whether listeners use native epoll where it is available
+   */
+  public NettyPeers(int threads, boolean epoll, PeerSettings settings) {
+    this.threads = threads;
+    this.epoll = epoll;
     this.settings = settings;
-    this.linkLoops = loopsByName.apply("quoin-netty-link");
+    this.linkLoops = EventLoops.open("quoin-netty-link", threads, /* epollWanted= */ false);
   }
 
   @Override
@@ -57,7 +63,7 @@ public final class NettyPeers implements PeerTransport {
             MemoryBudget.of(0, options.maxFrameBytes()));
     Listener listener =
         new NettyServer(List.of(new PeerProtocol(handler)))
-            .listen(loopsByName.apply("quoin-netty-peer"), shared);
+            .listen(EventLoops.open("quoin-netty-peer", threads, epoll), shared);
     listeners.add(listener);
     return listener;
   }
@@ -66,13 +72,7 @@ public final class NettyPeers implements PeerTransport {
   public PeerLink link(Endpoint endpoint, String clusterId, String self) {
     NettyPeerLink link =
         new NettyPeerLink(
-            endpoint,
-            clusterId,
-            self,
-            linkLoops,
-            linkLoops.group().next(),
-            settings,
-            links::remove);
+            endpoint, clusterId, self, linkLoops.group().next(), settings, links::remove);
     links.add(link);
     return link;
   }

@@ -12,8 +12,17 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sending side of one connection of a peer link. Not thread-safe: runs on the event loop. */
+/**
+ * The sending side of one connection of a peer link. Except for {@link #tryWrite}, it runs on the
+ * event loop.
+ */
 final class PeerClientHandler extends FrameHandler {
+  /** Bounds the buffer that {@link LinkChannel} keeps, and the time that a sender spends. */
+  private static final int MAX_DIRECT_BYTES = 64 << 10;
+
+  /** Encodes the frames of {@link #tryWrite}, which the channel requests one at a time. */
+  private final FrameWriter direct = new FrameWriter();
+
   private final int nodeFrameBytes;
   private final Runnable onWritable;
   private final Consumer<String> onClosed;
@@ -58,12 +67,32 @@ final class PeerClientHandler extends FrameHandler {
    */
   void write(long group, Bytes payload) {
     Outbox out = Objects.requireNonNull(outbox);
-    FrameWriter frame = out.begin(Frame.PEER, 0, 0);
+    encode(out.begin(Frame.PEER, 0, 0), group, payload);
+    out.end();
+  }
+
+  /**
+   * Writes a message straight to the socket of a plaintext connection. Thread-safe.
+   *
+   * @return false if the event loop must send the message
+   */
+  boolean tryWrite(long group, Bytes payload) {
+    int frameBytes = Frame.HEAD_BYTES + Long.BYTES + payload.length();
+    return frameBytes <= Math.min(nodeFrameBytes, MAX_DIRECT_BYTES)
+        && ((LinkChannel) ctx().channel())
+            .tryWrite(
+                buffer -> {
+                  direct.begin(buffer, nodeFrameBytes, Frame.PEER, 0, 0);
+                  encode(direct, group, payload);
+                  direct.end();
+                });
+  }
+
+  private static void encode(FrameWriter frame, long group, Bytes payload) {
     try {
       frame.fixedLong(group);
       frame.rest(payload);
-      out.end();
-    } catch (KvException e) {
+    } catch (RuntimeException | Error e) {
       frame.discard();
       throw e;
     }
