@@ -1,6 +1,6 @@
 /**
  * Replication and cluster membership. Used by {@code kv-server}, which assembles a node, and by
- * tests; not intended for applications.
+ * tests. Applications need only {@link dev.quoin.kv.consensus.cluster.ClusterListener}.
  */
 module dev.quoin.kv.consensus {
   requires transitive dev.quoin.kv.core;

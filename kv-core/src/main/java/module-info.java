@@ -1,6 +1,7 @@
 /**
  * The embedded store, and the key-value semantics that it shares with replicas. Start at {@link
- * dev.quoin.kv.core.EmbeddedKv}. The subpackages are for Quoin's other modules only.
+ * dev.quoin.kv.core.EmbeddedKv}. Apart from the options and the listener of sessions, the
+ * subpackages are for Quoin's other modules only.
  */
 module dev.quoin.kv.core {
   requires transitive dev.quoin.kv.spi;

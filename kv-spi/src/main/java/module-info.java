@@ -2,6 +2,7 @@
  * The service provider interfaces of Quoin: storage engines, physical logs, transports, and the
  * runtime that supplies them with time, threads, randomness and files.
  */
+@SuppressWarnings("module") // The targets of the exports are compiled after this module.
 module dev.quoin.kv.spi {
   requires transitive dev.quoin.kv.api;
   requires static transitive org.jspecify;
@@ -11,12 +12,6 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.backup;
   exports dev.quoin.kv.spi.codec;
   exports dev.quoin.kv.spi.event;
-  exports dev.quoin.kv.spi.internal.connect;
-  exports dev.quoin.kv.spi.internal;
-  exports dev.quoin.kv.spi.internal.disk;
-  exports dev.quoin.kv.spi.internal.range;
-  exports dev.quoin.kv.spi.internal.retry;
-  exports dev.quoin.kv.spi.internal.wiring;
   exports dev.quoin.kv.spi.lease;
   exports dev.quoin.kv.spi.log;
   exports dev.quoin.kv.spi.message;
@@ -28,6 +23,58 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.transaction;
   exports dev.quoin.kv.spi.transport;
   exports dev.quoin.kv.spi.watch;
+  exports dev.quoin.kv.spi.internal to
+      dev.quoin.kv.backup,
+      dev.quoin.kv.client,
+      dev.quoin.kv.consensus,
+      dev.quoin.kv.core,
+      dev.quoin.kv.member,
+      dev.quoin.kv.netty,
+      dev.quoin.kv.resp,
+      dev.quoin.kv.server,
+      dev.quoin.kv.storage.mmap,
+      dev.quoin.kv.tck,
+      dev.quoin.kv.testkit,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.spi.internal.annotation to
+      dev.quoin.kv.consensus,
+      dev.quoin.kv.core,
+      dev.quoin.kv.server;
+  exports dev.quoin.kv.spi.internal.connect to
+      dev.quoin.kv.client,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.spi.internal.disk to
+      dev.quoin.kv.storage.lmdb,
+      dev.quoin.kv.storage.mmap,
+      dev.quoin.kv.storage.rocks;
+  exports dev.quoin.kv.spi.internal.range to
+      dev.quoin.kv.client,
+      dev.quoin.kv.resp;
+  exports dev.quoin.kv.spi.internal.retry to
+      dev.quoin.kv.backup,
+      dev.quoin.kv.client,
+      dev.quoin.kv.consensus,
+      dev.quoin.kv.http,
+      dev.quoin.kv.netty,
+      dev.quoin.kv.server,
+      dev.quoin.kv.testkit,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.spi.internal.wiring to
+      dev.quoin.kv.server,
+      dev.quoin.kv.storage.lmdb,
+      dev.quoin.kv.storage.mmap,
+      dev.quoin.kv.storage.rocks,
+      dev.quoin.kv.transport.netty;
+
+  // Some of Quoin's jars, such as kv-transport-grpc, run on the class path beside this module. An
+  // export cannot name them, so these directives give access at run time but not at compile time.
+  opens dev.quoin.kv.spi.internal;
+  opens dev.quoin.kv.spi.internal.annotation;
+  opens dev.quoin.kv.spi.internal.connect;
+  opens dev.quoin.kv.spi.internal.disk;
+  opens dev.quoin.kv.spi.internal.range;
+  opens dev.quoin.kv.spi.internal.retry;
+  opens dev.quoin.kv.spi.internal.wiring;
 
   uses dev.quoin.kv.spi.log.PhysicalLogFactory;
   uses dev.quoin.kv.spi.storage.StorageEngineFactory;

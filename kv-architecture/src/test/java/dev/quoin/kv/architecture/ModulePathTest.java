@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -179,6 +182,49 @@ final class ModulePathTest {
     String store = directory.resolve("carts").toString();
     assertThat(start(image.resolve("bin/java").toString(), "-m", "cart/cart.Cart", store))
         .isEqualTo("full\n");
+  }
+
+  /** kv-transport-grpc always runs on the class path, and uses the SPI's internal packages. */
+  @Test
+  void internalPackagesOfTheSpiAreHiddenFromTheCompilerButUsableFromTheClassPath()
+      throws Exception {
+    ModuleDescriptor spi =
+        ModuleFinder.of(
+                Stream.of(modulePath().split(File.pathSeparator, -1))
+                    .filter(place -> place.contains("/kv-spi/"))
+                    .map(Path::of)
+                    .toArray(Path[]::new))
+            .find("dev.quoin.kv.spi")
+            .orElseThrow()
+            .descriptor();
+    List<ModuleDescriptor.Exports> internal =
+        spi.exports().stream().filter(each -> each.source().contains(".internal")).toList();
+    assertThat(internal).isNotEmpty().allMatch(ModuleDescriptor.Exports::isQualified);
+    assertThat(spi.opens())
+        .noneMatch(ModuleDescriptor.Opens::isQualified)
+        .extracting(ModuleDescriptor.Opens::source)
+        .containsExactlyInAnyOrderElementsOf(
+            internal.stream().map(ModuleDescriptor.Exports::source).toList());
+
+    Path program =
+        Files.writeString(
+            directory.resolve("Plugin.java"),
+            """
+            import dev.quoin.kv.spi.internal.Futures;
+            import java.util.concurrent.CompletableFuture;
+
+            class Plugin {
+              public static void main(String[] arguments) {
+                System.out.println(Futures.join(CompletableFuture.completedFuture("linked")));
+              }
+            }
+            """);
+    String path = modulePath();
+    String root = "--add-modules=dev.quoin.kv.spi";
+    assertThat(run("javac", "-XDrawDiagnostics", "-d", "out", "-p", path, root, "" + program))
+        .contains("compiler.err.package.not.visible");
+    assertThat(run("javac", "-d", "out", "-cp", path, "" + program)).isEmpty();
+    assertThat(run("java", "-cp", "out", "-p", path, root, "Plugin")).isEqualTo("linked\n");
   }
 
   /** Runs a JDK tool, and returns its stdout, followed by its stderr if it fails. */

@@ -9,38 +9,60 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the public API, commands and settings with {@code surface.txt}. Removing a line breaks
- * users. CONTRIBUTING.md has the command that adds new lines.
+ * users. CONTRIBUTING.md has the commands that add new lines.
  */
 final class SurfaceTest {
   private static final Path LISTING = Path.of("surface.txt");
 
   @Test
   void publicApiAndCliMatchTheCheckedInCompatibilityBaseline() throws Exception {
-    List<Class<?>> types = TypeSurface.types(MainClasses.ALL);
-    SortedSet<String> actual = TypeSurface.lines(types);
+    SortedSet<String> promised = new TreeSet<>(Files.readAllLines(LISTING));
+    Set<String> names = TypeSurface.namesIn(promised);
+    List<String> added =
+        Stream.of(System.getProperty("quoin.surface.promise", "").split(",", -1))
+            .filter(name -> !name.isEmpty())
+            .toList();
+    names.addAll(added);
+    TypeSurface types = new TypeSurface(MainClasses.ALL, names);
+    SortedSet<String> actual = types.lines();
     actual.addAll(CommandSurface.lines());
     actual.addAll(OutputSurface.lines());
-    SortedSet<String> promised = new TreeSet<>(Files.readAllLines(LISTING));
 
     assertThat(without(promised, actual))
         .as("listed in %s but removed; keep it, as a deprecated delegate if necessary", LISTING)
         .isEmpty();
-    Set<String> newAbstractMethods = without(TypeSurface.obligations(types), promised);
+    Set<String> newAbstractMethods = without(types.obligations(), promised);
     newAbstractMethods.removeIf(line -> !promised.contains(typeOf(line) + " is an interface"));
     assertThat(newAbstractMethods)
         .as("new abstract methods break existing implementations; give them a default")
         .isEmpty();
+    assertThat(without(names, TypeSurface.namesIn(actual)))
+        .as("quoin.surface.promise needs the canonical names of public types")
+        .isEmpty();
+    assertThat(types.undecided())
+        .as(
+            "new public types; make each package-private, or move it to an internal package, or"
+                + " mark it @Internal, or, if programs may depend on it for good, run with"
+                + " -Dquoin.surface.promise=NAME,NAME")
+        .isEmpty();
+    assertThat(types.leaks())
+        .as(
+            "promised signatures use unpromised types; hide the member, or run with"
+                + " -Dquoin.surface.promise=NAME,NAME. For an @Internal type, that promises only"
+                + " the name")
+        .isEmpty();
 
-    if (Boolean.getBoolean("quoin.surface.write")) {
+    if (Boolean.getBoolean("quoin.surface.write") || !added.isEmpty()) {
       Files.write(LISTING, actual);
     } else {
       assertThat(without(actual, promised))
           .as(
-              "new, and not yet in %s: if programs may use it, run with quoin.surface.write",
+              "new, and not yet in %s: if programs may use it, run with -Dquoin.surface.write=true",
               LISTING)
           .isEmpty();
     }

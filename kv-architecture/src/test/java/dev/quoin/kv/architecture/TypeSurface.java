@@ -2,29 +2,41 @@ package dev.quoin.kv.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Lists the public API, with one line for each type, supertype and member. Types are erased, as in
- * a compiled program.
+ * Lists the promised types, with one line for each type, supertype and member. Types are erased, as
+ * in a compiled program. Being public does not make a type promised: it must be named.
  */
 final class TypeSurface {
-  /** Packages whose public types programs use; those of the others are internals. */
+  /** Packages that users browse. Each public type in them must be promised or {@link Internal}. */
   private static final List<String> PACKAGES =
       List.of(
           "dev.quoin.kv",
@@ -49,53 +61,118 @@ final class TypeSurface {
           "dev.quoin.kv.testkit..",
           "dev.quoin.kv.tck..");
 
-  private static final Set<String> INTERNAL_PACKAGES =
-      Set.of(
-          "dev.quoin.kv.spi.internal",
-          "dev.quoin.kv.spi.internal.connect",
-          "dev.quoin.kv.spi.internal.disk",
-          "dev.quoin.kv.spi.internal.range",
-          "dev.quoin.kv.spi.internal.retry",
-          "dev.quoin.kv.spi.internal.wiring",
-          "dev.quoin.kv.tck.aging",
-          "dev.quoin.kv.tck.internal");
+  /** The subpackages of {@link #PACKAGES} that are internal as a whole. */
+  private static final List<String> INTERNAL_PACKAGES =
+      List.of("dev.quoin.kv.spi.internal..", "dev.quoin.kv.tck.aging", "dev.quoin.kv.tck.internal");
 
-  /** Public only because another package of ours needs them. */
-  private static final Set<String> INTERNALS =
-      Set.of(
-          "dev.quoin.kv.core.ResponseBudget",
-          "dev.quoin.kv.core.PagedScan",
-          "dev.quoin.kv.core.ReplicaSeed",
-          "dev.quoin.kv.core.StoreExport",
-          "dev.quoin.kv.server.NodeAssembly",
-          "dev.quoin.kv.server.NodeAssembly$Tuning",
-          "dev.quoin.kv.spi.codec.ClassPatterns",
-          "dev.quoin.kv.spi.message.Edit$Type",
-          "dev.quoin.kv.spi.message.Feature",
-          "dev.quoin.kv.spi.message.RequestType",
-          "dev.quoin.kv.spi.message.RequestType$Access",
-          "dev.quoin.kv.spi.message.RequestType$Scope");
+  private static final Pattern DECLARATION =
+      Pattern.compile("(\\S+) is (an annotation|an interface|an enum|a record|a class|opaque)");
 
-  private TypeSurface() {}
+  /** Types whose members are promised. */
+  private final List<Class<?>> types = new ArrayList<>();
 
-  static List<Class<?>> types(JavaClasses classes) {
-    List<Class<?>> types = new ArrayList<>();
+  /** Types whose name alone is promised, because they are {@link Internal}. */
+  private final List<Class<?>> opaque = new ArrayList<>();
+
+  private final SortedSet<String> undecided = new TreeSet<>();
+
+  /** Selects the public types among {@code classes} whose canonical names are {@code promised}. */
+  TypeSurface(JavaClasses classes, Set<String> promised) {
     for (JavaClass type : classes) {
-      boolean counted =
-          PACKAGES.stream().anyMatch(p -> Modules.matches(type.getPackageName(), p))
-              && !INTERNAL_PACKAGES.contains(type.getPackageName());
-      if (counted && !INTERNALS.contains(type.getName())) {
-        Class<?> loaded = type.reflect();
-        if (isReachable(loaded)) {
-          types.add(loaded);
+      if (isReachable(type)) {
+        String name = type.getName().replace('$', '.');
+        if (promised.contains(name)) {
+          (isInternal(type) ? opaque : types).add(type.reflect());
+        } else if (isIn(type, PACKAGES) && !isIn(type, INTERNAL_PACKAGES) && !isInternal(type)) {
+          undecided.add(name);
         }
       }
     }
-    return types;
   }
 
-  static SortedSet<String> lines(List<Class<?>> types) {
+  /** Returns the canonical names of the types that a listing declares. */
+  static Set<String> namesIn(Collection<String> listing) {
+    return listing.stream()
+        .map(DECLARATION::matcher)
+        .filter(Matcher::matches)
+        .map(line -> line.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns the public types in the API's packages that are neither promised nor internal. */
+  SortedSet<String> undecided() {
+    return undecided;
+  }
+
+  /** Describes each use of an unpromised Quoin type in a promised signature. */
+  SortedSet<String> leaks() {
+    SortedSet<String> leaks = new TreeSet<>();
+    for (Class<?> type : types) {
+      String name = type.getCanonicalName();
+      addLeaks(name, leaks, supertypes(type).toArray(Type[]::new));
+      addLeaks(name, leaks, type.getTypeParameters());
+      Stream.concat(
+              Stream.ofNullable(type.getGenericSuperclass()),
+              Stream.of(type.getGenericInterfaces()))
+          .forEach(
+              above -> {
+                if (above instanceof ParameterizedType generic) {
+                  addLeaks(name, leaks, generic.getActualTypeArguments());
+                }
+              });
+      for (Executable member : callable(type)) {
+        String user = signature(type, member);
+        addLeaks(user, leaks, member.getGenericParameterTypes());
+        addLeaks(user, leaks, member.getGenericExceptionTypes());
+        if (member instanceof Method method) {
+          addLeaks(user, leaks, method.getGenericReturnType());
+        }
+      }
+      for (Field field : type.getFields()) {
+        addLeaks(name + "." + field.getName(), leaks, field.getGenericType());
+      }
+    }
+    return leaks;
+  }
+
+  private void addLeaks(String user, Set<String> leaks, Type... used) {
+    Set<Type> mentioned = new HashSet<>();
+    addMentioned(mentioned, used);
+    for (Type one : mentioned) {
+      if (one instanceof Class<?> type
+          && type.getName().startsWith("dev.quoin.")
+          && !types.contains(type)
+          && !opaque.contains(type)) {
+        leaks.add(user + " uses " + type.getCanonicalName());
+      }
+    }
+  }
+
+  /** Adds some types, and their elements, arguments and bounds. */
+  private static void addMentioned(Set<Type> mentioned, Type... used) {
+    for (Type one : used) {
+      if (!mentioned.add(one)) {
+        continue;
+      }
+      if (one instanceof Class<?> type && type.isArray()) {
+        addMentioned(mentioned, type.getComponentType());
+      } else if (one instanceof GenericArrayType array) {
+        addMentioned(mentioned, array.getGenericComponentType());
+      } else if (one instanceof ParameterizedType generic) {
+        addMentioned(mentioned, generic.getRawType());
+        addMentioned(mentioned, generic.getActualTypeArguments());
+      } else if (one instanceof WildcardType wildcard) {
+        addMentioned(mentioned, wildcard.getUpperBounds());
+        addMentioned(mentioned, wildcard.getLowerBounds());
+      } else if (one instanceof TypeVariable<?> variable) {
+        addMentioned(mentioned, variable.getBounds());
+      }
+    }
+  }
+
+  SortedSet<String> lines() {
     SortedSet<String> lines = new TreeSet<>();
+    opaque.forEach(type -> lines.add(type.getCanonicalName() + " is opaque"));
     for (Class<?> type : types) {
       String name = type.getCanonicalName();
       lines.add(name + " is " + kind(type));
@@ -117,8 +194,8 @@ final class TypeSurface {
     return lines;
   }
 
-  /** Returns the abstract methods that an implementation of one of {@code types} must provide. */
-  static SortedSet<String> obligations(List<Class<?>> types) {
+  /** Returns the abstract methods that an implementation of a promised type must provide. */
+  SortedSet<String> obligations() {
     SortedSet<String> lines = new TreeSet<>();
     for (Class<?> type : types) {
       if (!type.isSealed() && !type.isEnum()) {
@@ -159,13 +236,20 @@ final class TypeSurface {
     }
   }
 
-  private static boolean isReachable(Class<?> type) {
-    for (Class<?> outer = type; outer != null; outer = outer.getEnclosingClass()) {
-      if (!Modifier.isPublic(outer.getModifiers())) {
-        return false;
-      }
-    }
-    return !type.isAnonymousClass() && !type.isLocalClass();
+  private static boolean isIn(JavaClass type, List<String> packages) {
+    return packages.stream().anyMatch(pattern -> Modules.matches(type.getPackageName(), pattern));
+  }
+
+  private static boolean isInternal(JavaClass type) {
+    return type.isAnnotatedWith(Internal.class)
+        || type.getEnclosingClass().map(TypeSurface::isInternal).orElse(false);
+  }
+
+  private static boolean isReachable(JavaClass type) {
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && !type.isAnonymousClass()
+        && !type.isLocalClass()
+        && type.getEnclosingClass().map(TypeSurface::isReachable).orElse(true);
   }
 
   /** Returns the public direct supertypes, and the indirect ones that belong to Quoin. */

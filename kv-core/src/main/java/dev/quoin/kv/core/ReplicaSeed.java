@@ -3,6 +3,7 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -21,6 +22,7 @@ import java.util.List;
  * @param keyspaces the keyspaces, which are not yet assigned to a pool
  * @param lastKeyspace the highest keyspace number ever assigned
  */
+@Internal
 public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKeyspace) {
   public ReplicaSeed {
     keyspaces = List.copyOf(keyspaces);

@@ -5,6 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Limits the total size of the responses that are sent in one message. Not thread-safe. */
+@Internal
 public final class ResponseBudget {
   /** The maximum size of the keys and values in one message. */
   public static final long MAX_BYTES = KeyspaceReader.MAX_RESPONSE_BYTES;

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.RandomSource;
@@ -24,7 +25,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Exports an embedded store for a backup, and restores one from a backup. Internal. */
+/** Exports an embedded store for a backup, and restores one from a backup. */
+@Internal
 public final class StoreExport implements Export, AutoCloseable {
   static final Bytes IDENTITY = Bytes.utf8("identity");
   private static final long GROUP = 0;

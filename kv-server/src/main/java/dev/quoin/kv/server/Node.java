@@ -155,7 +155,10 @@ public final class Node implements AutoCloseable {
     return facts.describe();
   }
 
-  /** Returns this node's view of its cluster, or null for a standalone node. The node closes it. */
+  /**
+   * Returns this node's view of its cluster, for {@link ClusterMetrics#watch}, or null for a
+   * standalone node. The node closes it.
+   */
   public @Nullable Cluster cluster() {
     return backend.cluster();
   }

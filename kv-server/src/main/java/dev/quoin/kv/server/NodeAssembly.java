@@ -13,6 +13,7 @@ import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * listener, membership gate, access control, tracing, dispatcher, NodeRequests, backend
  * </pre>
  */
+@Internal
 public final class NodeAssembly {
   /**
    * The properties of a node that are not settings, because only a simulation changes them.

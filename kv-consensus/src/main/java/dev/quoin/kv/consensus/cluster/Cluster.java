@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * One node's interface to its cluster. Thread-safe. Deadlines are on the platform's monotonic
  * clock.
  */
+@Internal
 public interface Cluster extends ClusterData, ClusterAdministration, ClusterReports, AutoCloseable {
   /** Publishes this node's client endpoints, keyed by protocol name, in the catalog. */
   void serves(Map<String, Endpoint> endpoints);

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * over it, up to a time at which all groups were {@linkplain #seal sealed}. Times are the store's
  * write timestamps, in milliseconds since 1970.
  */
+@Internal
 public interface Export {
   /** The size at which a page is full. */
   int PAGE_BYTES = 256 << 10;

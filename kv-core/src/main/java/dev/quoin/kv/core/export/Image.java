@@ -1,8 +1,10 @@
 package dev.quoin.kv.core.export;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.function.Consumer;
 
 /** The content of a store or cluster at one point in time, from which it can be restored. */
+@Internal
 public interface Image {
   /** Returns the pools and keyspaces at that time. */
   Layout layout();

@@ -2,6 +2,7 @@ package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param lastKeyspace the highest keyspace number ever assigned
  * @param millis the time that this layout describes, in milliseconds since 1970
  */
+@Internal
 public record Layout(
     String store,
     String timeline,

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.export;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param millis the time of the change, or 0 for a row from a scan
  * @param stored the {@link dev.quoin.kv.core.entry.ValueHeader} and value, or null for a deletion
  */
+@Internal
 public record Row(long group, int keyspace, Bytes key, long millis, @Nullable Bytes stored) {
   private static final int FIXED_BYTES = 16;
 

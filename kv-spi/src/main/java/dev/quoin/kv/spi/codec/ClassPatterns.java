@@ -1,11 +1,13 @@
 package dev.quoin.kv.spi.codec;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.io.ObjectInputFilter;
 import java.util.Collection;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Matches classes against the patterns of {@link ObjectInputFilter.Config#createFilter}. */
+@Internal
 public final class ClassPatterns {
   private ClassPatterns() {}
 

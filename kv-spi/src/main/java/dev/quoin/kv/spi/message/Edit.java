@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -171,7 +172,8 @@ public sealed interface Edit {
     IF_EARLIER
   }
 
-  /** The descriptor of each kind of edit. Not part of the SPI: it may change in any release. */
+  /** The descriptor of each kind of edit. */
+  @Internal
   enum Type {
     INCREMENT(Increment.class, Feature.UPDATES, true),
     APPEND(Append.class, Feature.UPDATES, true),

@@ -1,13 +1,14 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.stream.Stream;
 
 /**
  * A capability that nodes of earlier releases lack. A client learns a node's features in the
- * handshake, and a cluster uses a feature once it has reached the feature's level. Not part of the
- * SPI: it may change in any release.
+ * handshake, and a cluster uses a feature once it has reached the feature's level.
  */
+@Internal
 public enum Feature {
   UPDATES(2, 1, "expiry, increment and append"),
   TRANSACTIONS(3, 2, "transactions"),

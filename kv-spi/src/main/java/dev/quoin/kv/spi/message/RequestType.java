@@ -4,6 +4,7 @@ import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Code that handles every kind uses a switch expression without a default, so that a new kind
  * does not compile until it is handled everywhere.
  */
+@Internal
 public enum RequestType {
   PING(Request.Ping.class, Scope.NODE, Access.ANY_USER, Cost.SHORT),
   DESCRIBE(Request.Describe.class, Scope.NODE, Access.ANY_USER, Cost.SHORT),
