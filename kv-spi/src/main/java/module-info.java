@@ -1,6 +1,9 @@
 /**
  * The service provider interfaces of Quoin: storage engines, physical logs, transports, and the
  * runtime that supplies them with time, threads, randomness and files.
+ *
+ * <p>To write an engine, start at {@link dev.quoin.kv.spi.storage.StorageEngine}. To write a
+ * transport, start at {@link dev.quoin.kv.spi.transport.ServerTransport}.
  */
 @SuppressWarnings("module") // The targets of the exports are compiled after this module.
 module dev.quoin.kv.spi {
@@ -59,6 +62,8 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.server,
       dev.quoin.kv.testkit,
       dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.spi.internal.serialization to
+      dev.quoin.kv.boot;
   exports dev.quoin.kv.spi.internal.wiring to
       dev.quoin.kv.server,
       dev.quoin.kv.storage.lmdb,
@@ -74,6 +79,7 @@ module dev.quoin.kv.spi {
   opens dev.quoin.kv.spi.internal.disk;
   opens dev.quoin.kv.spi.internal.range;
   opens dev.quoin.kv.spi.internal.retry;
+  opens dev.quoin.kv.spi.internal.serialization;
   opens dev.quoin.kv.spi.internal.wiring;
 
   uses dev.quoin.kv.spi.log.PhysicalLogFactory;

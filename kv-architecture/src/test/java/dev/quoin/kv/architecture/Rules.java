@@ -18,7 +18,10 @@ import dev.quoin.kv.architecture.Modules.Module;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.watch.WatchToken;
+import dev.quoin.kv.spi.watch.WatchableStore;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -152,10 +155,11 @@ final class Rules {
   }
 
   /**
-   * Forbids package cycles, with two exceptions that keep public types in their packages. Routing
-   * may use {@link Endpoint}, a plain value. And the entry points of the client and the gRPC
-   * transport may assemble their subpackages, which use the public options next to those entry
-   * points.
+   * Forbids package cycles, with three exceptions that keep public types in their packages. Routing
+   * may use {@link Endpoint}, a plain value. The implementations of transactions and watches may
+   * use the interfaces and the token next to their entry points. And the entry points of the client
+   * and the gRPC transport may assemble their subpackages, which use the public options next to
+   * those entry points.
    */
   static ArchRule packagesHaveNoDependencyCycles() {
     return SlicesRuleDefinition.slices()
@@ -164,6 +168,12 @@ final class Rules {
         .beFreeOfCycles()
         .ignoreDependency(
             resideInAPackage("dev.quoin.kv.spi.routing"), equivalentTo(Endpoint.class))
+        .ignoreDependency(
+            resideInAPackage("dev.quoin.kv.spi.internal.transaction"),
+            equivalentTo(TransactionalStore.class))
+        .ignoreDependency(
+            resideInAPackage("dev.quoin.kv.spi.internal.watch"),
+            belongToAnyOf(WatchableStore.class, WatchToken.class))
         .ignoreDependency(
             belongToAnyOf(KvClient.class, KvClientBuilder.class, ClusterAdmin.class),
             resideInAPackage("dev.quoin.kv.client.*"))

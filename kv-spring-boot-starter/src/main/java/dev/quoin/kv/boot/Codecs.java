@@ -2,8 +2,8 @@ package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.json.PolymorphicJsonCodec;
-import dev.quoin.kv.spi.codec.ClassPatterns;
 import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.serialization.ClassPatterns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

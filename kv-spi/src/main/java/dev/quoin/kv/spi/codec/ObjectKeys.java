@@ -3,6 +3,8 @@ package dev.quoin.kv.spi.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.serialization.CanonicalForm;
+import dev.quoin.kv.spi.internal.serialization.TrustedSerialization;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -15,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * mapping cannot be reversed.
  *
  * <p>A short string, a long and an int are stored as a letter followed by their text. Any other
- * object is stored as the SHA-256 digest of its {@link CanonicalForm}. Its {@code equals} method is
- * not consulted, and its transient fields are ignored. So is a field that stores its hash code, if
- * the object holds an enum constant or a class, whose hash code differs between processes.
+ * object is stored as the SHA-256 digest of a canonical form of its contents. Its {@code equals}
+ * method is not consulted, and its transient fields are ignored. So is a field that stores its hash
+ * code, if the object holds an enum constant or a class, whose hash code differs between processes.
  */
 public final class ObjectKeys {
   /** The maximum length of a key in bytes. */
@@ -32,7 +34,9 @@ public final class ObjectKeys {
    *     objects, records, lists, sets, maps and optionals
    */
   public static Bytes of(Object key) {
-    if (key instanceof String text && text.length() < MAX_BYTES && hasNoSurrogates(text)) {
+    if (key instanceof String text
+        && text.length() < MAX_BYTES
+        && TrustedSerialization.hasNoSurrogates(text)) {
       Bytes plain = Bytes.utf8("s" + text);
       if (plain.length() <= MAX_BYTES) {
         return plain;
@@ -41,16 +45,6 @@ public final class ObjectKeys {
       return Bytes.utf8((key instanceof Long ? "l" : "i") + key);
     }
     return Bytes.utf8("#" + digest(key));
-  }
-
-  /** Returns whether a string certainly survives UTF-8, which cannot encode a lone surrogate. */
-  static boolean hasNoSurrogates(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** Returns the digest of an object as 43 characters of URL-safe Base64. */

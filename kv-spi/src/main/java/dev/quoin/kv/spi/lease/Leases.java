@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.spi.internal.lease.RunningLease;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Kv#lease} for any store that supports transactions. */
 public final class Leases {
   /** The name of the keyspace that stores locks, elections and semaphores. */
-  public static final String KEYSPACE = "locks";
+  public static final String KEYSPACE = RunningLease.KEYSPACE;
 
   /** The minimum lease time, which must allow three renewals even on a busy machine. */
   public static final Duration MIN_TIME = Duration.ofMillis(100);
@@ -57,8 +58,6 @@ public final class Leases {
           ErrorCode.INVALID_ARGUMENT,
           "lease: %s (expected: %s to %s)".formatted(time, MIN_TIME, MAX_TIME));
     }
-    RunningLease lease = new RunningLease(kv, store, platform, pause, time);
-    lease.renew();
-    return lease;
+    return RunningLease.begin(kv, store, platform, pause, time);
   }
 }

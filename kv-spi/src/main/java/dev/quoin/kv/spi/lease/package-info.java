@@ -1,7 +1,9 @@
 /**
- * Leases, locks, semaphores and elections, built on transactions and expiring entries so that
- * embedded stores and clients share one implementation. Start with {@link
- * dev.quoin.kv.spi.lease.Leases}, then read {@code TicketQueue}.
+ * The entry points through which a store offers leases, locks, semaphores and elections. Engines
+ * and transports need nothing from this package.
+ *
+ * <p>Start with {@link dev.quoin.kv.spi.lease.Leases}. The implementation is in {@code
+ * spi.internal.lease}.
  */
 @NullMarked
 package dev.quoin.kv.spi.lease;

@@ -1,8 +1,9 @@
 /**
- * Optimistic transactions for any store that can read entries and commit a request atomically.
+ * The entry points through which a store offers transactions. Engines need nothing from this
+ * package.
  *
- * <p>Start with {@link dev.quoin.kv.spi.transaction.Transactions}. May depend on {@code
- * dev.quoin.kv}, {@code spi.message} and {@code spi.runtime}.
+ * <p>Start with {@link dev.quoin.kv.spi.transaction.Transactions}. The implementation is in {@code
+ * spi.internal.transaction}.
  */
 @NullMarked
 package dev.quoin.kv.spi.transaction;

@@ -1,9 +1,9 @@
 /**
- * Watches for any store that can be polled for changes.
+ * The entry points through which a store offers watches, and a transport streams them. Engines need
+ * nothing from this package.
  *
- * <p>Start with {@link dev.quoin.kv.spi.watch.StoreWatch}. May depend on {@code dev.quoin.kv},
- * {@code spi.codec}, {@code spi.message}, {@code spi.routing}, {@code spi.runtime} and {@code
- * spi.transport}.
+ * <p>Start with {@link dev.quoin.kv.spi.watch.StoreWatch}. The implementation is in {@code
+ * spi.internal.watch}.
  */
 @NullMarked
 package dev.quoin.kv.spi.watch;

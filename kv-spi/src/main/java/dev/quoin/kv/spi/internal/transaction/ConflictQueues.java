@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.transaction;
+package dev.quoin.kv.spi.internal.transaction;
 
 import dev.quoin.kv.spi.message.Check;
 import java.util.ArrayDeque;

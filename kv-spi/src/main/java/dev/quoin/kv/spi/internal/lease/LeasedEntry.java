@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import static dev.quoin.kv.Bytes.utf8;
 
@@ -62,7 +62,7 @@ final class TicketQueue {
     }
     this.lease = lease;
     this.isCounted = kind.equals("election");
-    this.keyspace = lease.kv().keyspace(Leases.KEYSPACE);
+    this.keyspace = lease.kv().keyspace(RunningLease.KEYSPACE);
     this.description = kind + " " + name;
     this.permits = permits;
     this.counter = utf8(kind + ":{" + name + "}");

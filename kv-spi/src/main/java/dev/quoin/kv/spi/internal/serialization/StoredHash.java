@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.spi.internal.serialization;
 
 import java.io.Externalizable;
 import java.io.Serializable;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.spi.internal.serialization;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * are shared, and on the class, capacity and order of its collections. An instance describes one
  * object.
  */
-final class CanonicalForm {
+public final class CanonicalForm {
   /** Bound the work for a key that refers to a large graph of objects by mistake. */
   private static final int MAX_DEPTH = 50;
 
@@ -50,7 +50,7 @@ final class CanonicalForm {
   private int identities;
 
   @SuppressWarnings("ReferenceEquality") // A cycle leads back to the same instance.
-  String of(@Nullable Object object) throws IOException {
+  public String of(@Nullable Object object) throws IOException {
     if (object == null) {
       return "null";
     } else if (TEXTUAL.contains(object.getClass())) {

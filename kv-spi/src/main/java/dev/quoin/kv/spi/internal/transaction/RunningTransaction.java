@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.transaction;
+package dev.quoin.kv.spi.internal.transaction;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
@@ -14,6 +14,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -80,7 +81,7 @@ final class RunningTransaction implements Transaction {
 
   private static Request step(EntryId id, Change change) {
     if (change instanceof Written written) {
-      return Transactions.put(id.keyspace(), id.key(), written.value(), written.expiry());
+      return TransactionMessages.put(id.keyspace(), id.key(), written.value(), written.expiry());
     } else if (change instanceof Added added) {
       return new Request.Update(id.keyspace(), id.key(), new Edit.Increment(added.delta()));
     }

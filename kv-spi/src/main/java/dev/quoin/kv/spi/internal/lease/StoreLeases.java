@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
@@ -143,7 +143,7 @@ final class StoreLeases {
     for (Orphan orphan : orphans) {
       var unused =
           editAsync(
-                  Leases.KEYSPACE,
+                  RunningLease.KEYSPACE,
                   orphan.key(),
                   new Edit.Lease(Action.RELEASE, orphan.id(), 0),
                   timeout)

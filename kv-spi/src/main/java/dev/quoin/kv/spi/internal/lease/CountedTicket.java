@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
@@ -69,14 +69,17 @@ final class CountedTicket implements Claim {
       return null;
     }
     long number =
-        tx.get(Leases.KEYSPACE, queue.counter())
+        tx.get(RunningLease.KEYSPACE, queue.counter())
                 .map(it -> Long.parseLong(it.value().toUtf8()))
                 .orElse(0L)
             + 1;
     Ticket enqueued = isFree ? ticket.holding() : ticket;
-    tx.put(Leases.KEYSPACE, queue.counter(), Bytes.utf8(Long.toString(number)));
+    tx.put(RunningLease.KEYSPACE, queue.counter(), Bytes.utf8(Long.toString(number)));
     tx.put(
-        Leases.KEYSPACE, queue.key(number), enqueued.value(), Expiry.after(queue.lease().time()));
+        RunningLease.KEYSPACE,
+        queue.key(number),
+        enqueued.value(),
+        Expiry.after(queue.lease().time()));
     return new Enqueued(number, enqueued, sent);
   }
 
@@ -107,7 +110,7 @@ final class CountedTicket implements Claim {
   private static boolean hasFreePermit(TicketQueue queue, Transaction tx, KeyRange range) {
     long count = 0;
     for (Scan next = Scan.range(range).limit(queue.permits()).keysOnly(); next != null; ) {
-      Page page = tx.scan(Leases.KEYSPACE, next);
+      Page page = tx.scan(RunningLease.KEYSPACE, next);
       count += page.entries().size();
       next = page.next();
     }
@@ -143,11 +146,11 @@ final class CountedTicket implements Claim {
                 tx -> {
                   long now = lease.nanos();
                   if (!hasFreePermit(queue, tx, KeyRange.of(queue.prefix(), key()))
-                      || tx.get(Leases.KEYSPACE, key()).isEmpty()) {
+                      || tx.get(RunningLease.KEYSPACE, key()).isEmpty()) {
                     return null;
                   }
                   tx.put(
-                      Leases.KEYSPACE,
+                      RunningLease.KEYSPACE,
                       key(),
                       enqueued.ticket().holding().value(),
                       Expiry.after(lease.time()));

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
@@ -84,7 +84,7 @@ final class OwnedTicket implements Claim {
     List<Check> checks =
         List.of(
             new Check.Unchanged(
-                Leases.KEYSPACE, queue.counter(), counter == null ? null : counter.version()),
+                RunningLease.KEYSPACE, queue.counter(), counter == null ? null : counter.version()),
             unchanged(seen, tail));
     String last = tail.isEmpty() ? UNCOUNTED + "0".repeat(DIGITS) : queue.suffix(tail.get(0).key());
 
@@ -98,11 +98,12 @@ final class OwnedTicket implements Claim {
       number =
           Math.max(
               counted + 1,
-              store.edit(Leases.KEYSPACE, queue.counter(), newToken, queue.keyspace().timeout()));
+              store.edit(
+                  RunningLease.KEYSPACE, queue.counter(), newToken, queue.keyspace().timeout()));
       key = queue.key(number);
       first =
           new Request.Put(
-              Leases.KEYSPACE,
+              RunningLease.KEYSPACE,
               queue.counter(),
               Bytes.utf8(Long.toString(number)),
               PutOptions.ALWAYS);
@@ -114,7 +115,7 @@ final class OwnedTicket implements Claim {
               .concat(
                   Bytes.utf8(
                       String.format(Locale.ROOT, "%c%016d-%s", UNCOUNTED, position, ticket.id())));
-      first = new Request.Update(Leases.KEYSPACE, queue.counter(), newToken);
+      first = new Request.Update(RunningLease.KEYSPACE, queue.counter(), newToken);
     }
 
     OwnedTicket enqueued;
@@ -152,7 +153,7 @@ final class OwnedTicket implements Claim {
       RunningLease.uninterrupted(
           () ->
               store.edit(
-                  Leases.KEYSPACE,
+                  RunningLease.KEYSPACE,
                   key,
                   new Edit.Lease(Action.RELEASE, id, 0),
                   queue.lease().renewalTimeout()));
@@ -163,7 +164,10 @@ final class OwnedTicket implements Claim {
 
   private static Check unchanged(KeyRange range, List<Entry> entries) {
     return new Check.RangeUnchanged(
-        Leases.KEYSPACE, range, entries.size(), entries.stream().mapToLong(Check::digest).sum());
+        RunningLease.KEYSPACE,
+        range,
+        entries.size(),
+        entries.stream().mapToLong(Check::digest).sum());
   }
 
   /** Returns whether the lease is still valid in this shard, for example after a slow response. */

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Election;
@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  * local monotonic clock from just before the last renewal was sent, so a process that was paused
  * can see that its lease has ended without contacting the store.
  */
-final class RunningLease implements Lease {
+public final class RunningLease implements Lease {
+  /** The name of the keyspace that stores the tickets. */
+  public static final String KEYSPACE = "locks";
+
   /** Renewals per lease time. Three allow one renewal to fail and the next to be slow. */
   private static final int RENEWALS_PER_LEASE = 3;
 
@@ -78,7 +81,7 @@ final class RunningLease implements Lease {
   /** The number of the latest round. Only that round schedules another. */
   private final AtomicInteger rounds = new AtomicInteger();
 
-  RunningLease(
+  private RunningLease(
       Kv kv,
       @Nullable TransactionalStore store,
       Platform platform,
@@ -95,6 +98,22 @@ final class RunningLease implements Lease {
             this::restart,
             RunningLease::logFailure);
     this.store = store == null ? null : new StoreLeases(this, store);
+  }
+
+  /**
+   * Creates a lease and starts renewing it.
+   *
+   * @param store the store for a server-side lease, or null to renew each entry individually
+   */
+  public static Lease begin(
+      Kv kv,
+      @Nullable TransactionalStore store,
+      Platform platform,
+      Consumer<Duration> pause,
+      Duration time) {
+    RunningLease lease = new RunningLease(kv, store, platform, pause, time);
+    lease.renew();
+    return lease;
   }
 
   Kv kv() {

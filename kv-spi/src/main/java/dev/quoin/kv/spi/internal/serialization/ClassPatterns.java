@@ -1,13 +1,11 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.spi.internal.serialization;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.io.ObjectInputFilter;
 import java.util.Collection;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Matches classes against the patterns of {@link ObjectInputFilter.Config#createFilter}. */
-@Internal
 public final class ClassPatterns {
   private ClassPatterns() {}
 

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.spi.internal.lease;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.watch;
+package dev.quoin.kv.spi.internal.watch;
 
 import dev.quoin.kv.Change;
 import dev.quoin.kv.KvException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Delivers a watch's changes to its subscriber. Occupies a thread only during delivery. */
 final class WatchSubscription implements Flow.Subscription {
-  private final StoreWatch watch;
+  private final PollingWatch watch;
   private final Flow.Subscriber<? super Change> subscriber;
   private final Scheduler scheduler;
   private final AtomicLong demand = new AtomicLong();
@@ -32,7 +32,7 @@ final class WatchSubscription implements Flow.Subscription {
   private boolean ended;
 
   WatchSubscription(
-      StoreWatch watch, Flow.Subscriber<? super Change> subscriber, Scheduler scheduler) {
+      PollingWatch watch, Flow.Subscriber<? super Change> subscriber, Scheduler scheduler) {
     this.watch = watch;
     this.subscriber = subscriber;
     this.scheduler = scheduler;
@@ -126,7 +126,7 @@ final class WatchSubscription implements Flow.Subscription {
     CompletableFuture<Response.Changes> response = pendingPoll;
     pendingPoll = null;
     if (response == null) {
-      CompletableFuture<Response.Changes> next = watch.sendPoll(StoreWatch.MAX_WAIT);
+      CompletableFuture<Response.Changes> next = watch.sendPoll(PollingWatch.MAX_WAIT);
       pendingPoll = next;
       var unused = next.whenComplete((changes, failure) -> drainTask.request());
       return;

@@ -1,0 +1,151 @@
+package dev.quoin.kv.spi.internal.transaction;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs transactions with optimistic concurrency control. A function holds no locks while it runs.
+ * Its reads are validated atomically with its writes at commit, and it runs again if the validation
+ * fails. Thread-safe.
+ */
+public final class TransactionRunner {
+  private static final Duration FIRST_PAUSE = Duration.ofNanos(700_000);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(5);
+
+  private final TransactionalStore store;
+  private final Platform platform;
+  private final Duration timeout;
+  private final ConflictQueues conflictQueues = new ConflictQueues();
+
+  /**
+   * Creates a transaction runner for the given store.
+   *
+   * @param timeout the time limit for a transaction, including all its attempts
+   */
+  public TransactionRunner(TransactionalStore store, Platform platform, Duration timeout) {
+    this.store = store;
+    this.platform = platform;
+    this.timeout = timeout;
+  }
+
+  /** Implements {@link dev.quoin.kv.Kv#transact(Function)}. */
+  public <T extends @Nullable Object> T run(Function<Transaction, T> work) {
+    EscapedWrites.checkTransaction();
+    long end = platform.clock().nanos() + timeout.toNanos();
+    ConflictQueues.@Nullable Turn turn = null;
+    Check conflict = null;
+    try {
+      for (int attempt = 0; ; attempt++) {
+        RunningTransaction transaction = new RunningTransaction(store);
+        Supplier<T> completion = attempt(transaction, work);
+        conflict = end(transaction, end - platform.clock().nanos(), conflict);
+        if (conflict == null) {
+          return completion.get();
+        }
+        if (turn == null || !turn.isAt(conflict)) {
+          if (turn != null) {
+            turn.close();
+          }
+          turn = conflictQueues.enter(conflict);
+          store.await(turn.ready(), Duration.ofNanos(Math.max(0, end - platform.clock().nanos())));
+        }
+        pause(attempt, end, conflict);
+      }
+    } finally {
+      if (turn != null) {
+        turn.close();
+      }
+    }
+  }
+
+  /** Runs the function. The returned supplier yields its result or rethrows its exception. */
+  private static <T extends @Nullable Object> Supplier<T> attempt(
+      RunningTransaction transaction, Function<Transaction, T> work) {
+    try {
+      T result = EscapedWrites.detectIn(() -> work.apply(transaction));
+      return () -> result;
+    } catch (RuntimeException e) {
+      // Inconsistent reads may have caused the exception, so validate them before rethrowing.
+      transaction.discardWrites();
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  /**
+   * Commits an attempt. Returns the check that failed, or null on success.
+   *
+   * @param earlier the check that failed in the previous attempt, if any
+   */
+  private @Nullable Check end(RunningTransaction transaction, long nanos, @Nullable Check earlier) {
+    Request.Transact commit = transaction.end();
+    if (commit == null) {
+      return null;
+    }
+    try {
+      int failed = store.commit(commit, nanos).failedCheck();
+      return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
+    } catch (KvException e) {
+      boolean isTimeout =
+          e.code() == ErrorCode.DEADLINE_EXCEEDED && e.outcome() == Outcome.NOT_APPLIED;
+      throw isTimeout && earlier != null ? conflictTimeout(earlier, e) : e;
+    }
+  }
+
+  /** Sleeps for a random backoff to yield to other processes, except before the first retry. */
+  private void pause(int attempt, long end, Check conflict) {
+    long pause =
+        attempt == 0
+            ? 0
+            : new Backoff(FIRST_PAUSE, MAX_PAUSE, platform.random()).pauseNanos(attempt);
+    if (platform.clock().nanos() + pause - end >= 0) {
+      throw conflictTimeout(conflict, null);
+    }
+    if (pause > 0) {
+      store.pause(Duration.ofNanos(pause));
+    }
+  }
+
+  private static KvException conflictTimeout(Check conflict, @Nullable KvException cause) {
+    return new KvException(
+        ErrorCode.CONFLICT,
+        Outcome.NOT_APPLIED,
+        name(conflict)
+            + ": concurrent writes conflicted with every attempt until the transaction timed out",
+        cause);
+  }
+
+  private static String name(Check check) {
+    return check instanceof Check.Unchanged one
+        ? "keyspace %s, key %s".formatted(one.keyspace(), one.key())
+        : "keyspace %s, range %s"
+            .formatted(check.keyspace(), ((Check.RangeUnchanged) check).range());
+  }
+
+  /** Implements {@link dev.quoin.kv.Kv#transact(TransactionRequest)}. */
+  public TransactionResult run(TransactionRequest request) {
+    EscapedWrites.checkTransaction();
+    if (request.comparisons().isEmpty() && request.operations().isEmpty()) {
+      return new TransactionResult(true, List.of());
+    }
+    return TransactionMessages.result(
+        store.commit(TransactionMessages.message(request), timeout.toNanos()));
+  }
+}

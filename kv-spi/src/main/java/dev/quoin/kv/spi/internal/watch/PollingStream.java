@@ -1,0 +1,122 @@
+package dev.quoin.kv.spi.internal.watch;
+
+import dev.quoin.kv.Change;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.retry.WatchPoll;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import dev.quoin.kv.spi.transport.Identity;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.spi.transport.Responder;
+import dev.quoin.kv.spi.watch.WatchToken;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Polls a node for changes whenever the client of a stream is ready for more. Holds no thread. */
+public final class PollingStream {
+  private final RequestHandler node;
+  private final Responder caller;
+  private final BiConsumer<List<Change>, String> sink;
+  private final SerialTask pollTask = new SerialTask(this::poll);
+  private WatchPoll next;
+  private boolean started;
+  private volatile boolean polling;
+  private volatile boolean ended;
+
+  private PollingStream(
+      RequestHandler node,
+      Responder caller,
+      Request.Watch request,
+      Platform platform,
+      BiConsumer<List<Change>, String> sink) {
+    this.node = node;
+    this.caller = caller;
+    this.sink = sink;
+    WatchToken token = WatchToken.decode(request.token());
+    // The first poll returns at once, to confirm the watch and give the client its token.
+    Request.Watch first =
+        new Request.Watch(
+            request.keyspace(), request.range(), token.encode(), request.previous(), 0);
+    this.next = new WatchPoll(platform, first, 0);
+  }
+
+  /** Implements {@link dev.quoin.kv.spi.watch.WatchStream#start}. */
+  public static void start(
+      RequestHandler node,
+      Responder caller,
+      Request.Watch request,
+      Platform platform,
+      BiConsumer<List<Change>, String> sink) {
+    PollingStream stream = new PollingStream(node, caller, request, platform, sink);
+    caller.onReady(stream.pollTask::run);
+    stream.pollTask.run();
+  }
+
+  private void poll() {
+    if (ended || polling || caller.isCancelled() || (started && !caller.isReady())) {
+      return;
+    }
+    polling = true;
+    next.send(node, new PollResponder());
+  }
+
+  private void resume() {
+    polling = false;
+    pollTask.run();
+  }
+
+  /** Receives the response to one poll. */
+  private final class PollResponder implements Responder {
+    @Override
+    public void answer(Response response, boolean last) {
+      Response.Changes changes = (Response.Changes) response;
+      WatchToken before = WatchToken.decode(next.request().token());
+      WatchToken token = before.after(changes);
+      next = next.from(token.encode());
+      started = true;
+      sink.accept(ResumableChanges.of(before, changes), token.text());
+      resume();
+    }
+
+    @Override
+    public void fail(KvException failure) {
+      if (failure.code().isRetryable()) {
+        next = next.retry();
+        resume();
+      } else {
+        ended = true;
+        caller.fail(failure);
+      }
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void onReady(Runnable task) {}
+
+    @Override
+    public boolean isCancelled() {
+      return caller.isCancelled();
+    }
+
+    @Override
+    public String client() {
+      return caller.client();
+    }
+
+    @Override
+    public String wire() {
+      return caller.wire();
+    }
+
+    @Override
+    public Identity identity() {
+      return caller.identity();
+    }
+  }
+}
