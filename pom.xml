@@ -197,7 +197,8 @@
     <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
          not referenced in its body (try), and exceptions are never serialized (serial). -->
     <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports</javac.lint>
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
+    <!-- InlineMeSuggester asks deprecated methods for an annotation that would be a new dependency. -->
+    <errorprone.args>-Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
     <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
     <!-- Checking type arguments too needs a newer javac; see the profiles. -->
     <nullaway.jspecify/>

@@ -18,10 +18,24 @@ import java.nio.file.Path;
  */
 public final class Backup {
   /** The default read rate: 32 MiB of entries per second. */
-  public static final long USUAL_RATE = 32 << 20;
+  public static final long DEFAULT_RATE = 32 << 20;
+
+  /**
+   * The default read rate.
+   *
+   * @deprecated Use {@link #DEFAULT_RATE}.
+   */
+  @Deprecated public static final long USUAL_RATE = DEFAULT_RATE;
 
   /** The minimum read rate, 1 MiB per second. A slower backup would poll for changes too rarely. */
-  public static final long LEAST_RATE = 1 << 20;
+  public static final long MIN_RATE = 1 << 20;
+
+  /**
+   * The minimum read rate.
+   *
+   * @deprecated Use {@link #MIN_RATE}.
+   */
+  @Deprecated public static final long LEAST_RATE = MIN_RATE;
 
   private final Kv kv;
   private final long rate;
@@ -45,20 +59,20 @@ public final class Backup {
           ErrorCode.UNSUPPORTED,
           "cannot back up a " + kv.getClass().getName() + "; use an EmbeddedKv or a KvClient");
     }
-    return new Backup(kv, USUAL_RATE, false);
+    return new Backup(kv, DEFAULT_RATE, false);
   }
 
   /**
    * Returns a copy of this backup that reads at most {@code bytesPerSecond} from the store.
    *
-   * @throws KvException INVALID_ARGUMENT if the rate is below {@link #LEAST_RATE}
+   * @throws KvException INVALID_ARGUMENT if the rate is below {@link #MIN_RATE}
    */
   public Backup rate(long bytesPerSecond) {
     return new Backup(kv, checkRate(bytesPerSecond), full);
   }
 
   static long checkRate(long rate) {
-    if (rate < LEAST_RATE) {
+    if (rate < MIN_RATE) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "rate: " + rate + " bytes per second (expected: at least 1 MiB)");

@@ -19,7 +19,14 @@ import org.jspecify.annotations.Nullable;
 public record BackupSchedule(
     UnaryOperator<Instant> next, @Nullable Duration logInterval, Retention retention, long rate) {
   /** The maximum {@link #logInterval}: 10 minutes. */
-  public static final Duration LONGEST_INTERVAL = Duration.ofMinutes(10);
+  public static final Duration MAX_LOG_INTERVAL = Duration.ofMinutes(10);
+
+  /**
+   * The maximum log interval.
+   *
+   * @deprecated Use {@link #MAX_LOG_INTERVAL}.
+   */
+  @Deprecated public static final Duration LONGEST_INTERVAL = MAX_LOG_INTERVAL;
 
   /**
    * Validates the schedule.
@@ -29,7 +36,7 @@ public record BackupSchedule(
   public BackupSchedule {
     Backup.checkRate(rate);
     if (logInterval != null
-        && (logInterval.isNegative() || logInterval.compareTo(LONGEST_INTERVAL) > 0)) {
+        && (logInterval.isNegative() || logInterval.compareTo(MAX_LOG_INTERVAL) > 0)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "log interval: " + logInterval + " (expected: 0 to 10 minutes)");
@@ -46,6 +53,6 @@ public record BackupSchedule(
         last -> last.plus(period),
         Duration.ofSeconds(10),
         new Retention(7, 7, 0, 0, Duration.ofDays(7)),
-        Backup.USUAL_RATE);
+        Backup.DEFAULT_RATE);
   }
 }

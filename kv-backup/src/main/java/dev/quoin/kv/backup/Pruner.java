@@ -111,7 +111,7 @@ final class Pruner {
     // The archive may lag behind a backup that has just finished.
     boolean mayGrow =
         run.timeline().equals(newest.timeline())
-            && run.until() >= newest.from() - BackupSchedule.LONGEST_INTERVAL.toMillis();
+            && run.until() >= newest.from() - BackupSchedule.MAX_LOG_INTERVAL.toMillis();
     if (run.until() < horizon && !mayGrow) {
       return run.segments();
     } else if (bases.isEmpty()) {

@@ -28,7 +28,7 @@ final class ArchiveTest extends BackupFixture {
           last -> last.plus(Duration.ofDays(1)),
           Duration.ZERO,
           new Retention(2, 0, 0, 0, Duration.ZERO),
-          Backup.USUAL_RATE);
+          Backup.DEFAULT_RATE);
 
   private Archiver archiver() {
     return new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO);

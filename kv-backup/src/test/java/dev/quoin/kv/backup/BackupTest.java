@@ -102,7 +102,7 @@ final class BackupTest extends BackupFixture {
           kv.dropKeyspace("zebras");
         };
     Export remote = new RemoteExport(call -> RemoteExport.serve(StoreExport.live(kv), call));
-    BackupRun.run(remote, backups.repository(), Backup.USUAL_RATE, false);
+    BackupRun.run(remote, backups.repository(), Backup.DEFAULT_RATE, false);
     assertThat(content(backups.latest())).containsOnlyKeys("new", "users").isEqualTo(content(kv));
   }
 

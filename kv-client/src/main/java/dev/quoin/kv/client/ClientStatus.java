@@ -14,4 +14,20 @@ public record ClientStatus(int callsUnderWay, int callsWaiting, List<NodeStatus>
   public ClientStatus {
     nodes = List.copyOf(nodes);
   }
+
+  /** Returns the number of calls in flight. */
+  public int callsInFlight() {
+    return callsUnderWay;
+  }
+
+  /**
+   * Returns the number of calls in flight.
+   *
+   * @deprecated Use {@link #callsInFlight}.
+   */
+  @Deprecated
+  @Override
+  public int callsUnderWay() {
+    return callsUnderWay;
+  }
 }

@@ -65,7 +65,7 @@ public final class KvClient implements Kv, BackupSource {
   private final Nodes nodes;
   private final ClientTransport transport;
   private final Duration timeout;
-  private final Duration closePatience;
+  private final Duration closeTimeout;
   private final Platform platform;
   private final Scheduler scheduler;
   private final Callbacks callbacks;
@@ -92,7 +92,7 @@ public final class KvClient implements Kv, BackupSource {
     this.nodes = nodes;
     this.transport = transport;
     this.timeout = builder.timeout;
-    this.closePatience = builder.closePatience;
+    this.closeTimeout = builder.closeTimeout;
     this.platform = builder.platform;
     this.scheduler = builder.platform.scheduler();
     this.callbacks = new Callbacks(builder.platform);
@@ -225,7 +225,7 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   /**
-   * Closes the client. Rejects new calls, waits up to {@link KvClientBuilder#closePatience} for
+   * Closes the client. Rejects new calls, waits up to {@link KvClientBuilder#closeTimeout} for
    * in-flight calls, and fails the remaining ones with {@code CLOSED}. Then closes the connections
    * and, if the client owns it, the transport. An interrupt ends the wait early, and the interrupt
    * status is preserved.
@@ -246,12 +246,12 @@ public final class KvClient implements Kv, BackupSource {
 
   private void end() {
     CompletableFuture<Boolean> drained = bulkhead.close();
-    Scheduler.Cancellable closeTimeout =
+    Scheduler.Cancellable timer =
         drained.isDone()
             ? () -> {}
-            : scheduler.schedule(() -> drained.complete(false), closePatience);
+            : scheduler.schedule(() -> drained.complete(false), closeTimeout);
     await(drained);
-    closeTimeout.cancel();
+    timer.cancel();
     bulkhead.evict();
     nodes.close();
     if (ownsTransport) {

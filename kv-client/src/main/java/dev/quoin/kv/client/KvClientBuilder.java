@@ -42,7 +42,7 @@ public final class KvClientBuilder {
   final Set<Endpoint> endpoints = new LinkedHashSet<>();
   @Nullable ClientTransport transport;
   Duration timeout = Duration.ofSeconds(10);
-  Duration closePatience = Duration.ofSeconds(5);
+  Duration closeTimeout = Duration.ofSeconds(5);
   Platform platform = Platform.system();
   boolean ownsTransport = true;
   final List<Runnable> closeActions = new ArrayList<>();
@@ -176,10 +176,20 @@ public final class KvClientBuilder {
   }
 
   /** Sets how long {@link KvClient#close} waits for in-flight calls. The default is 5 seconds. */
-  public KvClientBuilder closePatience(Duration maxWait) {
-    Settings.atLeast("closePatience", maxWait.toNanos(), 0);
-    closePatience = maxWait;
+  public KvClientBuilder closeTimeout(Duration maxWait) {
+    Settings.atLeast("closeTimeout", maxWait.toNanos(), 0);
+    closeTimeout = maxWait;
     return this;
+  }
+
+  /**
+   * Sets the close timeout.
+   *
+   * @deprecated Use {@link #closeTimeout}.
+   */
+  @Deprecated
+  public KvClientBuilder closePatience(Duration maxWait) {
+    return closeTimeout(maxWait);
   }
 
   /**

@@ -64,7 +64,7 @@ public final class KvClientMetrics implements ClientListener {
   public void opened(KvClient opened) {
     removeGauges();
     client = opened;
-    gauge(opened, "calls.active", Tags.empty(), it -> it.status().callsUnderWay());
+    gauge(opened, "calls.active", Tags.empty(), it -> it.status().callsInFlight());
     gauge(opened, "calls.waiting", Tags.empty(), it -> it.status().callsWaiting());
     opened.status().nodes().forEach(node -> registerNodeGauges(opened, node.endpoint()));
   }
@@ -95,7 +95,7 @@ public final class KvClientMetrics implements ClientListener {
       return;
     }
     gauge(owner, endpoint, "pool.connections", Tags.empty(), NodeStatus::connections);
-    gauge(owner, endpoint, "pool.active", Tags.empty(), NodeStatus::callsUnderWay);
+    gauge(owner, endpoint, "pool.active", Tags.empty(), NodeStatus::callsInFlight);
     gauge(owner, endpoint, "pool.waiting", Tags.empty(), NodeStatus::callsWaiting);
     gauge(owner, endpoint, "overloads", Tags.empty(), NodeStatus::overloads);
     for (BreakerState state : BreakerState.values()) {

@@ -18,4 +18,20 @@ public record NodeStatus(
     int connections,
     int callsUnderWay,
     int callsWaiting,
-    long overloads) {}
+    long overloads) {
+  /** Returns the number of calls in flight. */
+  public int callsInFlight() {
+    return callsUnderWay;
+  }
+
+  /**
+   * Returns the number of calls in flight.
+   *
+   * @deprecated Use {@link #callsInFlight}.
+   */
+  @Deprecated
+  @Override
+  public int callsUnderWay() {
+    return callsUnderWay;
+  }
+}

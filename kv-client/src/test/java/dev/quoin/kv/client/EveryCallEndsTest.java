@@ -98,7 +98,7 @@ class EveryCallEndsTest {
             .transport(network.client())
             .endpoints(listener.endpoint().toString())
             .timeout(SLACK)
-            .closePatience(Duration.ZERO)
+            .closeTimeout(Duration.ZERO)
             .listener(clientListener)
             .build();
     return client.keyspace("users");

@@ -81,7 +81,7 @@ class LifecycleTest {
     assertFailed(read, ErrorCode.CLOSED, Outcome.NOT_APPLIED);
     assertThat(ClientFixture.failure(read)).hasMessage("the client is closed");
     assertThat(fixture.transport.closed).isTrue();
-    assertThat(fixture.client().status().callsUnderWay()).isZero();
+    assertThat(fixture.client().status().callsInFlight()).isZero();
   }
 
   @Test
@@ -113,7 +113,7 @@ class LifecycleTest {
 
   @Test
   void closingTheClientFailsCallsStillInFlightAfterTheGracePeriod() throws Exception {
-    fixture.builder.closePatience(Duration.ofSeconds(3));
+    fixture.builder.closeTimeout(Duration.ofSeconds(3));
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
     fixture.advanceMillis(10);

@@ -274,7 +274,7 @@ class ChartNodesTest {
     NodeConfig config = containers.start(pod + DOMAIN, text, create(chart.pod(), pod));
     assertThat(config.name()).isEqualTo(pod);
     assertThat(config.cluster().host()).isEqualTo(pod + DOMAIN);
-    assertThat(config.shutdownPatience().toSeconds())
+    assertThat(config.shutdownTimeout().toSeconds())
         .isLessThan(chart.pod().getTerminationGracePeriodSeconds());
   }
 

@@ -57,7 +57,7 @@ class TicketOfficeTest {
   }
 
   private static int soldWithRace(long seed) {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed)) {
       return sold(cluster, TicketOffice::sellWithRace);
     }
   }

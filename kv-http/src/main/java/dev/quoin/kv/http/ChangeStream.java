@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
-import dev.quoin.kv.spi.watch.ToldChanges;
 import dev.quoin.kv.spi.watch.WatchToken;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -61,7 +60,7 @@ record ChangeStream(WatchPoll poll) implements Step.Call {
     if (response instanceof Response.Changes changes) {
       WatchToken before = WatchToken.decode(request().token());
       WatchToken after = before.after(changes);
-      write(ToldChanges.of(before, changes), after, out);
+      write(before.changesIn(changes), after, out);
       return new ChangeStream(poll.from(after.encode()));
     }
     if (response instanceof Response.Failed failed && failed.code().isRetryable()) {

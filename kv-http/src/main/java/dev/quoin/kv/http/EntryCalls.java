@@ -48,7 +48,7 @@ final class EntryCalls {
     }
     HttpReply reply =
         tagged(HttpReply.of(HttpResponseStatus.OK, VALUE_TYPE, entry.value()), entry.version());
-    if (found.expiresAtMillis() != Response.Found.UNTOLD) {
+    if (found.expiresAtMillis() != Response.Found.UNKNOWN_EXPIRY) {
       return withExpiry(reply, found.expiresAtMillis());
     }
     return new NextAction.Call(

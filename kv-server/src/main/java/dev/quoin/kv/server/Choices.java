@@ -43,7 +43,7 @@ final class Choices {
         config.sessions(),
         listeners(config.listeners(), Choice.in(parts.transports())),
         config.dispatch(),
-        config.shutdownPatience(),
+        config.shutdownTimeout(),
         config.security(),
         config.backup());
   }

@@ -169,13 +169,33 @@ public final class Node implements AutoCloseable {
   }
 
   /** Returns the number of in-flight requests. */
-  public int requestsUnderWay() {
-    return dispatcher.requestsUnderWay();
+  public int requestsInFlight() {
+    return dispatcher.requestsInFlight();
   }
 
   /** Returns the estimated size of the in-flight requests, in bytes. */
+  public long bytesInFlight() {
+    return dispatcher.bytesInFlight();
+  }
+
+  /**
+   * Returns the number of in-flight requests.
+   *
+   * @deprecated Use {@link #requestsInFlight}.
+   */
+  @Deprecated
+  public int requestsUnderWay() {
+    return requestsInFlight();
+  }
+
+  /**
+   * Returns the estimated size of the in-flight requests.
+   *
+   * @deprecated Use {@link #bytesInFlight}.
+   */
+  @Deprecated
   public long bytesUnderWay() {
-    return dispatcher.bytesUnderWay();
+    return bytesInFlight();
   }
 
   /** Returns the number of requests that are waiting for a thread. */
@@ -261,6 +281,6 @@ public final class Node implements AutoCloseable {
   /** Calls {@link #stop} with the timeout {@code quoin.shutdown.patience}. */
   @Override
   public void close() {
-    stop(config.shutdownPatience());
+    stop(config.shutdownTimeout());
   }
 }

@@ -62,8 +62,8 @@ final class NodeFacts {
         "uptime_seconds",
         Long.toString(Duration.ofNanos(clock.nanos() - startedNanos).toSeconds()));
     facts.put("connections", Integer.toString(connections()));
-    facts.put("requests_under_way", Integer.toString(dispatcher.requestsUnderWay()));
-    facts.put("bytes_under_way", Long.toString(dispatcher.bytesUnderWay()));
+    facts.put("requests_under_way", Integer.toString(dispatcher.requestsInFlight()));
+    facts.put("bytes_under_way", Long.toString(dispatcher.bytesInFlight()));
     return facts;
   }
 

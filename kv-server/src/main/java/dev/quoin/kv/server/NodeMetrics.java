@@ -66,9 +66,9 @@ public final class NodeMetrics implements DispatchListener {
     Gauges<Node> gauges =
         new Gauges<>(registry, PREFIX, node.name(), node)
             .add("connections", "Open client connections", Node::connections)
-            .add("requests.under.way", "In-flight requests", Node::requestsUnderWay)
+            .add("requests.under.way", "In-flight requests", Node::requestsInFlight)
             .add("requests.waiting", "Requests waiting for a thread", Node::requestsWaiting)
-            .add("bytes.under.way", "Estimated size of in-flight requests", Node::bytesUnderWay);
+            .add("bytes.under.way", "Estimated size of in-flight requests", Node::bytesInFlight);
     node.whenStopped(gauges::remove);
   }
 

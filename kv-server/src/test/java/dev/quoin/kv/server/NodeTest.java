@@ -163,7 +163,7 @@ class NodeTest {
               connection,
               Nodes.context(),
               new Request.Watch("default", KeyRange.all(), token, false, forever));
-      Awaits.until("the watch to be in flight", () -> node.requestsUnderWay() == 1);
+      Awaits.until("the watch to be in flight", () -> node.requestsInFlight() == 1);
       assertThat(node.stop(Duration.ofSeconds(20))).isTrue();
       assertThat(waiting).isCompletedExceptionally();
     }

@@ -29,7 +29,7 @@ class CutOffNodeTest {
   void readsAndWritesFinishPromptlyWhileOneNodeIsPartitioned(Consistency consistency) {
     long seed = Seeds.next("a node that is cut off");
     for (int i = 0; i < 3; i++) {
-      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + i);
+      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed + i);
           Kv client = cluster.client()) {
         Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
         for (int reader = 0; reader < READERS; reader++) {
@@ -61,7 +61,7 @@ class CutOffNodeTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
   void sequentialReadNeverReturnsTheStaleValueOfAPartitionedReplica(String node) {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1);
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1);
         Kv client = cluster.client()) {
       Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(KEY, Bytes.utf8("before"));

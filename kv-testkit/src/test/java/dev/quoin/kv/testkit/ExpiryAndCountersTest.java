@@ -20,7 +20,7 @@ class ExpiryAndCountersTest {
   @Test
   void everyIncrementIsAppliedOnceAcrossLeaderFailures() {
     VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("counters"));
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("counters"));
     for (int client = 0; client < 4; client++) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       cluster.thread(
@@ -45,7 +45,8 @@ class ExpiryAndCountersTest {
 
   @Test
   void entriesExpireInAnIdleClusterAcrossLeaderChanges() {
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), Seeds.next("expiry"));
+    VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("expiry"));
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < 100; i++) {
       keyspace.put(utf8("k" + i), utf8("v"), PutOptions.ALWAYS.expiresAfter(MINUTE));

@@ -27,7 +27,8 @@ class NewClientTest {
   void newClientsWriteWithinASecondWhileOneNodeIsPartitioned() {
     long seed = Seeds.next("new clients");
     for (int node = 0; node < 3; node++) {
-      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + node)) {
+      try (VirtualCluster cluster =
+          VirtualCluster.start(SimulationOptions.defaults(), seed + node)) {
         cluster.cut(cluster.nodes().get(node));
         cluster.run(Duration.ofSeconds(2));
         AtomicInteger written = new AtomicInteger();

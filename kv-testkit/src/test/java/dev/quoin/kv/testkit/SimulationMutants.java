@@ -53,7 +53,7 @@ final class SimulationMutants {
   private SimulationMutants() {}
 
   static Map<String, SimulationOptions> all() {
-    SimulationOptions base = SimulationOptions.usual();
+    SimulationOptions base = SimulationOptions.defaults();
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
     all.put("the log is not synced", log(base, Map.of("sync", (original, none) -> null)));
     all.put("an engine forgets sessions", batches(base, droppingPutsTo(SESSIONS)));
@@ -102,7 +102,7 @@ final class SimulationMutants {
 
   /** Returns the mutants that only clients with transactions can detect. */
   static Map<String, SimulationOptions> ofTransactions() {
-    SimulationOptions base = SimulationOptions.usual().shards(4);
+    SimulationOptions base = SimulationOptions.defaults().shards(4);
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
     all.put("locks are lost by a restart", batches(base, withoutLocks()));
     all.put("a transaction is decided twice", base.door(SimulationMutants::withoutSessions));

@@ -24,11 +24,11 @@ class SimulationTest {
   private static final Duration LENGTH = Duration.ofSeconds(5);
 
   /** A cluster in which a fault often stops only some of the shards. */
-  static final SimulationOptions WIDE = SimulationOptions.usual().nodes(5).shards(4);
+  static final SimulationOptions WIDE = SimulationOptions.defaults().nodes(5).shards(4);
 
   @Test
   void sameSeedProducesAnIdenticalSimulationRun() {
-    Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
+    Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH);
     Simulation.Outcome first = simulation.run(1);
     assertThat(simulation.run(1)).isEqualTo(first);
     assertThat(simulation.run(2).digest()).isNotEqualTo(first.digest());
@@ -38,7 +38,7 @@ class SimulationTest {
   @Tag("campaign")
   void clientHistoriesStayConsistentUnderRandomFaults() {
     long seed = Seeds.next("a simulated cluster");
-    Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
+    Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
   }
 
@@ -47,7 +47,7 @@ class SimulationTest {
     AtomicBoolean isBroken = new AtomicBoolean();
     SimulationOptions options =
         SimulationMutants.log(
-            SimulationOptions.usual(),
+            SimulationOptions.defaults(),
             Map.of(
                 "sync",
                 (original, arguments) -> {
@@ -71,7 +71,7 @@ class SimulationTest {
     int limit = 64 << 10;
     SimulationOptions options =
         SimulationMutants.log(
-            SimulationOptions.usual(), Map.of("maxRecordBytes", (original, none) -> limit));
+            SimulationOptions.defaults(), Map.of("maxRecordBytes", (original, none) -> limit));
     try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
 

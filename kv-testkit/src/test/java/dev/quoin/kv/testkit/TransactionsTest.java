@@ -37,7 +37,8 @@ class TransactionsTest {
   void transactionsStayStrictlySerializableUnderNodeFaults() {
     long seed = Seeds.next("transactions");
     Simulation simulation =
-        new Simulation(SimulationOptions.usual().shards(4), Duration.ofSeconds(10)).clients(0, 4);
+        new Simulation(SimulationOptions.defaults().shards(4), Duration.ofSeconds(10))
+            .clients(0, 4);
     for (int i = 0; i < Seeds.rounds(5); i++) {
       assertThat(simulation.run(seed + i).calls()).isGreaterThan(100);
     }
@@ -61,7 +62,7 @@ class TransactionsTest {
   void retriedTransactionReturnsTheResultOfItsFirstAttempt() {
     Deque<Supplier<CompletableFuture<?>>> meanwhile = new ArrayDeque<>();
     SimulationOptions options =
-        SimulationOptions.usual()
+        SimulationOptions.defaults()
             .door(
                 handler ->
                     (context, request, responder) ->
@@ -93,7 +94,7 @@ class TransactionsTest {
   @Test
   void transactionalScanSeesOneSnapshotAcrossAllShards() {
     long seed = Seeds.next("scans");
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(4), seed);
+    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(4), seed);
     Kv kv = cluster.client();
     for (int i = 0; i < 20; i++) {
       kv.keyspace(Kv.DEFAULT_KEYSPACE).put(utf8("a" + i), utf8("10"));

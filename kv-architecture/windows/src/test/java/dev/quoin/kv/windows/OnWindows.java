@@ -141,7 +141,7 @@ final class OnWindows {
 
     @Test
     void aSimulatedClusterServesAClient() {
-      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
+      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
         assertStores(cluster.client());
       }
     }

@@ -207,7 +207,7 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
 
   private boolean simulate() throws IOException, InterruptedException {
     Duration length = Duration.ofNanos((long) (seconds * 1e9));
-    Simulation simulation = new Simulation(SimulationOptions.usual(), length);
+    Simulation simulation = new Simulation(SimulationOptions.defaults(), length);
     Campaign campaign = new Campaign(simulation, seed == null ? 1 : seed, seeds, data);
     return campaign.run(threads, spec.commandLine().getOut(), this::progress);
   }

@@ -66,7 +66,7 @@ final class PausedNodeTest {
             timeUntil(
                 () ->
                     status(client, paused).breaker() == BreakerState.CLOSED
-                        && status(client, paused).callsUnderWay() > 1);
+                        && status(client, paused).callsInFlight() > 1);
 
         System.out.printf(
             "[paused node] avoided after %d ms, used again after %d ms; %d calls, %d failed%n",
@@ -130,7 +130,7 @@ final class PausedNodeTest {
 
   private static int load(KvClient client, Endpoint node) {
     NodeStatus status = status(client, node);
-    return status.callsUnderWay() + status.callsWaiting();
+    return status.callsInFlight() + status.callsWaiting();
   }
 
   private static NodeStatus status(KvClient client, Endpoint node) {

@@ -129,7 +129,7 @@ public final class BackupCommand {
         // Fail fast if no node is reachable. The backup itself would wait for the nodes to return.
         client.ping();
       }
-      long defaultRate = opened.embedded() == null ? Backup.USUAL_RATE : Long.MAX_VALUE;
+      long defaultRate = opened.embedded() == null ? Backup.DEFAULT_RATE : Long.MAX_VALUE;
       Backup backup = Backup.of(opened.kv()).rate(rate == null ? defaultRate : rate);
       try (Backups backups = open(to, terminal())) {
         BackupInfo created = (full ? backup.full() : backup).to(backups);

@@ -90,7 +90,7 @@ public final class RunningNode {
       stopRequested.await();
       boolean failedBefore = failure.isDone();
       terminal.err().println(failedBefore ? describe(failure) : "stopping");
-      boolean drained = node.stop(config.shutdownPatience());
+      boolean drained = node.stop(config.shutdownTimeout());
       if (failure.isDone()) {
         if (!failedBefore) {
           terminal.err().println(describe(failure));

@@ -69,7 +69,7 @@ class BulkheadTest {
     fixture.node.take().answer(Response.Found.NOTHING);
     assertAnswered(reads.get(0));
     assertThat(fixture.keyspace().get(KEY)).isNotDone();
-    assertThat(fixture.client().status().callsUnderWay()).isEqualTo(3);
+    assertThat(fixture.client().status().callsInFlight()).isEqualTo(3);
   }
 
   @Test
@@ -109,6 +109,6 @@ class BulkheadTest {
     fixture.node.die();
     fixture.advanceMillis(1_000);
     assertThat(reads).allMatch(CompletableFuture::isCompletedExceptionally);
-    assertThat(fixture.client().status().callsUnderWay()).isZero();
+    assertThat(fixture.client().status().callsInFlight()).isZero();
   }
 }

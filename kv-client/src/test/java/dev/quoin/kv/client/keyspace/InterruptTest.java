@@ -54,7 +54,7 @@ class InterruptTest {
         KvClient.builder()
             .transport(network.client())
             .endpoints(listener.endpoint().toString())
-            .closePatience(Duration.ZERO)
+            .closeTimeout(Duration.ZERO)
             .build();
   }
 

@@ -68,7 +68,7 @@ class HedgeTest {
     assertAnswered(read);
     assertThat(slow.cancelled).isTrue();
     assertThat(fixture.listener.events).containsExactly("hedged", "hedge won");
-    assertThat(fixture.client().status().nodes()).allMatch(node -> node.callsUnderWay() == 0);
+    assertThat(fixture.client().status().nodes()).allMatch(node -> node.callsInFlight() == 0);
   }
 
   @Test

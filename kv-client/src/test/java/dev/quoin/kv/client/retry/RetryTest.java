@@ -198,6 +198,6 @@ class RetryTest {
     assertThat(read.cancel(false)).isTrue();
     assertThat(call.cancelled).isTrue();
     assertThat(call.request).isInstanceOf(Request.Get.class);
-    assertThat(fixture.client().status().callsUnderWay()).isZero();
+    assertThat(fixture.client().status().callsInFlight()).isZero();
   }
 }

@@ -63,7 +63,7 @@ public record BackupConfig(
     Settings log = settings.block("log");
     Settings keep = settings.block("keep");
     Duration interval =
-        log.duration("interval", Duration.ofMillis(200), BackupSchedule.LONGEST_INTERVAL);
+        log.duration("interval", Duration.ofMillis(200), BackupSchedule.MAX_LOG_INTERVAL);
     Retention retention =
         new Retention(
             keep.number("last", 0, MAX_KEPT),
@@ -78,7 +78,7 @@ public record BackupConfig(
                 cron(settings, "schedule"),
                 log.flag("enabled") ? interval : null,
                 retention,
-                settings.size("rate", Backup.LEAST_RATE, 1L << 40)),
+                settings.size("rate", Backup.MIN_RATE, 1L << 40)),
             settings.text("trial-restore").isEmpty() ? null : cron(settings, "trial-restore"),
             settings.text("trial-directory").isEmpty()
                 ? Path.of(System.getProperty("java.io.tmpdir"))

@@ -52,6 +52,22 @@ public record NodeConfig(
     listeners = List.copyOf(listeners);
   }
 
+  /** Returns the timeout of a graceful shutdown. */
+  public Duration shutdownTimeout() {
+    return shutdownPatience;
+  }
+
+  /**
+   * Returns the timeout of a graceful shutdown.
+   *
+   * @deprecated Use {@link #shutdownTimeout}.
+   */
+  @Deprecated
+  @Override
+  public Duration shutdownPatience() {
+    return shutdownPatience;
+  }
+
   /** Creates a configuration without scheduled backups. */
   public NodeConfig(
       String name,

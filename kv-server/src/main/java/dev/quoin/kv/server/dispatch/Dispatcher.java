@@ -283,12 +283,12 @@ public final class Dispatcher implements RequestHandler {
   }
 
   /** Returns the number of in-flight requests, including watches. */
-  public int requestsUnderWay() {
+  public int requestsInFlight() {
     return admission.requests() + watchAdmission.requests();
   }
 
   /** Returns the estimated size of the in-flight requests in bytes, excluding watches. */
-  public long bytesUnderWay() {
+  public long bytesInFlight() {
     return admission.bytes();
   }
 

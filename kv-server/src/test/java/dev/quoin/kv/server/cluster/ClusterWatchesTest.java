@@ -14,7 +14,6 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.routing.ReadToken;
-import dev.quoin.kv.spi.watch.ToldChanges;
 import dev.quoin.kv.spi.watch.WatchToken;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -145,7 +144,7 @@ class ClusterWatchesTest {
     token = new WatchToken(token.keyspace(), new ReadToken(positions));
     RecordingCaller reported = poll();
     shards().forEach(shard -> pendingRead(shard).complete(part(shard, 101)));
-    assertThat(ToldChanges.of(token, (Response.Changes) reported.response))
+    assertThat(token.changesIn((Response.Changes) reported.response))
         .isNotEmpty()
         .allSatisfy(
             change ->

@@ -55,7 +55,7 @@ class NodeConfigTest {
     assertThat(config.dispatch().threads()).isGreaterThanOrEqualTo(4);
     assertThat(config.dispatch().byteLimit())
         .isEqualTo(Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8));
-    assertThat(config.shutdownPatience()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(config.shutdownTimeout()).isEqualTo(Duration.ofSeconds(30));
   }
 
   @Test

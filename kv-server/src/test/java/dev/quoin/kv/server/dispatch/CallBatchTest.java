@@ -78,7 +78,7 @@ class CallBatchTest {
       assertThat(responder.answer()).isNotNull();
       assertThat(responder.ends()).isEqualTo(1);
     }
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(service.executed.get()).isEqualTo(73);
   }
 
@@ -128,7 +128,7 @@ class CallBatchTest {
     for (FakeResponder responder : responders) {
       assertThat(responder.code()).isEqualTo(ErrorCode.OVERLOADED);
     }
-    assertThat(dispatching.requestsUnderWay()).isEqualTo(THREADS + 1);
+    assertThat(dispatching.requestsInFlight()).isEqualTo(THREADS + 1);
   }
 
   @Test
@@ -150,7 +150,7 @@ class CallBatchTest {
     assertThat(responders.get(1).code()).isEqualTo(ErrorCode.TOO_LARGE);
     assertThat(responders.get(2).code()).isEqualTo(ErrorCode.INTERNAL);
     assertThat(responders.get(3).answer()).isEqualTo(Response.Found.NOTHING);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
   }
 
   @Test

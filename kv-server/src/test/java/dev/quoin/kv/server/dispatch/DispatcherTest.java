@@ -103,8 +103,8 @@ class DispatcherTest {
       assertThat(responder.answer()).isEqualTo(Response.Found.NOTHING);
       assertThat(responder.ends()).isEqualTo(1);
     }
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
-    assertThat(dispatching.bytesUnderWay()).isZero();
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
+    assertThat(dispatching.bytesInFlight()).isZero();
     assertThat(events).hasSize(200).containsOnly("get ended OK");
   }
 
@@ -158,10 +158,10 @@ class DispatcherTest {
     assertThat(refused.hasEnded()).isTrue();
     assertThat(refused.failure().isRetryable()).isTrue();
     assertThat(refused.failure()).hasMessageContaining("limits: 4 requests");
-    assertThat(dispatching.requestsUnderWay()).isEqualTo(4);
+    assertThat(dispatching.requestsInFlight()).isEqualTo(4);
     service.resume();
     accepted.forEach(FakeResponder::answer);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     Request large =
         new Request.Batch("k", Batch.builder().put(utf8("a"), utf8("v".repeat(1000))).build());
     assertThat(handle(large).code()).isEqualTo(ErrorCode.OVERLOADED);
@@ -179,9 +179,9 @@ class DispatcherTest {
     }
     long refused = all.stream().filter(FakeResponder::hasEnded).count();
     assertThat(refused).isBetween(50L - 11, 50L - 8);
-    assertThat(dispatching.requestsUnderWay()).isEqualTo(50 - (int) refused);
+    assertThat(dispatching.requestsInFlight()).isEqualTo(50 - (int) refused);
     service.resume();
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(dispatching.waiting()).isZero();
   }
 
@@ -206,7 +206,7 @@ class DispatcherTest {
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(timedOut.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(cancelled.code()).isEqualTo(ErrorCode.CANCELLED);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(service.executed.get()).isEqualTo(3);
     assertThat(events).contains("put refused DEADLINE_EXCEEDED", "put refused CANCELLED");
   }
@@ -221,7 +221,7 @@ class DispatcherTest {
     assertThat(late.hasEnded()).isTrue();
     assertThat(late.code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(late.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertThat(dispatching.requestsUnderWay()).isZero();
+    assertThat(dispatching.requestsInFlight()).isZero();
     assertThat(service.begun.get()).isZero();
     // After a rejection, only the target delay of 20 ms is allowed.
     FakeResponder next =
@@ -252,7 +252,7 @@ class DispatcherTest {
     assertThat(waited.code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(waited.failure()).hasMessageContaining("waited too long");
     assertThat(waited.failure().isRetryable()).isTrue();
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(service.executed.get()).isEqualTo(3);
   }
 
@@ -272,7 +272,7 @@ class DispatcherTest {
     assertThat(defect.code()).isEqualTo(ErrorCode.INTERNAL);
     assertThat(defect.outcome()).isEqualTo(Outcome.IN_DOUBT);
     assertThat(handle(GET).failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(events)
         .contains(
             "put ended TOO_LARGE", "put defect a bug", "put ended INTERNAL", "get defect a bug");
@@ -308,7 +308,7 @@ class DispatcherTest {
     responder.answer();
     assertThat(responder.answers()).hasSize(10);
     assertThat(responder.ends()).isEqualTo(1);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(events).contains("scan ended OK");
   }
 
@@ -330,7 +330,7 @@ class DispatcherTest {
         assertThat(reader.answers()).hasSize(10);
       }
     }
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
   }
 
   @Test
@@ -345,13 +345,13 @@ class DispatcherTest {
         stuck);
     Awaits.until(() -> cancelled.answers().size() == 1 && stuck.answers().size() == 1);
     scheduler.runAll();
-    assertThat(dispatching.requestsUnderWay()).isEqualTo(2);
+    assertThat(dispatching.requestsInFlight()).isEqualTo(2);
     cancelled.cancel();
-    Awaits.until(() -> dispatching.requestsUnderWay() == 1);
+    Awaits.until(() -> dispatching.requestsInFlight() == 1);
     clock.advance(Duration.ofMillis(2));
     scheduler.runAll();
     assertThat(stuck.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(cancelled.answers()).hasSize(1);
   }
 
@@ -368,7 +368,7 @@ class DispatcherTest {
     dispatching.handle(context(), new Request.Scan("k", Scan.all(), 10), defect);
     assertThat(defect.code()).isEqualTo(ErrorCode.INTERNAL);
     assertThat(defect.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    Awaits.until(() -> dispatching.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatching.requestsInFlight() == 0);
     assertThat(events).contains("scan ended DAMAGED", "scan defect a bug");
   }
 
@@ -380,7 +380,7 @@ class DispatcherTest {
     assertThat(dispatching.close(Duration.ofSeconds(20))).isTrue();
     assertThat(scan.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(handle(GET).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(dispatching.requestsUnderWay()).isZero();
+    assertThat(dispatching.requestsInFlight()).isZero();
     assertThat(scheduler.size()).isZero();
   }
 

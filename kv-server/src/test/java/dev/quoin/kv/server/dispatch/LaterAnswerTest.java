@@ -81,8 +81,8 @@ class LaterAnswerTest {
     }
     Awaits.until(() -> service.waiting.size() == 1000);
     assertThat(dispatcher.waiting()).isZero();
-    assertThat(dispatcher.requestsUnderWay()).isEqualTo(1000);
-    assertThat(dispatcher.bytesUnderWay()).isGreaterThan(1000);
+    assertThat(dispatcher.requestsInFlight()).isEqualTo(1000);
+    assertThat(dispatcher.bytesInFlight()).isGreaterThan(1000);
     assertThat(all).noneMatch(FakeResponder::hasEnded);
     while (!service.waiting.isEmpty()) {
       Caller caller = next();
@@ -91,7 +91,7 @@ class LaterAnswerTest {
       caller.fail(new IllegalStateException("ignored after the first response"));
     }
     assertThat(all).allMatch(responder -> responder.ends() == 1);
-    assertThat(dispatcher.requestsUnderWay()).isZero();
+    assertThat(dispatcher.requestsInFlight()).isZero();
   }
 
   @Test
@@ -132,6 +132,6 @@ class LaterAnswerTest {
       next().answer(WRITTEN);
     }
     assertThat(scans.stream().filter(scan -> scan.answers().size() == service.pages)).hasSize(4);
-    Awaits.until(() -> dispatcher.requestsUnderWay() == 0);
+    Awaits.until(() -> dispatcher.requestsInFlight() == 0);
   }
 }

@@ -49,18 +49,26 @@ public sealed interface Response {
    *
    * @param entry the entry, or null if it is absent
    * @param expiresAtMillis the entry's expiry, as in {@link Lifetime#expiresAtMillis}, if the
-   *     response comes directly from the store; {@link #UNTOLD} if it came through a transport
+   *     response comes directly from the store; {@link #UNKNOWN_EXPIRY} if it came through a
+   *     transport
    */
   record Found(@Nullable Entry entry, long expiresAtMillis) implements Response {
     /** Indicates that the expiry is unknown; use {@link Request.GetExpiry} to read it. */
-    public static final long UNTOLD = -1;
+    public static final long UNKNOWN_EXPIRY = -1;
+
+    /**
+     * Indicates that the expiry is unknown.
+     *
+     * @deprecated Use {@link #UNKNOWN_EXPIRY}.
+     */
+    @Deprecated public static final long UNTOLD = UNKNOWN_EXPIRY;
 
     /** The response for an absent entry. */
     public static final Found NOTHING = new Found(null);
 
-    /** Creates a response whose expiry is {@link #UNTOLD}. */
+    /** Creates a response whose expiry is {@link #UNKNOWN_EXPIRY}. */
     public Found(@Nullable Entry entry) {
-      this(entry, UNTOLD);
+      this(entry, UNKNOWN_EXPIRY);
     }
   }
 

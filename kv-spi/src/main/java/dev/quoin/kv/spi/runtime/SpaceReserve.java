@@ -58,7 +58,7 @@ public final class SpaceReserve {
         step.run();
         return;
       } catch (DiskFullException e) {
-        if (!giveWay()) {
+        if (!releasePortion()) {
           throw e;
         }
       }
@@ -71,7 +71,7 @@ public final class SpaceReserve {
   }
 
   /** Releases one portion of the reserve to the file system. Returns false if none is left. */
-  public synchronized boolean giveWay() throws IOException {
+  public synchronized boolean releasePortion() throws IOException {
     if (left == 0) {
       return false;
     }
@@ -82,6 +82,16 @@ public final class SpaceReserve {
     }
     left = rest;
     return true;
+  }
+
+  /**
+   * Releases one portion of the reserve.
+   *
+   * @deprecated Use {@link #releasePortion}.
+   */
+  @Deprecated
+  public boolean giveWay() throws IOException {
+    return releasePortion();
   }
 
   /**

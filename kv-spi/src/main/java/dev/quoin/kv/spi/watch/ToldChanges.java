@@ -1,11 +1,15 @@
 package dev.quoin.kv.spi.watch;
 
 import dev.quoin.kv.Change;
-import dev.quoin.kv.spi.internal.watch.ResumableChanges;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 
-/** Converts watch responses to {@link Change} events with resume tokens. */
+/**
+ * Converts watch responses to {@link Change} events with resume tokens.
+ *
+ * @deprecated Use {@link WatchToken#changesIn}.
+ */
+@Deprecated
 public final class ToldChanges {
   private ToldChanges() {}
 
@@ -15,6 +19,6 @@ public final class ToldChanges {
    * @param before the token that was sent in the request
    */
   public static List<Change> of(WatchToken before, Response.Changes response) {
-    return ResumableChanges.of(before, response);
+    return before.changesIn(response);
   }
 }

@@ -1,13 +1,16 @@
 package dev.quoin.kv.spi.watch;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.watch.ResumableChanges;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -57,6 +60,11 @@ public record WatchToken(int keyspace, ReadToken positions) {
       }
     }
     return new WatchToken(changes.keyspace(), new ReadToken(seen));
+  }
+
+  /** Returns the changes in the response to a request with this token, in order. */
+  public List<Change> changesIn(Response.Changes response) {
+    return ResumableChanges.of(this, response);
   }
 
   /** Returns the binary encoding, which is empty for {@link #NOW}. */

@@ -137,7 +137,7 @@ final class DiskSpaceGuard {
       onShortage();
     }
     try {
-      return full && records.isEssential() && reserve.giveWay();
+      return full && records.isEssential() && reserve.releasePortion();
     } catch (IOException e) {
       refusal.addSuppressed(e);
       return false;

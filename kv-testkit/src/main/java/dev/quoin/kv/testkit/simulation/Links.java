@@ -37,7 +37,7 @@ final class Links {
     states.put(name(from, to), new LinkState(lossPercent, delayNanos));
   }
 
-  void mend() {
+  void heal() {
     states.clear();
     List<Runnable> due = List.copyOf(onHeal);
     onHeal.clear();

@@ -75,7 +75,7 @@ final class Overfill {
 
   /** Starts a cluster in which every node holds every shard. */
   static VirtualCluster start(long seed) {
-    return VirtualCluster.start(SimulationOptions.usual(), seed);
+    return VirtualCluster.start(SimulationOptions.defaults(), seed);
   }
 
   /** Creates the check, in which a random one of the two resources runs out. */

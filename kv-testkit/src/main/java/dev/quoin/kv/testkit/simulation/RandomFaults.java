@@ -89,7 +89,7 @@ final class RandomFaults {
       }
       case 4 -> {
         cluster.cut(node.name);
-        after(durationMillis, cluster::mend);
+        after(durationMillis, cluster::heal);
       }
       case 5, 6 -> oneWay(node, durationMillis);
       case 7 -> {
@@ -123,7 +123,7 @@ final class RandomFaults {
       case 12 -> {
         if (cluster.nodes().size() > 3) {
           cluster.split(new TreeSet<>(List.of(node.name, pick(cluster.nodes()))));
-          after(SPLIT_MILLIS, cluster::mend);
+          after(SPLIT_MILLIS, cluster::heal);
         }
       }
       case 13 -> {
@@ -136,11 +136,11 @@ final class RandomFaults {
       }
       case 14 -> {
         cluster.cutLink(node.name, pick(cluster.nodes()));
-        after(durationMillis, cluster::mend);
+        after(durationMillis, cluster::heal);
       }
       case 15, 16 -> {
         cluster.cutClients(node.name, random.nextInt(4) > 0);
-        after(durationMillis, cluster::mend);
+        after(durationMillis, cluster::heal);
       }
       case 17 -> stepClock(node, durationMillis);
       default -> {
@@ -187,7 +187,7 @@ final class RandomFaults {
             "link from %s to %s: %s %% loss, delay up to %s ms"
                 .formatted(node.name, other, loss, delay / 1_000_000));
     world.links().set(node.name, other, loss, delay);
-    after(durationMillis, cluster::mend);
+    after(durationMillis, cluster::heal);
   }
 
   /** Starts a node, sometimes with slow syncs and another power loss soon afterwards. */
@@ -249,7 +249,7 @@ final class RandomFaults {
   /** Stops injecting faults and reverts all of them. */
   void end() {
     over = true;
-    cluster.mend();
+    cluster.heal();
     for (String name : cluster.nodes()) {
       SimulatedNode node = cluster.node(name);
       // A restart also clears the injected disk faults.

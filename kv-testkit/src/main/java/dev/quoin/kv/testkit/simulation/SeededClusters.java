@@ -25,7 +25,7 @@ final class SeededClusters implements TestTemplateInvocationContextProvider {
     SimulatedCluster wanted =
         AnnotationSupport.findAnnotation(context.getTestMethod(), SimulatedCluster.class)
             .orElseThrow();
-    SimulationOptions options = SimulationOptions.usual().nodes(wanted.nodes());
+    SimulationOptions options = SimulationOptions.defaults().nodes(wanted.nodes());
     return LongStream.range(wanted.seed(), wanted.seed() + wanted.seeds())
         .mapToObj(seed -> new OneSeed(options, seed));
   }

@@ -63,7 +63,7 @@ final class SickReplica {
 
   /** Starts a cluster in which every node holds every shard, and most lead one. */
   static VirtualCluster start(long seed) {
-    return VirtualCluster.start(SimulationOptions.usual(), seed);
+    return VirtualCluster.start(SimulationOptions.defaults(), seed);
   }
 
   /** Creates the check with a random fault on a random node. */

@@ -40,7 +40,7 @@ public record SimulationOptions(
    * Returns the default options: three nodes and two shards on the mmap engine and log. Their files
    * are very small, so that rare events such as file rollover happen often.
    */
-  public static SimulationOptions usual() {
+  public static SimulationOptions defaults() {
     return of(
             new MmapEngineFactory(),
             (directory, platform) ->
@@ -49,6 +49,16 @@ public record SimulationOptions(
                         .withPlatform(platform)
                         .withFileBytes(LOG_FILE_BYTES)))
         .settings(Map.of("segment-bytes", "16384", "index-memory-bytes", "4194304"));
+  }
+
+  /**
+   * Returns the default options.
+   *
+   * @deprecated Use {@link #defaults}.
+   */
+  @Deprecated
+  public static SimulationOptions usual() {
+    return defaults();
   }
 
   /** Returns options for three nodes and two shards with this engine and log. */

@@ -321,7 +321,7 @@ public final class VirtualCluster implements AutoCloseable {
     node(node).resume();
   }
 
-  /** Partitions a node from the other nodes until {@link #mend}. Clients can still reach it. */
+  /** Partitions a node from the other nodes until {@link #heal}. Clients can still reach it. */
   public void cut(String node) {
     world.trace().say(node + " is cut off");
     for (String other : nodes.keySet()) {
@@ -400,9 +400,19 @@ public final class VirtualCluster implements AutoCloseable {
   }
 
   /** Heals all network faults. */
-  public void mend() {
+  public void heal() {
     world.trace().say("all links are healed");
-    world.links().mend();
+    world.links().heal();
+  }
+
+  /**
+   * Heals all network faults.
+   *
+   * @deprecated Use {@link #heal}.
+   */
+  @Deprecated
+  public void mend() {
+    heal();
   }
 
   /** Returns a hash of all events so far. The same seed and calls yield the same digest. */

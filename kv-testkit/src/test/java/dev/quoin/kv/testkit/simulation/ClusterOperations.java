@@ -29,7 +29,7 @@ final class ClusterOperations {
   static VirtualCluster start(int nodes, int shards, UnaryOperator<String> zones) {
     VirtualCluster cluster =
         VirtualCluster.start(
-            SimulationOptions.usual().nodes(nodes).shards(shards),
+            SimulationOptions.defaults().nodes(nodes).shards(shards),
             LogLimits.TIGHT,
             node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
             nodes,

@@ -48,7 +48,7 @@ class EventualPoolTest {
   private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
 
   private static VirtualCluster start() {
-    return start(SimulationOptions.usual());
+    return start(SimulationOptions.defaults());
   }
 
   private static VirtualCluster start(SimulationOptions options) {
@@ -120,7 +120,7 @@ class EventualPoolTest {
     for (int i = 0; i < 100; i++) {
       keyspace.put(utf8("k" + i), utf8("v" + i));
     }
-    cluster.mend();
+    cluster.heal();
     cluster.run(Duration.ofSeconds(10));
     for (int i = 0; i < 100; i++) {
       assertThat(value(keyspace, "k" + i, ReadOptions.of(Consistency.LOCAL))).isEqualTo("v" + i);
@@ -196,7 +196,7 @@ class EventualPoolTest {
   @Test
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
@@ -223,7 +223,7 @@ class EventualPoolTest {
   @ValueSource(ints = {0, 20, 40, 60})
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
@@ -246,7 +246,7 @@ class EventualPoolTest {
     cluster.losePower(node);
     cluster.run(Duration.ofSeconds(3));
     cluster.restart(node);
-    cluster.mend();
+    cluster.heal();
     cluster.until("the moves to end", cluster::isSettled);
     cluster.run(Duration.ofSeconds(25));
 
@@ -258,7 +258,7 @@ class EventualPoolTest {
   @Test
   void deletedKeysStayDeletedAfterReplicasAreReplaced() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.usual(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
@@ -301,7 +301,7 @@ class EventualPoolTest {
 
   @Test
   void restartedNodeRegainsLeadershipOfRaftShards() {
-    try (VirtualCluster cluster = start(SimulationOptions.usual().shards(6))) {
+    try (VirtualCluster cluster = start(SimulationOptions.defaults().shards(6))) {
       cluster.kill("n1");
       cluster.run(Duration.ofSeconds(5));
       assertThat(raftLeaders(cluster)).doesNotContain("n1");
@@ -328,7 +328,7 @@ class EventualPoolTest {
         putAll(keyspace, "old");
         Keyspace other = cluster.client().keyspace(EventualPool.FAST);
         IntStream.range(0, KEYS).forEach(i -> other.delete(utf8("k" + i)));
-        cluster.mend();
+        cluster.heal();
         cluster.run(Duration.ofSeconds(8));
         assertThat(values(cluster, keyspace)).containsExactly("");
       }

@@ -95,7 +95,8 @@ class ForwardedRequestsTest {
       stopping = false;
       activeCallers = CALLERS;
       done = 0;
-      try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + run)) {
+      try (VirtualCluster cluster =
+          VirtualCluster.start(SimulationOptions.defaults(), seed + run)) {
         // The first elections may overlap, and a deposed leader's own writes are rightly in doubt.
         cluster.run(Duration.ofSeconds(1));
         Connection n1 = connect(cluster, "n1");
@@ -179,7 +180,7 @@ class ForwardedRequestsTest {
   @Test
   void requestsFailFastWithAnUnavailableErrorWithoutAMajority() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("no majority"))) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("no majority"))) {
       Connection n1 = connect(cluster, "n1");
       cluster.kill("n2");
       cluster.kill("n3");
@@ -204,7 +205,7 @@ class ForwardedRequestsTest {
   @Test
   void simulationTimeoutErrorListsTheStatusOfEveryReplica() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a wait that times out"))) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a wait that times out"))) {
       cluster.kill("n2");
       assertThatThrownBy(() -> cluster.until("the impossible", () -> false))
           .isInstanceOf(AssertionError.class)
@@ -218,7 +219,7 @@ class ForwardedRequestsTest {
   @Test
   void readsAndWritesSucceedWhileTheDiskOfOneNodeIsNearlyFull() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("one full disk"))) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("one full disk"))) {
       awaitReplicas(cluster);
       cluster.node("n2").fillDisk(32 << 20);
       cluster.run(Duration.ofSeconds(8));
@@ -243,7 +244,7 @@ class ForwardedRequestsTest {
   @Test
   void fullDisksRejectWritesButServeReadsUntilSpaceIsFreed() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("full disks"))) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("full disks"))) {
       Connection n1 = connect(cluster, "n1");
       assertThat(cluster.await(send(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
       awaitReplicas(cluster);
@@ -264,7 +265,7 @@ class ForwardedRequestsTest {
 
   /** A majority serves before the last node has created its replicas, which needs disk space. */
   private static void awaitReplicas(VirtualCluster cluster) {
-    int groups = 1 + SimulationOptions.usual().shards();
+    int groups = 1 + SimulationOptions.defaults().shards();
     for (String name : cluster.nodes()) {
       cluster.until(
           "the replicas of " + name,

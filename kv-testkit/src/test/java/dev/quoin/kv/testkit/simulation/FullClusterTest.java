@@ -120,7 +120,7 @@ class FullClusterTest {
   @Test
   void indexAtItsOwnLimitRejectsNewKeysOfItsShardOnlyUntilTheKeyspaceIsDropped() {
     SimulationOptions options =
-        SimulationOptions.usual()
+        SimulationOptions.defaults()
             .settings(Map.of("segment-bytes", "65536", "index-memory-bytes", "200000"));
     try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
       Kv kv = cluster.client();
@@ -242,7 +242,8 @@ class FullClusterTest {
   @Test
   void moveWaitsWithAWarningUntilItsTargetHasRoomForTheReplica() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual().nodes(4).shards(1), LogLimits.TIGHT, 3, 1)) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(4).shards(1), LogLimits.TIGHT, 3, 1)) {
       load(cluster.client().keyspace("events"), 0, 3_000);
       cluster.run(Duration.ofSeconds(1));
       long group = groups(cluster, POOL).get(0);

@@ -52,7 +52,7 @@ class LocksTest {
 
   private static LockHolder.Register check(long seed, boolean withEarlierClient) {
     Random random = new Random(seed);
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed);
+    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed);
     LockHolder.Register register = new LockHolder.Register();
     if (withEarlierClient) {
       Kv slow = cluster.client();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LogSizeTest {
   @Test
   void raftLogIsTruncatedAfterAFewLargeWrites() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
       Keyspace keyspace = write(cluster, 60);
       assertThat(cluster.nodes()).allMatch(node -> logBytes(cluster, node) < 100_000);
       cluster.nodes().forEach(cluster::losePower);
@@ -26,7 +26,7 @@ class LogSizeTest {
 
   @Test
   void raftLogRetainsEntriesForAStoppedNodeUpToASizeLimit() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));
       write(cluster, 18);

@@ -25,7 +25,7 @@ class PartialFailuresTest {
   /** A transaction can lose two attempts of 1.5 s each, and then needs time to run. */
   private static final Duration MAX_STALL = Duration.ofMillis(3_200);
 
-  private static final SimulationOptions OPTIONS = SimulationOptions.usual().shards(3);
+  private static final SimulationOptions OPTIONS = SimulationOptions.defaults().shards(3);
 
   private static void transfer(Kv kv) {
     kv.transact(

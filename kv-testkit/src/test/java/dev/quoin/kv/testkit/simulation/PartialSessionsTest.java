@@ -24,7 +24,7 @@ class PartialSessionsTest {
   @Test
   void rangeDeletionCountsEveryEntryAfterAnEarlierOneFailedDuringAShardOutage() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual().nodes(5).shards(6), 1)) {
+        VirtualCluster.start(SimulationOptions.defaults().nodes(5).shards(6), 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       for (int i = 0; i < KEYS; i++) {
         keyspace.put(utf8("k" + i), Bytes.EMPTY);
@@ -47,7 +47,7 @@ class PartialSessionsTest {
   @Test
   void writeIsRejectedAfterItsSessionIsIdleForOverAnHour() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual().nodes(1).shards(1), 1)) {
+        VirtualCluster.start(SimulationOptions.defaults().nodes(1).shards(1), 1)) {
       cluster.await(cluster.call(new Request.OpenSession(7), UnaryOperator.identity()));
 
       cluster.run(Duration.ofMinutes(67));
@@ -63,7 +63,7 @@ class PartialSessionsTest {
   /** The first copy may still arrive, and must not revive a session that a second copy opened. */
   @Test
   void openSessionRequestToAPausedLeaderFailsInsteadOfBeingResentToTheNextLeader() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(1), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(1), 1)) {
       cluster.run(Duration.ofSeconds(3));
       String leader = cluster.shardMap().pools().get("default").shards().get(0).leader();
       cluster.pause(leader);

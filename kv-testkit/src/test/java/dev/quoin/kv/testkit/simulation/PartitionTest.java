@@ -59,7 +59,7 @@ class PartitionTest {
   @Test
   void eventuallyConsistentPoolServesBothSidesOfAPartitionAndThenConverges() {
     VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual(), Seeds.next("a partition"));
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a partition"));
     ClusterOperations.createEventualPool(cluster);
     List<Caller> callers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
@@ -70,7 +70,7 @@ class PartitionTest {
     cluster.cut("n1");
     cluster.run(LENGTH);
     callers.forEach(caller -> caller.ending = true);
-    cluster.mend();
+    cluster.heal();
     long healedAt = cluster.world().time().nanos();
     cluster.until(
         "the replicas to converge", () -> Simulation.areReplicasEqual(cluster, EventualPool.FAST));

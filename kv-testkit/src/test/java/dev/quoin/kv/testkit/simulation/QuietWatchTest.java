@@ -16,7 +16,7 @@ class QuietWatchTest {
   @Test
   void idleWatchPromptlyReceivesChangesFromRemoteShards() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual().nodes(5).shards(5), 1)) {
+        VirtualCluster.start(SimulationOptions.defaults().nodes(5).shards(5), 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("first"), utf8("v"));
       try (Watch watch = keyspace.watch(KeyRange.all(), WatchOptions.DEFAULT)) {

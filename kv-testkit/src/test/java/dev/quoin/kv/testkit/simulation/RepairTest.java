@@ -121,7 +121,8 @@ class RepairTest {
   @Test
   void liveReplicaIsNotMovedForBalanceWhileAnotherOfItsGroupIsDown() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.usual().nodes(4).shards(6), LogLimits.TIGHT, 3, 1)) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(4).shards(6), LogLimits.TIGHT, 3, 1)) {
       cluster.restart("n4");
       cluster.until("n4 to register", () -> cluster.catalog().nodes().containsKey("n4"));
       cluster.kill("n3");

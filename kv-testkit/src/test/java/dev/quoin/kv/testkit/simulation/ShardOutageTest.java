@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardOutageTest {
   private static int run(long seed, UnaryOperator<ClientTransport> transport) {
-    try (VirtualCluster cluster = ShardOutage.start(SimulationOptions.usual(), seed)) {
+    try (VirtualCluster cluster = ShardOutage.start(SimulationOptions.defaults(), seed)) {
       return new ShardOutage(cluster, transport).run();
     }
   }

@@ -33,7 +33,8 @@ class SlowTransactionsTest {
 
   @Test
   void largeTransactionCommitsEvenWhenDiskSyncsAreSlow() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(16), 1)) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.defaults().shards(16), 1)) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
       for (int i = 0; i < 100; i++) {
@@ -47,7 +48,7 @@ class SlowTransactionsTest {
   @CsvSource({"false, 150, 500", "true, 2900, 3300"})
   void abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator(
       boolean isCoordinated, long minMillis, long maxMillis) {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
       if (isCoordinated) {
@@ -63,7 +64,7 @@ class SlowTransactionsTest {
 
   @Test
   void lockOfAnAbandonedTransactionIsReleasedOnANodeThatRecoveredFromAFullDisk() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().nodes(1), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().nodes(1), 1)) {
       cluster.node("n1").fillDisk(0);
       Command large =
           new PutOperation(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
@@ -92,7 +93,7 @@ class SlowTransactionsTest {
 
   @Test
   void backToBackTransactionsDoNotStarveReads() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(3), 1)) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(3), 1)) {
       cluster.run(Duration.ofSeconds(5));
       List<Bytes> keys = IntStream.range(0, 8).mapToObj(i -> utf8("k" + i)).toList();
       TransactionRequest.Builder all = TransactionRequest.builder();

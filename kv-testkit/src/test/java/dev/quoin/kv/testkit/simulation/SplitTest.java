@@ -325,7 +325,7 @@ class SplitTest {
   @Tag("campaign")
   void doublingNodesAndShardsNearlyDoublesDiskBoundThroughput() {
     Map<String, Consumer<Integer>> disks = new HashMap<>();
-    SimulationOptions usual = SimulationOptions.usual().nodes(6).shards(3);
+    SimulationOptions usual = SimulationOptions.defaults().nodes(6).shards(3);
     SimulationOptions options =
         usual.log(
             (directory, platform) ->
@@ -360,7 +360,7 @@ class SplitTest {
   void splitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            SimulationOptions.usual().shards(1),
+            SimulationOptions.defaults().shards(1),
             new LogLimits(16 << 20, GroupOptions.defaults()),
             3,
             1)) {

@@ -73,7 +73,7 @@ public final class BackupCommand extends ScenarioCommand {
       names = "--rate",
       converter = Quantities.InMib.class,
       description = "Backup read rate in MiB per second (default: same as kv backup create).")
-  int rate = (int) (Backup.USUAL_RATE >> 20);
+  int rate = (int) (Backup.DEFAULT_RATE >> 20);
 
   @Override
   protected boolean run(PrintWriter out) throws IOException, InterruptedException {

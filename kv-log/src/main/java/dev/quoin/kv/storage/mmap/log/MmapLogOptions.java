@@ -19,10 +19,24 @@ import java.nio.file.Path;
 public record MmapLogOptions(
     Path directory, Platform platform, StorageListener listener, int fileBytes, int spareFiles) {
   /** The minimum value of {@link #fileBytes}: 4 KiB. */
-  public static final int LEAST_FILE_BYTES = 4 << 10;
+  public static final int MIN_FILE_BYTES = 4 << 10;
+
+  /**
+   * The minimum file size.
+   *
+   * @deprecated Use {@link #MIN_FILE_BYTES}.
+   */
+  @Deprecated public static final int LEAST_FILE_BYTES = MIN_FILE_BYTES;
 
   /** The maximum value of {@link #fileBytes}: 1 GiB. */
-  public static final int MOST_FILE_BYTES = 1 << 30;
+  public static final int MAX_FILE_BYTES = 1 << 30;
+
+  /**
+   * The maximum file size.
+   *
+   * @deprecated Use {@link #MAX_FILE_BYTES}.
+   */
+  @Deprecated public static final int MOST_FILE_BYTES = MAX_FILE_BYTES;
 
   private static final int DEFAULT_FILE_BYTES = 64 << 20;
   private static final int DEFAULT_SPARE_FILES = 2;
@@ -34,11 +48,11 @@ public record MmapLogOptions(
    */
   public MmapLogOptions {
     listener = StorageListener.guarded(listener);
-    if (fileBytes < LEAST_FILE_BYTES || fileBytes > MOST_FILE_BYTES || fileBytes % 8 != 0) {
+    if (fileBytes < MIN_FILE_BYTES || fileBytes > MAX_FILE_BYTES || fileBytes % 8 != 0) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "fileBytes: %s (expected: a multiple of 8 from %s to %s)"
-              .formatted(fileBytes, LEAST_FILE_BYTES, MOST_FILE_BYTES));
+              .formatted(fileBytes, MIN_FILE_BYTES, MAX_FILE_BYTES));
     }
     if (spareFiles < 0) {
       throw KvException.notApplied(

@@ -34,7 +34,7 @@ class LogDamageTest {
     return MmapLog.open(
         MmapLogOptions.at(DIRECTORY)
             .withPlatform(Platform.system().withFiles(disk).withScheduler(new ManualScheduler()))
-            .withFileBytes(MmapLogOptions.LEAST_FILE_BYTES));
+            .withFileBytes(MmapLogOptions.MIN_FILE_BYTES));
   }
 
   private static Bytes record(int number) {

@@ -72,7 +72,7 @@ public final class EngineDisk {
   /** Releases one portion of the reserve. Returns false if none is left. */
   public boolean releaseReserve() {
     try {
-      return reserve != null && reserve.giveWay();
+      return reserve != null && reserve.releasePortion();
     } catch (IOException e) {
       throw failed(e);
     }

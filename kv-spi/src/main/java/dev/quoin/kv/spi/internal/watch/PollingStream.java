@@ -76,7 +76,7 @@ public final class PollingStream {
       WatchToken token = before.after(changes);
       next = next.from(token.encode());
       started = true;
-      sink.accept(ResumableChanges.of(before, changes), token.text());
+      sink.accept(before.changesIn(changes), token.text());
       resume();
     }
 

@@ -93,7 +93,7 @@ public final class PollingWatch implements Watch {
   void accept(Response.Changes response) {
     // Computed first, so that running out of memory cannot make the next poll repeat changes.
     WatchToken reached = fetchedUpTo.after(response);
-    buffer.addAll(ResumableChanges.of(fetchedUpTo, response));
+    buffer.addAll(fetchedUpTo.changesIn(response));
     fetchedUpTo = reached;
     failures = 0;
     deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;

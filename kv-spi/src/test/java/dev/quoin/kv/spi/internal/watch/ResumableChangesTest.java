@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.watch;
+package dev.quoin.kv.spi.internal.watch;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.watch.WatchToken;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ToldChangesTest {
+class ResumableChangesTest {
   private static Change changeAfter(WatchToken before) {
     Response.Changed changed = new Response.Changed(5, utf8("k"), null, new Version(1, 0), 0, null);
-    return ToldChanges.of(
-            before,
+    return before
+        .changesIn(
             new Response.Changes(1, List.of(new Response.Changes.Part(1, 6, List.of(changed)))))
         .get(0);
   }
