@@ -37,5 +37,10 @@
       <groupId>dev.quoin</groupId>
       <artifactId>kv-transport-netty</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -52,6 +52,11 @@
       <artifactId>guice</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -63,6 +63,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Tests run on the real store. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-core</artifactId>

@@ -5,6 +5,7 @@ module dev.quoin.kv.client {
   requires io.github.resilience4j.core;
   // Resilience4j logs through SLF4J, but cannot declare that because it is an automatic module.
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
   requires static com.google.guice;
   requires static micrometer.core;
 

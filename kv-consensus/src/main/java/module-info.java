@@ -6,6 +6,7 @@ module dev.quoin.kv.consensus {
   requires transitive dev.quoin.kv.core;
   requires microraft;
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
 
   exports dev.quoin.kv.consensus.catalog;
   exports dev.quoin.kv.consensus.cluster;

@@ -5,6 +5,7 @@
  */
 module dev.quoin.kv.core {
   requires transitive dev.quoin.kv.spi;
+  requires static com.google.errorprone.annotations;
   requires static com.google.guice;
 
   exports dev.quoin.kv.core;

@@ -13,6 +13,7 @@ module dev.quoin.kv.server {
   requires org.jose4j;
   requires typesafe.config;
   requires transitive com.google.guice;
+  requires static com.google.errorprone.annotations;
   requires static io.prometheus.metrics.model;
   requires static micrometer.core;
   requires static micrometer.registry.prometheus;

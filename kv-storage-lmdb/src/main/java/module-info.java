@@ -6,6 +6,7 @@ module dev.quoin.kv.storage.lmdb {
   requires org.jnrproject.ffi;
   // jnr-ffi generates classes with ASM but, as an automatic module, cannot declare that.
   requires org.objectweb.asm;
+  requires static com.google.errorprone.annotations;
   requires static com.google.guice;
 
   exports dev.quoin.kv.storage.lmdb;

@@ -3,6 +3,7 @@ module dev.quoin.kv.storage.mmap {
   requires transitive dev.quoin.kv.spi;
   // For compatibility with programs that expect this module to provide the log.
   requires transitive dev.quoin.kv.log;
+  requires static com.google.errorprone.annotations;
   requires static com.google.guice;
 
   exports dev.quoin.kv.storage.mmap;

@@ -6,6 +6,7 @@ module dev.quoin.kv.tck {
   requires java.management;
   requires jdk.management;
   requires org.assertj.core;
+  requires static com.google.errorprone.annotations;
 
   exports dev.quoin.kv.tck;
   exports dev.quoin.kv.tck.api;

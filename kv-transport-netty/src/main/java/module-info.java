@@ -12,6 +12,7 @@ module dev.quoin.kv.transport.netty {
   requires io.netty.handler;
   requires io.netty.transport;
   // Only the server side of JSON lines needs Jackson.
+  requires static com.google.errorprone.annotations;
   requires static com.fasterxml.jackson.core;
   requires static com.google.guice;
 

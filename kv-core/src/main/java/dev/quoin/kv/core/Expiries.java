@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -52,7 +53,7 @@ final class Expiries {
   private final BackgroundTask steps;
   private final ReentrantLock creationLock = new ReentrantLock();
 
-  /** Guards the sweeper. Acquired before any key lock. */
+  /** Serializes sweeps. Acquired before any key lock. */
   private final ReentrantLock sweepLock = new ReentrantLock();
 
   private final ExpirySweeper sweeper;
@@ -241,6 +242,7 @@ final class Expiries {
     }
   }
 
+  @GuardedBy("sweepLock")
   private void step(Deadline deadline) {
     long added = Math.min(backlog.get(), ADDED_PER_STEP);
     backlog.addAndGet(-added);

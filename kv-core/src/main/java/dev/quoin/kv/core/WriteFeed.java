@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
@@ -41,13 +42,20 @@ final class WriteFeed {
   private final LongSupplier now;
   private final ReentrantLock enableLock = new ReentrantLock();
   private volatile boolean isEnabled;
+
+  @GuardedBy("enableLock")
   private boolean seesAllWrites;
 
   private final BackgroundTask restarts;
 
-  // Guarded by this. The writes in flight form a list, which changes without allocating.
+  /** The writes in flight form a list, which changes without allocating. */
+  @GuardedBy("this")
   private @Nullable Write oldest;
+
+  @GuardedBy("this")
   private @Nullable Write newest;
+
+  @GuardedBy("this")
   private long last;
 
   /** Why a change is missing from the history, until it has restarted. Written under this lock. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.opener;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedStore implements AutoCloseable {
   private record Open(StoreOpener.Embedded store, List<Object> settings, AtomicInteger users) {}
 
-  /** Guarded by itself. */
+  @GuardedBy("itself")
   private static final Map<Path, Open> DIRECTORIES = new HashMap<>();
 
   private final Path directory;

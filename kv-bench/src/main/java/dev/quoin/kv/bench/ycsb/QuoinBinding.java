@@ -2,6 +2,7 @@ package dev.quoin.kv.bench.ycsb;
 
 import static dev.quoin.kv.Bytes.utf8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
@@ -62,8 +63,10 @@ public final class QuoinBinding extends DB {
    */
   private static final Object[] UPDATING = Stream.generate(Object::new).limit(4_096).toArray();
 
-  // Both fields are guarded by the class lock.
+  @GuardedBy("QuoinBinding.class")
   private static @Nullable Kv shared;
+
+  @GuardedBy("QuoinBinding.class")
   private static int users;
 
   private final Map<String, Keyspace> keyspaces = new HashMap<>();

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.keyspace;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
@@ -44,7 +45,8 @@ public final class SharedWatches implements Interceptor {
   private final Interceptor next;
   private final Platform platform;
 
-  /** The pending and in-flight polls, oldest first. Guarded by this, as are their members. */
+  /** The pending and in-flight polls, oldest first. The same lock guards their members. */
+  @GuardedBy("this")
   private final Map<Topic, List<Poll>> polls = new HashMap<>();
 
   public SharedWatches(Interceptor next, Platform platform) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.pool;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.client.NodeStatus;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
@@ -31,10 +32,13 @@ public final class Nodes implements Interceptor {
   private final List<Node> seeds;
   private final AtomicInteger rotation = new AtomicInteger();
 
-  /** The nodes that have not been retired. Guarded by this. */
+  /** The nodes that have not been retired. */
+  @GuardedBy("this")
   private final Map<Endpoint, Node> open = new LinkedHashMap<>();
 
   private volatile List<Node> members;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** Creates the seed nodes. The factory also receives a test for whether any is worth trying. */

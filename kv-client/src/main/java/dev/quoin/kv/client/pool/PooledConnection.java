@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.pool;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -43,8 +44,11 @@ final class PooledConnection {
   private volatile boolean retired;
   private volatile boolean pingFailed;
 
-  // Guarded by this. A ping that fails the connection stays unanswered.
+  /** A ping that fails the connection stays unanswered. */
+  @GuardedBy("this")
   private boolean isPingUnanswered;
+
+  @GuardedBy("this")
   private long pingSentNanos;
 
   /** Allows {@code limit} in-flight calls, and notifies the pool whenever a slot is freed. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Pending;
@@ -30,12 +31,22 @@ public abstract class Race implements Pending {
   private final Scheduler scheduler;
   private final Reply reply;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final List<Attempt> attempts = new ArrayList<>();
+
+  @GuardedBy("this")
   private Scheduler.@Nullable Cancellable timer;
+
+  @GuardedBy("this")
   private @Nullable KvException failure;
+
+  @GuardedBy("this")
   private int open;
+
+  @GuardedBy("this")
   private boolean stopped;
+
+  @GuardedBy("this")
   private boolean ended;
 
   /** A target is slow after {@code delay}. {@link Reply#sent} is called for each attempt. */
@@ -96,6 +107,7 @@ public abstract class Race implements Pending {
     attempt.attach(attempt.nextStage(), send(index, isPreviousSlow, attempt));
   }
 
+  @GuardedBy("this")
   private void stopTimer() {
     if (timer != null) {
       timer.cancel();

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Interceptor;
@@ -62,9 +63,13 @@ public final class ShardMaps {
   private volatile long recheckNanos;
   private volatile long adoptedNanos;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private boolean fetching;
+
+  @GuardedBy("this")
   private int fruitlessFetches;
+
+  @GuardedBy("this")
   private long nextFetchNanos;
 
   ShardMaps(Nodes nodes, String transportName, Platform platform, Interceptor router) {

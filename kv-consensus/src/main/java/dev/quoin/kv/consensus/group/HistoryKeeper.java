@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -15,9 +16,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,13 +46,20 @@ final class HistoryKeeper {
   private final Path file;
   private final Clock clock;
 
-  // Guarded by this.
   /** The nodes that have reported that they have no older changes. */
+  @GuardedBy("this")
   private final Set<String> exhausted = new HashSet<>();
 
+  @GuardedBy("this")
   private long restarts = -1;
+
+  @GuardedBy("this")
   private int failures;
+
+  @GuardedBy("this")
   private long nextNanos;
+
+  @GuardedBy("this")
   private boolean isFetching;
 
   HistoryKeeper(long group, ChangeHistory history, GroupParts parts, Path file) {
@@ -148,8 +158,8 @@ final class HistoryKeeper {
           member.members().stream()
               .filter(id -> !id.equals(member.self()))
               .map(NodeId::name)
-              .filter(name -> !exhausted.contains(name))
-              .toList();
+              .collect(Collectors.toCollection(ArrayList::new));
+      others.removeAll(exhausted);
       if (others.isEmpty()) {
         return;
       }

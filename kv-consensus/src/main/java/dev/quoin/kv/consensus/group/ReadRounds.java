@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
@@ -45,9 +46,13 @@ public final class ReadRounds {
     final Standing own;
     final CompletableFuture<Long> index = new CompletableFuture<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private int missingVotes;
+
+    @GuardedBy("this")
     private int missingResponses;
+
+    @GuardedBy("this")
     private long commitIndex;
 
     Round(long group, Standing own, int missingVotes, int responses) {
@@ -86,9 +91,13 @@ public final class ReadRounds {
     final String node;
     final SerialTask sender = new SerialTask(this::send);
 
-    // Guarded by this.
+    @GuardedBy("this")
     private List<Round> waiting = new ArrayList<>();
+
+    @GuardedBy("this")
     private boolean isInFlight;
+
+    @GuardedBy("this")
     private boolean isWanted = true;
 
     /** When this peer last responded to an unfinished round, as a value of {@link #votes}. */

@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.log;
 
 /**
  * Maps a group's consecutive log indices to positions in the physical log. A ring buffer that grows
- * at the end and shrinks at either end. Guarded by the {@link GroupLog}.
+ * at the end and shrinks at either end. Not thread-safe.
  */
 final class EntryIndex {
   private static final int MIN_CAPACITY = 16;

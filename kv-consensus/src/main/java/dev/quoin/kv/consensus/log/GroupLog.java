@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -27,7 +28,10 @@ public final class GroupLog {
   private final long group;
   private final PhysicalLog log;
   private final LogAppender appender;
+
+  @GuardedBy("this")
   private final EntryIndex entryIndex;
+
   private GroupState state;
 
   /** The position of the latest state record, or 0 if none was written. */
@@ -262,6 +266,7 @@ public final class GroupLog {
         cause);
   }
 
+  @GuardedBy("this")
   private void write(GroupState next) {
     statePosition = appender.append(LogRecord.state(group, next.checked()));
     state = next;
@@ -275,6 +280,7 @@ public final class GroupLog {
   }
 
   /** Releases entries that are no longer needed. Discarded entries are never retained. */
+  @GuardedBy("this")
   private void releaseEntries() {
     long needed = Math.min(state.base() + 1, retained);
     entryIndex.startAt(Math.max(state.discarded() + 1, needed));

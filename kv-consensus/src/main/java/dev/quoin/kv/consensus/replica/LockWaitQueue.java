@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -36,7 +37,7 @@ final class LockWaitQueue {
   /** Runs resubmissions serially, so that a command that fails immediately does not recurse. */
   private final SerialTask turns = new SerialTask(this::turn);
 
-  /** Guarded by itself. */
+  @GuardedBy("itself")
   private final List<Waiter> queue = new ArrayList<>();
 
   private volatile boolean isEmpty = true;
@@ -163,6 +164,7 @@ final class LockWaitQueue {
    * Returns whether a prepare must wait for an earlier waiter with conflicting keys. Other commands
    * keep no locks, so they may overtake.
    */
+  @GuardedBy("queue")
   private boolean isBehindOthers(Waiter waiter) {
     if (waiter.command instanceof Command.Prepare && !isPrepared(waiter)) {
       for (Waiter other : queue) {

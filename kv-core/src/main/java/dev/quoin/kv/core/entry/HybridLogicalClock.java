@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.entry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,8 +32,11 @@ public final class HybridLogicalClock {
   /** Hybrid time minus monotonic time at the last call of {@link #holdBackJumps}. */
   private volatile long offset = NOT_HOLDING;
 
-  // While the wall clock is far behind, hybrid time advances from this point. Guarded by this.
+  /** While the wall clock is far behind, hybrid time advances from this point. */
+  @GuardedBy("this")
   private long anchor;
+
+  @GuardedBy("this")
   private long anchorNanos;
 
   /** Creates a clock that never returns a hybrid time below {@code floor}. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.history;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -65,20 +66,38 @@ public final class ChangeHistory {
   /** Runs while queries wait, so it also makes up for a notification that failed. */
   private final BackgroundTask timeoutCheck;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
+
+  @GuardedBy("this")
   private List<PendingChanges> waiting = new ArrayList<>();
 
   /** The keys of waiting single-key queries, such as for a lock. Their changes are not delayed. */
+  @GuardedBy("this")
   private final Set<Bytes> awaitedKeys = new HashSet<>();
 
+  @GuardedBy("this")
   private long waitingFrom = Long.MAX_VALUE;
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private long begin;
+
+  @GuardedBy("this")
   private long packed;
+
+  @GuardedBy("this")
   private long recentBytes;
+
+  @GuardedBy("this")
   private long restarts;
+
+  @GuardedBy("this")
   private long end;
+
+  @GuardedBy("this")
   private boolean closed;
 
   private volatile boolean hasWaiters;
@@ -142,6 +161,7 @@ public final class ChangeHistory {
     }
   }
 
+  @GuardedBy("this")
   private void append(ChangeBlock block, long position) {
     boolean isEncoded = block instanceof EncodedChanges;
     // Pack later if a notification is pending, because those watches would unpack the block.
@@ -157,6 +177,7 @@ public final class ChangeHistory {
     }
   }
 
+  @GuardedBy("this")
   private void pack() {
     SortedMap<Long, ChangeBlock> recent = written.tailMap(packed, false);
     packed = written.lastKey();
@@ -171,6 +192,7 @@ public final class ChangeHistory {
     recentBytes = 0;
   }
 
+  @GuardedBy("this")
   private void retain(long position, ChangeBlock block) {
     if (written.isEmpty() && !closed) {
       budget.register(this); // only now, so that a shared budget does not keep every store alive
@@ -204,6 +226,7 @@ public final class ChangeHistory {
     return bytes < before;
   }
 
+  @GuardedBy("this")
   private void release(ChangeBlock oldest) {
     bytes -= oldest.bytes();
     budget.add(-oldest.bytes());
@@ -362,6 +385,7 @@ public final class ChangeHistory {
   }
 
   /** Adds a page of the changes after {@code from} to a list. Returns whether more remain. */
+  @GuardedBy("this")
   private boolean collect(long from, List<StoredChange> found) {
     long size = 0;
     for (ChangeBlock each : written.tailMap(from, false).values()) {
@@ -405,7 +429,8 @@ public final class ChangeHistory {
     return true;
   }
 
-  /** Enqueues a query, or completes it and returns true if its wait is over. Guarded by this. */
+  /** Enqueues a query, or completes it and returns true if its wait is over. */
+  @GuardedBy("this")
   private boolean enqueue(PendingChanges pending) {
     if (pending.untilNanos - clock.nanos() <= 0) {
       pending.stopWaiting();

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.typesafe.config.ConfigUtil;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
@@ -44,8 +45,11 @@ final class AuditLog implements AutoCloseable {
 
   private final Platform platform;
 
-  // Lines that could not be written. Guarded by this.
+  /** The number of lines that could not be written. */
+  @GuardedBy("this")
   private long lost;
+
+  @GuardedBy("this")
   private int unreported;
 
   private AuditLog(@Nullable RotatedFile file, boolean reads, Platform platform) {

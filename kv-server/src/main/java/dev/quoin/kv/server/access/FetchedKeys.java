@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;
@@ -33,11 +34,19 @@ final class FetchedKeys implements KeySource {
 
   private volatile boolean isLoaded;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Void> latest;
+
+  @GuardedBy("this")
   private long endedNanos;
+
+  @GuardedBy("this")
   private int waiting;
+
+  @GuardedBy("this")
   private boolean changed;
+
+  @GuardedBy("this")
   private @Nullable String lastError;
 
   /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */

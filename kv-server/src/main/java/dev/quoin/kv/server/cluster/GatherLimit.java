@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.spi.message.Response;
@@ -23,11 +24,16 @@ import org.jspecify.annotations.Nullable;
 final class GatherLimit {
   private final long limitBytes;
   private final AtomicLong reservedBytes;
+
+  @GuardedBy("this")
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+
   private final SerialTask starts = new SerialTask(this::startWaiting);
 
-  // Guarded by this.
+  @GuardedBy("this")
   private long expectedBytes;
+
+  @GuardedBy("this")
   private int running;
 
   /**

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -38,9 +39,13 @@ final class LmdbCursor implements Cursor {
   private boolean atEnd;
   private volatile boolean closed;
 
-  // Guarded by the view's lock.
+  @GuardedBy("view.lock")
   private org.lmdbjava.@Nullable Cursor<NativeBytes> cursor;
+
+  @GuardedBy("view.lock")
   private int mapGeneration;
+
+  @GuardedBy("view.lock")
   private @Nullable Bytes last;
 
   LmdbCursor(View view, LmdbTable table, ScanRange range, boolean ownsView) {
@@ -104,19 +109,20 @@ final class LmdbCursor implements Cursor {
       return; // Closing the engine also closed this cursor.
     }
     try {
-      view.lock().lock();
+      view.lock.lock();
       try {
         closeNative();
         view.remove(this);
       } finally {
-        view.lock().unlock();
+        view.lock.unlock();
       }
     } finally {
       view.environment().leave(ticket);
     }
   }
 
-  /** Closes the native cursor. Requires the view's lock, and the gate to be entered or drained. */
+  /** Closes the native cursor. Requires the gate to be entered or drained. */
+  @GuardedBy("view.lock")
   void closeNative() {
     if (cursor != null) {
       cursor.close();
@@ -134,7 +140,7 @@ final class LmdbCursor implements Cursor {
   private void fill() {
     int ticket = view.environment().enter();
     try {
-      view.lock().lock();
+      view.lock.lock();
       try {
         checkOpen();
         table.checkNotDropped();
@@ -152,13 +158,14 @@ final class LmdbCursor implements Cursor {
         closeNative();
         throw e;
       } finally {
-        view.lock().unlock();
+        view.lock.unlock();
       }
     } finally {
       view.environment().leave(ticket);
     }
   }
 
+  @GuardedBy("view.lock")
   private void fillFromLmdb() {
     if (entries.length < limit) {
       keyLengths = new int[limit];
@@ -202,6 +209,7 @@ final class LmdbCursor implements Cursor {
   }
 
   /** Moves the native cursor to the next chunk's first entry; returns false if there is none. */
+  @GuardedBy("view.lock")
   private boolean position() {
     if (cursor != null && mapGeneration == view.environment().mapGrowths()) {
       return cursor.seek(range.reverse() ? SeekOp.MDB_PREV : SeekOp.MDB_NEXT);
@@ -213,6 +221,7 @@ final class LmdbCursor implements Cursor {
     return range.reverse() ? seekBackward(fresh) : seekForward(fresh);
   }
 
+  @GuardedBy("view.lock")
   private boolean seekForward(org.lmdbjava.Cursor<NativeBytes> fresh) {
     Bytes from = last == null ? range.keys().from() : last;
     if (from == null || from.isEmpty()) {
@@ -227,11 +236,13 @@ final class LmdbCursor implements Cursor {
     return found;
   }
 
+  @GuardedBy("view.lock")
   private boolean isBefore(Bytes key, Bytes from) {
     int order = key.compareTo(from);
     return order < 0 || (order == 0 && from.equals(last));
   }
 
+  @GuardedBy("view.lock")
   private boolean seekBackward(org.lmdbjava.Cursor<NativeBytes> fresh) {
     Bytes to = last == null ? range.keys().to() : last;
     if (to == null || !fresh.get(view.reader().bound(to), GetOp.MDB_SET_RANGE)) {

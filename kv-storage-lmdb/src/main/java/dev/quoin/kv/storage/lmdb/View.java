@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -20,8 +21,11 @@ final class View {
   private final Reader reader;
   private final long transaction;
   private final long openedNanos;
-  private final ReentrantLock lock = new ReentrantLock();
+  final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
   private final Set<LmdbCursor> cursors = new HashSet<>();
+
   private volatile boolean closed;
   private boolean reported;
 
@@ -36,7 +40,7 @@ final class View {
     return views.environment();
   }
 
-  /** Returns the reader, which may be used only while holding the lock. */
+  @GuardedBy("lock")
   Reader reader() {
     return reader;
   }
@@ -47,10 +51,6 @@ final class View {
 
   long openedNanos() {
     return openedNanos;
-  }
-
-  ReentrantLock lock() {
-    return lock;
   }
 
   void checkOpen() {
@@ -89,7 +89,8 @@ final class View {
     }
   }
 
-  /** Unregisters a cursor. The caller must hold the lock. */
+  /** Unregisters a cursor. */
+  @GuardedBy("lock")
   void remove(LmdbCursor cursor) {
     cursors.remove(cursor);
   }
@@ -127,6 +128,7 @@ final class View {
     return first;
   }
 
+  @SuppressWarnings("GuardedBy") // The view of each cursor is this one.
   private boolean end() {
     lock.lock();
     try {

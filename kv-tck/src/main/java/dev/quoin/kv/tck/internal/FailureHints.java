@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +19,8 @@ public final class FailureHints implements AfterEachCallback {
   /** A test that draws a seed in every round fails in its last one. */
   private static final int MAX_SEEDS = 3;
 
-  /** The latest seeds since the previous test ended. Guarded by itself. */
+  /** The latest seeds since the previous test ended. */
+  @GuardedBy("itself")
   private static final Deque<String> SEEDS = new ArrayDeque<>();
 
   /** Records how to repeat a seed of the running test. Thread-safe. */

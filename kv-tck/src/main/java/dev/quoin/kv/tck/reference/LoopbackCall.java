@@ -1,5 +1,6 @@
 package dev.quoin.kv.tck.reference;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -29,23 +30,35 @@ final class LoopbackCall implements Call, Responder {
   private final AnswerListener listener;
 
   /** Responses for which the client has not yet granted credit. */
+  @GuardedBy("this")
   private final Deque<Answer> waiting = new ArrayDeque<>();
 
+  @GuardedBy("this")
   private long credit = 1;
+
+  @GuardedBy("this")
   private @Nullable KvException failure;
+
+  @GuardedBy("this")
   private @Nullable Runnable onReady;
+
+  @GuardedBy("this")
   private @Nullable Cancellable timer;
 
   /** Whether the request has reached the server, after which a write may be applied. */
+  @GuardedBy("this")
   private boolean arrived;
 
   /** Whether the server has sent its last response or a failure. */
+  @GuardedBy("this")
   private boolean replied;
 
   /** Whether the call has ended for the client. Later responses are discarded. */
+  @GuardedBy("this")
   private boolean ended;
 
   /** Whether the call was cancelled, timed out or lost its connection. */
+  @GuardedBy("this")
   private boolean abandoned;
 
   /** Whether the listener threw an exception, after which it is not called again. */

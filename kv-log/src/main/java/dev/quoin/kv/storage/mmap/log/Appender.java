@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -36,8 +37,10 @@ final class Appender {
   /** The position of the first buffered byte. */
   private volatile long written;
 
-  // Guarded by appendLock.
+  @GuardedBy("appendLock")
   private final ByteBuffer buffer;
+
+  @GuardedBy("appendLock")
   private final byte[] header = new byte[Frame.HEADER_BYTES];
 
   private volatile @Nullable LogFile next;
@@ -113,6 +116,7 @@ final class Appender {
   }
 
   /** Copies bytes to the buffer, which is written whenever it is full. */
+  @GuardedBy("appendLock")
   private void put(ByteBuffer bytes) throws IOException {
     for (int at = bytes.position(); at < bytes.limit(); ) {
       if (!buffer.hasRemaining()) {
@@ -124,7 +128,8 @@ final class Appender {
     }
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Guarded by appendLock.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // The lock admits one writer.
+  @GuardedBy("appendLock")
   private void writeBuffer() throws IOException {
     int bytes = buffer.position();
     if (bytes > 0) {
@@ -160,6 +165,7 @@ final class Appender {
   }
 
   /** Rolls to new files until a record of this size fits. */
+  @GuardedBy("appendLock")
   private void makeRoom(int size) {
     while (!tail.fits(end, size)) {
       LogFile full = tail;
@@ -172,6 +178,7 @@ final class Appender {
     }
   }
 
+  @GuardedBy("appendLock")
   private void roll(long minBytes) throws IOException {
     synchronized (rollLock) {
       LogFile full = tail;

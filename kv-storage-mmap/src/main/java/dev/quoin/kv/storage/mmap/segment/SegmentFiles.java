@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.MappedFile;
@@ -26,7 +27,8 @@ public final class SegmentFiles {
   private final ColdReads cold = new ColdReads();
   private final ReentrantLock deleteLock = new ReentrantLock();
 
-  /** A spare whose deletion has begun. Guarded by {@link #deleteLock}. */
+  /** A spare whose deletion has begun. */
+  @GuardedBy("deleteLock")
   private @Nullable Segment deleting;
 
   public SegmentFiles(

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -35,11 +36,19 @@ final class GrpcPeerLink implements PeerLink {
   private final Consumer<GrpcPeerLink> onClose;
   private volatile Runnable refused = () -> {};
 
-  // Guarded by this.
+  @GuardedBy("this")
   private int eagerAttempts;
+
+  @GuardedBy("this")
   private @Nullable LinkStream stream;
+
+  @GuardedBy("this")
   private int failures;
+
+  @GuardedBy("this")
   private long notBeforeNanos;
+
+  @GuardedBy("this")
   private boolean closed;
 
   GrpcPeerLink(

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.v1.Greeting;
 import dev.quoin.kv.transport.grpc.v1.LinkResponse;
@@ -26,10 +27,17 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
   private final GrpcPeerLink link;
   private final ManagedChannel channel;
   private final ClientCall<PeerMessage, LinkResponse> call;
+
+  @GuardedBy("this")
   private final Queue<PeerMessage> waiting = new ArrayDeque<>();
-  // Guarded by this, as is the queue.
+
+  @GuardedBy("this")
   private long bytesWaiting;
+
+  @GuardedBy("this")
   private boolean accepted;
+
+  @GuardedBy("this")
   private boolean closed;
 
   LinkStream(GrpcPeerLink link, ManagedChannel channel) {
@@ -61,6 +69,7 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
     return true;
   }
 
+  @GuardedBy("this")
   private void sendQueued() {
     while (accepted && !closed && call.isReady()) {
       PeerMessage next = waiting.poll();

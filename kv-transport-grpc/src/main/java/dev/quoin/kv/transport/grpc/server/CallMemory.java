@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
@@ -35,9 +36,12 @@ public final class CallMemory extends ServerStreamTracer {
   // Accessed only on the event loop.
   private @Nullable Runnable onOverBudget;
   private long incomingBytes;
-  // Guarded by this.
-  private @Nullable ConnectionGuard connection;
+  private volatile @Nullable ConnectionGuard connection;
+
+  @GuardedBy("this")
   private long reserved;
+
+  @GuardedBy("this")
   private boolean closed;
 
   private CallMemory(boolean withoutDeadline) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -35,10 +36,17 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
   private volatile @Nullable Runnable onReady;
   private volatile boolean cancelled;
   private volatile Identity identity = Identity.NOBODY;
-  // Guarded by this.
+
+  @GuardedBy("this")
   private boolean headersSent;
+
+  @GuardedBy("this")
   private boolean ended;
+
+  @GuardedBy("this")
   private long credit;
+
+  @GuardedBy("this")
   private boolean creditIsFinal;
 
   GrpcResponder(

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -37,8 +38,11 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
   private @Nullable WatchRequest received;
   private volatile Identity identity = Identity.NOBODY;
   private volatile @Nullable Runnable onReady;
-  // Guarded by this.
+
+  @GuardedBy("this")
   private boolean headersSent;
+
+  @GuardedBy("this")
   private boolean ended;
 
   WatchCall(

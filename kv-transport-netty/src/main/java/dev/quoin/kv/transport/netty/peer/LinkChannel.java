@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.netty.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -15,10 +16,12 @@ import java.util.function.Consumer;
 final class LinkChannel extends NioSocketChannel {
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The bytes of {@link #tryWrite} that the socket has not taken yet. Guarded by the lock. */
+  /** The bytes of {@link #tryWrite} that the socket has not taken yet. */
+  @GuardedBy("lock")
   private final ByteBuf unsent = Unpooled.buffer(0);
 
-  /** Whether the socket has taken everything that was flushed. Guarded by the lock. */
+  /** Whether the socket has taken everything that was flushed. */
+  @GuardedBy("lock")
   private boolean isDrained;
 
   /**
@@ -66,6 +69,7 @@ final class LinkChannel extends NioSocketChannel {
     }
   }
 
+  @GuardedBy("lock")
   private boolean writeUnsent() throws IOException {
     if (unsent.isReadable()) {
       unsent.readBytes(javaChannel(), unsent.readableBytes());
