@@ -176,7 +176,9 @@ public final class ReadRounds {
   private final Clock clock;
   private final Map<String, Peer> peers = new ConcurrentSkipListMap<>();
 
+  @SuppressWarnings("UnnecessaryLambda") // A burst recognizes a wake-up by its identity.
   private final Runnable sendAll = () -> peers.values().forEach(peer -> peer.sender.run());
+
   private final AtomicLong votes = new AtomicLong();
 
   public ReadRounds(GroupPeers calls, Clock clock) {

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class BurstTest {
   private final List<String> events = new ArrayList<>();
+
+  @SuppressWarnings("UnnecessaryLambda") // A burst recognizes a wake-up by its identity.
   private final Runnable wake = () -> events.add("wake");
 
   @Test

@@ -94,7 +94,7 @@ class ReadTokenTest {
       ReadToken[] halves = {ReadToken.NOTHING, ReadToken.NOTHING};
       for (int i = random.nextInt(12); i > 0; i--) {
         long group = random.nextInt(8);
-        long index = 1 + random.nextInt(5);
+        long index = 1L + random.nextInt(5);
         int half = random.nextInt(2);
         expected.merge(group, index, Math::max);
         halves[half] = halves[half].with(group, index);
