@@ -149,6 +149,7 @@ class DeviceFailureTest {
               """);
       Connection connection = nodes.connect(client, node);
       Awaits.until(() -> ClusterNodesTest.isReady(connection));
+      CompletableFuture<?> closedByCallback = node.deviceFailure().thenRun(node::close);
       files.fail(FileOperation.SYNC);
       CompletableFuture<List<Response>> write =
           Nodes.begin(connection, Nodes.context(), put("b", "2"));
@@ -156,6 +157,7 @@ class DeviceFailureTest {
           .isEqualTo(Outcome.IN_DOUBT);
       assertThat(write.handle((answer, thrown) -> thrown).get(20, TimeUnit.SECONDS))
           .isInstanceOf(KvException.class);
+      assertThat(closedByCallback).succeedsWithin(TIMEOUT);
       assertThat(node.stop(TIMEOUT)).isFalse();
     }
   }

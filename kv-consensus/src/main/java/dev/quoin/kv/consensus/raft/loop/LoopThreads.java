@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.raft.loop;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Threads;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +33,6 @@ public final class LoopThreads implements LoopDriver {
 
   private final RaftLoop loop;
   private final List<Worker> workers = Stream.generate(Worker::new).limit(THREADS).toList();
-  private final CountDownLatch running = new CountDownLatch(THREADS);
 
   /** The worker that currently has exclusive use of the loop, or null. */
   private final AtomicReference<@Nullable Worker> driver = new AtomicReference<>();
@@ -45,7 +44,9 @@ public final class LoopThreads implements LoopDriver {
   /** The number of jobs started. */
   private final AtomicInteger jobs = new AtomicInteger();
 
-  private volatile boolean isFollowingUp;
+  /** The worker that runs a follow-up, or null. */
+  private volatile @Nullable Worker followingUp;
+
   private volatile boolean closed;
 
   private LoopThreads(Function<Executor, RaftLoop> factory) {
@@ -76,7 +77,7 @@ public final class LoopThreads implements LoopDriver {
   @Override
   public Executor afterTurn(Executor pool) {
     return task -> {
-      if (loop.inLoop() && followUp == null && !isFollowingUp) {
+      if (loop.inLoop() && followUp == null && followingUp == null) {
         followUp = new FollowUp(task, pool);
       } else {
         pool.execute(task);
@@ -105,14 +106,14 @@ public final class LoopThreads implements LoopDriver {
         needed = standBy(self);
       }
     }
-    running.countDown();
+    self.ended.complete(true);
   }
 
   /** Runs turns until one leaves a job, and returns that job. Returns null once closed. */
   private @Nullable Runnable runTurns(Worker self) {
     while (!closed) {
       boolean worked = loop.runTurn();
-      Runnable job = takeJob();
+      Runnable job = takeJob(self);
       if (job != null) {
         return job;
       }
@@ -124,7 +125,7 @@ public final class LoopThreads implements LoopDriver {
   }
 
   /** Returns the last turn's sync, or else its follow-up if the loop has nothing more to do. */
-  private @Nullable Runnable takeJob() {
+  private @Nullable Runnable takeJob(Worker self) {
     Runnable due = sync;
     FollowUp next = followUp;
     sync = null;
@@ -136,12 +137,12 @@ public final class LoopThreads implements LoopDriver {
       runOrHalt(() -> next.pool.execute(next.task));
       return due;
     }
-    isFollowingUp = true;
+    followingUp = self;
     return () -> {
       runOrHalt(next.task);
       // An interrupt status would keep this thread from sleeping.
       Thread.interrupted();
-      isFollowingUp = false;
+      followingUp = null;
     };
   }
 
@@ -209,29 +210,24 @@ public final class LoopThreads implements LoopDriver {
   }
 
   /**
-   * Stops the threads and waits uninterruptibly for them, including any job in progress. Preserves
-   * the interrupt status. Idempotent; must not be called from the loop.
+   * Stops the threads and waits uninterruptibly for the current turn and sync. Idempotent. The
+   * callback of a failure may close the node from a job, so this method waits neither for the
+   * calling thread nor for a follow-up, which could as well have run in its pool.
    */
   @Override
   public void close() {
     closed = true;
     workers.forEach(Worker::wake);
-    boolean interrupted = false;
-    while (true) {
-      try {
-        running.await();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
+    for (Worker worker : workers) {
+      if (worker.thread != Thread.currentThread() && worker != followingUp) {
+        worker.ended.join();
       }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 
   /** The state of one thread. */
   private static final class Worker {
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable Thread thread;
     private volatile boolean sleeping;
 

@@ -240,4 +240,23 @@ class LoopThreadsTest {
       Awaits.until(() -> halts.contains(defect));
     }
   }
+
+  @Test
+  void closeDoesNotWaitForAFollowUpThatWaitsForIt() throws Exception {
+    LoopThreads driver = start();
+    CountDownLatch started = new CountDownLatch(1);
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    Runnable followUp =
+        () -> {
+          started.countDown();
+          closed.join();
+        };
+    driver.loop().execute(() -> driver.afterTurn(task -> {}).execute(followUp));
+    started.await();
+
+    driver.close();
+    closed.complete(true);
+
+    Awaits.until(() -> threads.stream().noneMatch(Thread::isAlive));
+  }
 }
