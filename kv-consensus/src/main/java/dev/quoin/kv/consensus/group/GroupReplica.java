@@ -74,7 +74,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final StateTransfer transfer;
   private final HealthMonitor monitor;
   private final HistoryKeeper history;
-  private final Executor readExecutor;
+  private final ReadQueue reads;
   private final StoredKeys keys;
 
   private GroupReplica(
@@ -87,7 +87,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.parts = parts;
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
     this.replicaDir = replicaDir;
-    this.readExecutor = new ReadQueue(parts.platform());
+    this.reads = new ReadQueue(parts.platform());
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.maxEntryBytes = log.maxEntryBytes();
@@ -347,11 +347,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                       1,
                       new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
     }
-    // These reads often span all shards, and should not wake a thread for each.
-    boolean isShared = query instanceof Query.ReadPage || query instanceof Query.GetAll;
-    Executor executor = isShared ? parts.readExecutor() : readExecutor;
     LocalRead read =
-        new LocalRead(replica, query, executor, parts.platform().clock(), deadlineNanos);
+        new LocalRead(replica, query, executorFor(query), parts.platform().clock(), deadlineNanos);
     return switch (consistency) {
       case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
       case SEQUENTIAL -> read.unlessLocked(sequential(seen, deadlineNanos));
@@ -363,6 +360,15 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                   "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
                       .formatted(consistency)));
     };
+  }
+
+  private Executor executorFor(Query query) {
+    if (query instanceof Query.Get || query instanceof Query.GetExpiry) {
+      return reads.gets;
+    }
+    // These reads often span all shards, and should not wake a thread for each.
+    boolean isShared = query instanceof Query.ReadPage || query instanceof Query.GetAll;
+    return isShared ? parts.readExecutor() : reads.ranges;
   }
 
   /** Waits only briefly, so that the client of a partitioned replica can try another one. */

@@ -100,7 +100,9 @@ public final class ReadRounds {
     @GuardedBy("this")
     private boolean isWanted = true;
 
-    /** When this peer last responded to an unfinished round, as a value of {@link #votes}. */
+    /**
+     * When this peer last responded to a leader's unfinished round, as a value of {@link #votes}.
+     */
     volatile long lastVote;
 
     Peer(String node) {
@@ -161,10 +163,11 @@ public final class ReadRounds {
         Standing standing = standings == null ? Standing.NONE : standings.get(i);
         if (round.index.isDone()) {
           continue;
-        } else if (round.own.agreesWith(standing)) {
-          lastVote = votes.incrementAndGet();
-        } else {
+        } else if (!round.own.agreesWith(standing)) {
           peers.values().forEach(Peer::markWanted);
+        } else if (round.own.commitIndex() > 0) {
+          // Only a leader's rounds compare the peers.
+          lastVote = votes.incrementAndGet();
         }
         round.count(standing, failure);
       }

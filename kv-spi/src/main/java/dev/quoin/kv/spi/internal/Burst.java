@@ -1,7 +1,7 @@
 package dev.quoin.kv.spi.internal;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Burst {
   /** The wake-ups that this thread has deferred, or null outside a burst. */
-  private static final ThreadLocal<@Nullable Queue<Runnable>> DEFERRED = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Set<Runnable>> DEFERRED = new ThreadLocal<>();
 
   private Burst() {}
 
@@ -24,7 +24,7 @@ public final class Burst {
       task.run();
       return;
     }
-    Queue<Runnable> deferred = new ArrayDeque<>(4);
+    Set<Runnable> deferred = new LinkedHashSet<>(4);
     DEFERRED.set(deferred);
     try {
       task.run();
@@ -38,10 +38,12 @@ public final class Burst {
   }
 
   /** Continues after a wake-up that throws, because the other consumers would sleep forever. */
-  private static void runAll(Queue<Runnable> deferred) {
+  private static void runAll(Set<Runnable> deferred) {
     try {
       while (!deferred.isEmpty()) {
-        deferred.remove().run();
+        Runnable next = deferred.iterator().next();
+        deferred.remove(next);
+        next.run();
       }
     } finally {
       if (!deferred.isEmpty()) {
@@ -56,10 +58,10 @@ public final class Burst {
    * earlier.
    */
   public static void atEnd(Runnable wakeUp) {
-    Queue<Runnable> deferred = DEFERRED.get();
+    Set<Runnable> deferred = DEFERRED.get();
     if (deferred == null) {
       wakeUp.run();
-    } else if (!deferred.contains(wakeUp)) {
+    } else {
       deferred.add(wakeUp);
     }
   }

@@ -1,0 +1,53 @@
+package dev.quoin.kv.consensus.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class ReadQueueTest {
+  private final FakeClock clock = new FakeClock();
+  private final ReadQueue queue = new ReadQueue(Platform.system().withClock(clock));
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private final Runnable flush = () -> events.add("flush");
+
+  private void get(Duration time) {
+    queue.gets.execute(
+        () -> {
+          events.add("get");
+          clock.advance(time);
+          Burst.atEnd(flush);
+        });
+  }
+
+  @Test
+  void responsesOfQuickGetsLeaveTogetherAndBeforeARangeRead() throws Exception {
+    Burst.run(
+        () -> {
+          get(Duration.ZERO);
+          get(Duration.ZERO);
+          queue.ranges.execute(() -> events.add("count"));
+        });
+
+    Awaits.until(() -> events.size() == 4);
+    assertThat(events).containsExactly("get", "get", "flush", "count");
+  }
+
+  @Test
+  void responseOfASlowGetLeavesBeforeTheNextGetRuns() throws Exception {
+    Burst.run(
+        () -> {
+          get(Duration.ofMillis(1));
+          get(Duration.ZERO);
+        });
+
+    Awaits.until(() -> events.size() == 4);
+    assertThat(events).containsExactly("get", "flush", "get", "flush");
+  }
+}
