@@ -10,6 +10,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -104,7 +105,10 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
       bytesWaiting = 0;
     }
     channel.shutdownNow();
-    link.ended(this, Failures.describe(status), status.getCause() instanceof ConnectException);
+    Throwable cause = status.getCause();
+    boolean wasRefused =
+        cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
+    link.ended(this, Failures.describe(status), wasRefused);
   }
 
   void close() {

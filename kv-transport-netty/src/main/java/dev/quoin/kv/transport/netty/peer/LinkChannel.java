@@ -40,17 +40,24 @@ final class LinkChannel extends NioSocketChannel {
         return false;
       }
       frame.accept(unsent.clear());
-      isDrained = false;
-      isDrained = writeUnsent();
+      isDrained = tryWriteUnsent();
       if (!isDrained) {
-        writeAndFlush(Unpooled.EMPTY_BUFFER, voidPromise());
+        var unused = writeAndFlush(Unpooled.EMPTY_BUFFER);
       }
-    } catch (IOException e) {
-      pipeline().fireExceptionCaught(e);
     } finally {
       lock.unlock();
     }
     return true;
+  }
+
+  @GuardedBy("lock")
+  private boolean tryWriteUnsent() {
+    try {
+      return writeUnsent();
+    } catch (IOException | OutOfMemoryError e) {
+      // The event loop repeats the write, and closes the channel if that fails too.
+      return false;
+    }
   }
 
   @Override

@@ -92,11 +92,13 @@ final class NettyPeerLink implements PeerLink {
 
   @Override
   public boolean send(long group, Bytes payload) {
+    // Read first, so that CONNECTED cannot be the state of an earlier connection.
+    PeerClientHandler to = connection;
     State now = state;
     if (now == State.CLOSED || now == State.BACKING_OFF) {
       return false;
     }
-    if (now == State.CONNECTED && tryWrite(group, payload)) {
+    if (to != null && now == State.CONNECTED && tryWrite(to, group, payload)) {
       return true;
     }
     int bytes = payload.length() + MESSAGE_OVERHEAD;
@@ -110,11 +112,9 @@ final class NettyPeerLink implements PeerLink {
   }
 
   /** Writes a message on the calling thread, unless it could overtake another or join a batch. */
-  private boolean tryWrite(long group, Bytes payload) {
-    PeerClientHandler to = connection;
+  private boolean tryWrite(PeerClientHandler to, long group, Bytes payload) {
     Clock clock = settings.platform().clock();
-    if (to == null
-        || settings.tls() != null
+    if (settings.tls() != null
         || queuedBytes.get() > 0
         || clock.nanos() - writtenAtNanos < QUIET_NANOS
         || !to.tryWrite(group, payload)) {

@@ -7,8 +7,8 @@ import dev.quoin.kv.tck.Awaits;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +23,6 @@ class LinkChannelTest {
   private static final int FRAME_BYTES = 50_001;
 
   private final EventLoops loops = EventLoops.open("link-test", 1, false);
-  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final LinkChannel channel = new LinkChannel();
   private Socket peer;
 
@@ -34,13 +33,8 @@ class LinkChannelTest {
       new Bootstrap()
           .group(loops.group())
           .channelFactory(factory)
-          .handler(
-              new ChannelInboundHandlerAdapter() {
-                @Override
-                public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                  failure.complete(cause);
-                }
-              })
+          .handler(new ChannelInboundHandlerAdapter())
+          .option(ChannelOption.AUTO_READ, false)
           .connect(server.getLocalSocketAddress())
           .sync();
       peer = server.accept();
@@ -101,12 +95,16 @@ class LinkChannelTest {
   }
 
   @Test
-  void directWriteToAClosedSocketReportsTheFailureToThePipeline() throws Exception {
-    channel.shutdownOutput().sync();
+  void directWriteToAResetSocketClosesTheChannel() throws Exception {
+    peer.setSoLinger(true, 0);
+    peer.close();
 
-    Awaits.until(() -> tryWrite(1));
+    Awaits.until(
+        () -> {
+          tryWrite(1);
+          return !channel.isOpen();
+        });
 
-    Awaits.until(failure::isDone);
-    assertThat(failure.join()).isInstanceOf(IOException.class);
+    assertThat(channel.closeFuture().sync().isSuccess()).isTrue();
   }
 }
