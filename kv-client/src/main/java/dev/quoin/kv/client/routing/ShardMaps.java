@@ -42,6 +42,9 @@ public final class ShardMaps {
   private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
   private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
 
+  /** The fetches before the backoff grows, which outlast the election after a leader's crash. */
+  private static final int QUICK_FETCHES = 12;
+
   /** A keyspace that is missing from a map younger than this is assumed not to exist. */
   private static final Duration FRESH = Duration.ofMillis(100);
 
@@ -257,7 +260,8 @@ public final class ShardMaps {
           waiting.size() > 0
               || groups.values().stream().anyMatch(group -> group.waiting.size() > 0);
       fruitlessFetches = hasWaiters || table == null ? fruitlessFetches + 1 : 0;
-      pause = backoff.pauseNanos(Math.max(1, fruitlessFetches));
+      pause =
+          backoff.pauseNanos(Math.max(1, fruitlessFetches - (table == null ? 0 : QUICK_FETCHES)));
       nextFetchNanos = platform.clock().nanos() + pause;
       fetching = hasWaiters;
       if (!hasWaiters) {

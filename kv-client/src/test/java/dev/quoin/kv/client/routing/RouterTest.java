@@ -168,7 +168,7 @@ class RouterTest {
     cluster.advanceMillis(400);
     assertThat(writes).noneMatch(CompletableFuture::isDone);
     assertThat(cluster.node("n2").calls).as("no write goes to a follower").isEmpty();
-    assertThat(mapRequests()).isBetween(3, 15);
+    assertThat(mapRequests()).as("quick fetches, and then a backoff").isBetween(13, 22);
     cluster.leaders.put(1L, "n2");
     cluster.publish();
     cluster.advanceMillis(150);
