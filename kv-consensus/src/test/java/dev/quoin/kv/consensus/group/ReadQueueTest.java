@@ -15,7 +15,11 @@ class ReadQueueTest {
   private final FakeClock clock = new FakeClock();
   private final ReadQueue queue = new ReadQueue(Platform.system().withClock(clock));
   private final List<String> events = new CopyOnWriteArrayList<>();
-  private final Runnable flush = () -> events.add("flush");
+  private final Runnable flush = this::flush;
+
+  private void flush() {
+    events.add("flush");
+  }
 
   private void get(Duration time) {
     queue.gets.execute(
