@@ -33,6 +33,7 @@ import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -75,6 +76,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final HealthMonitor monitor;
   private final HistoryKeeper history;
   private final ReadQueue reads;
+  private final Executor polls;
   private final StoredKeys keys;
 
   private GroupReplica(
@@ -88,6 +90,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
     this.replicaDir = replicaDir;
     this.reads = new ReadQueue(parts.platform());
+    this.polls = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.maxEntryBytes = log.maxEntryBytes();
@@ -339,13 +342,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     if (query instanceof Query.ReadChanges watched) {
-      return replica
-          .changes(watched)
-          .thenApply(
-              part ->
-                  new ReadResult(
-                      1,
-                      new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
+      return poll(watched, deadlineNanos);
     }
     LocalRead read =
         new LocalRead(replica, query, executorFor(query), parts.platform().clock(), deadlineNanos);
@@ -360,6 +357,31 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                   "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
                       .formatted(consistency)));
     };
+  }
+
+  /**
+   * Serves another node's watch. The caller is the thread that receives Raft messages, and
+   * searching the history there for many watches would delay heartbeats until leaders step down.
+   */
+  private CompletableFuture<ReadResult> poll(Query.ReadChanges query, long deadlineNanos) {
+    return CompletableFuture.completedFuture(query)
+        .thenComposeAsync(queued -> changesUnlessLate(queued, deadlineNanos), polls)
+        .thenApply(
+            part ->
+                new ReadResult(
+                    1, new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
+  }
+
+  /** Skips a poll that its watch has already repeated, so that the queue cannot keep growing. */
+  private CompletableFuture<Response.Changes.Part> changesUnlessLate(
+      Query.ReadChanges query, long deadlineNanos) {
+    if (deadlineNanos - parts.platform().clock().nanos() <= 0) {
+      throw KvException.notApplied(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "group %s: a poll for changes timed out behind those of other watches; poll again"
+              .formatted(spec.number()));
+    }
+    return replica.changes(query);
   }
 
   private Executor executorFor(Query query) {

@@ -8,11 +8,13 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
@@ -127,6 +129,33 @@ class GroupReplicaTest {
         .withThrowableThat()
         .withCauseInstanceOf(KvException.class)
         .withMessageContaining("is not the leader");
+  }
+
+  @Test
+  void pollForChangesDoesNotHoldUpItsCallerAndIsSkippedAfterItsDeadline() throws Exception {
+    startAll();
+    long before = StoredChange.endOf(write("old", "v").index());
+    write("new", "v");
+    GroupReplica replica = leader().replica;
+    Query poll = new Query.ReadChanges(1, KeyRange.all(), 1, before, false, 1 << 10, 10_000);
+    CompletableFuture<ReadResult> timely;
+    CompletableFuture<ReadResult> late;
+
+    // While this thread holds the history's lock, a search takes as long as the test wants.
+    synchronized (replica.replica().history()) {
+      timely = replica.read(poll, Consistency.EVENTUAL, 0, deadline());
+      late = replica.read(poll, Consistency.EVENTUAL, 0, Platform.system().clock().nanos());
+      assertThat(timely).isNotDone();
+    }
+
+    assertThat(((Response.Changes) timely.join().response()).parts().get(0).changes())
+        .extracting(change -> change.key().toUtf8())
+        .containsExactly("new");
+    assertThatThrownBy(late::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            KvException.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
   }
 
   @Test
