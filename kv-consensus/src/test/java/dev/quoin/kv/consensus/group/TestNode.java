@@ -26,6 +26,7 @@ import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -42,7 +43,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -60,6 +60,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private final MmapLog physical;
   private final PeerTransport peers;
   private final LoopThreads driver;
+  private final ReadRounds rounds;
   private final Endpoint endpoint;
   private volatile boolean closed;
 
@@ -119,6 +120,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
                     lane,
                     router.outbox(),
                     failures::add));
+    rounds = new ReadRounds(this, platform.clock());
     GroupParts parts =
         new GroupParts(
             platform,
@@ -132,7 +134,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             driver.loop(),
             platform.scheduler()::execute,
             platform.scheduler()::execute,
-            new ReadRounds(this, platform.clock()),
+            rounds,
             router,
             this,
             at -> TestEngine.MMAP.open(at, platform),
@@ -170,6 +172,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private void tickPeriodically() {
     if (!closed) {
       replica.tick();
+      rounds.tick();
       Platform.system().scheduler().schedule(this::tickPeriodically, Duration.ofMillis(10));
     }
   }
@@ -184,8 +187,17 @@ final class TestNode implements GroupPeers, AutoCloseable {
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
     other.platform.scheduler().execute(() -> respond(request.apply(other.replica), answer));
-    // A node that has lost power never responds.
-    return answer.orTimeout(2, TimeUnit.SECONDS);
+    // A node that has lost power never responds. With orTimeout, the callbacks of a paused node
+    // would block the one thread that times the calls of all nodes.
+    Scheduler.Cancellable timer =
+        platform
+            .scheduler()
+            .schedule(() -> answer.completeExceptionally(noResponse(node)), Duration.ofSeconds(2));
+    return answer.whenComplete((value, failure) -> timer.cancel());
+  }
+
+  private static KvException noResponse(String node) {
+    return KvException.notApplied(ErrorCode.UNAVAILABLE, "node did not respond: " + node);
   }
 
   private <T> void respond(CompletableFuture<T> result, CompletableFuture<T> answer) {
