@@ -3,9 +3,12 @@ package dev.quoin.kv.member;
 import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.internal.HeapShare;
@@ -72,9 +75,15 @@ final class KvMemberTest {
             .kv();
     List<String> spread = List.of("put", "transaction", "capacity");
     spread.forEach(kv.admin()::spreadOnFirstUse);
-    assertFails(
-        ErrorCode.UNAVAILABLE,
-        () -> kv.keyspace("put").withTimeout(Duration.ofSeconds(1)).put(utf8("a"), utf8("1")));
+    // The code is that of the last attempt, which the deadline may cut off.
+    assertThatThrownBy(
+            () -> kv.keyspace("put").withTimeout(Duration.ofSeconds(1)).put(utf8("a"), utf8("1")))
+        .isInstanceOfSatisfying(
+            KvException.class,
+            failure -> {
+              assertThat(failure.code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
+              assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            });
     members.start(members.builder(home, 1, 2)).awaitCluster(Members.TIMEOUT);
 
     kv.keyspace("put").put(utf8("a"), utf8("1"));
