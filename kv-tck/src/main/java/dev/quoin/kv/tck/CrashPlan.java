@@ -23,8 +23,9 @@ record CrashPlan(Path directory, long seed, Mix mix, CrashPoint point, int at, i
   private static final int TURNS = 250;
   private static final List<Mix> MIXES = List.of(Mix.values());
 
-  static CrashPlan random(Path directory, CrashPoint point, SplittableRandom random) {
-    Mix mix = MIXES.get(random.nextInt(MIXES.size()));
+  /** The first round uses all durabilities, because a quick run has no other. */
+  static CrashPlan random(Path directory, int round, CrashPoint point, SplittableRandom random) {
+    Mix mix = round == 0 ? Mix.ALL : MIXES.get(random.nextInt(MIXES.size()));
     int at =
         switch (point) {
           case ANYWHERE -> 1 + random.nextInt(THREADS * TURNS);

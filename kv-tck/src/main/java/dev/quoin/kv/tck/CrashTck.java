@@ -55,7 +55,7 @@ public abstract class CrashTck {
     Map<CrashKey, Bytes> base = new TreeMap<>();
     for (int round = 0; round < rounds(POINTS.size()); round++) {
       CrashPoint point = POINTS.get(round % POINTS.size());
-      CrashPlan plan = CrashPlan.random(home, point, random);
+      CrashPlan plan = CrashPlan.random(home, round, point, random);
       try {
         base = crashAndCheck(plan, base, round);
       } catch (AssertionError | RuntimeException e) {
