@@ -50,6 +50,9 @@ final class SurfaceTest {
                 + " mark it @Internal, or, if programs may depend on it for good, run with"
                 + " -Dquoin.surface.promise=NAME,NAME")
         .isEmpty();
+    assertThat(types.outsideOfTheApiPackages())
+        .as("promised types in unchecked packages; add the packages to TypeSurface.PACKAGES")
+        .isEmpty();
     assertThat(types.leaks())
         .as(
             "promised signatures use unpromised types; hide the member, or run with"

@@ -46,6 +46,8 @@ final class TypeSurface {
           "dev.quoin.kv.boot..",
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
+          "dev.quoin.kv.core.session",
+          "dev.quoin.kv.consensus.cluster",
           "dev.quoin.kv.backup",
           "dev.quoin.kv.storage.mmap",
           "dev.quoin.kv.storage.mmap.log",
@@ -57,6 +59,7 @@ final class TypeSurface {
           "dev.quoin.kv.client",
           "dev.quoin.kv.server",
           "dev.quoin.kv.server.config",
+          "dev.quoin.kv.server.dispatch",
           "dev.quoin.kv.member",
           "dev.quoin.kv.testkit..",
           "dev.quoin.kv.tck..");
@@ -83,7 +86,9 @@ final class TypeSurface {
         String name = type.getName().replace('$', '.');
         if (promised.contains(name)) {
           (isInternal(type) ? opaque : types).add(type.reflect());
-        } else if (isIn(type, PACKAGES) && !isIn(type, INTERNAL_PACKAGES) && !isInternal(type)) {
+        } else if (isIn(type.getPackageName(), PACKAGES)
+            && !isIn(type.getPackageName(), INTERNAL_PACKAGES)
+            && !isInternal(type)) {
           undecided.add(name);
         }
       }
@@ -102,6 +107,11 @@ final class TypeSurface {
   /** Returns the public types in the API's packages that are neither promised nor internal. */
   SortedSet<String> undecided() {
     return undecided;
+  }
+
+  /** Returns the promised types that lie in packages whose other types are not checked. */
+  List<Class<?>> outsideOfTheApiPackages() {
+    return types.stream().filter(type -> !isIn(type.getPackageName(), PACKAGES)).toList();
   }
 
   /** Describes each use of an unpromised Quoin type in a promised signature. */
@@ -236,8 +246,8 @@ final class TypeSurface {
     }
   }
 
-  private static boolean isIn(JavaClass type, List<String> packages) {
-    return packages.stream().anyMatch(pattern -> Modules.matches(type.getPackageName(), pattern));
+  private static boolean isIn(String name, List<String> packages) {
+    return packages.stream().anyMatch(pattern -> Modules.matches(name, pattern));
   }
 
   private static boolean isInternal(JavaClass type) {

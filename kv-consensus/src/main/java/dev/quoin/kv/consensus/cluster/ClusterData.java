@@ -6,11 +6,13 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a {@link Cluster} that routes and serves reads and writes. */
+@Internal
 public interface ClusterData {
   /** Returns the name of this node. */
   String node();

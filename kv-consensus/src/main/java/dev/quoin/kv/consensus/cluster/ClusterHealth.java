@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param rejectedPeers the number of nodes with which the handshake fails, or whose name, directory
  *     or list of founders is in conflict
  */
+@Internal
 public record ClusterHealth(
     List<String> unreachable, List<Long> degraded, List<Long> withoutMajority, int rejectedPeers) {
   /** A fully healthy cluster. */

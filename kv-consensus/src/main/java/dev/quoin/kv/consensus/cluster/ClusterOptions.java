@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  * @param upkeep the node's zone, and the delays of self-repair and splits
  */
+@Internal
 public record ClusterOptions(
     String node,
     Path directory,

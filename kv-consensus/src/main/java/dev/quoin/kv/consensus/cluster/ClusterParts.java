@@ -4,6 +4,7 @@ import dev.quoin.kv.consensus.raft.loop.LoopDriver;
 import dev.quoin.kv.consensus.raft.loop.LoopThreads;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.LocatedSettings;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
@@ -22,6 +23,7 @@ import java.util.Map;
  * @param memoryBytes the budget for the indexes of the node's replicas, or 0 to share {@link
  *     dev.quoin.kv.spi.runtime.ProcessMemory} with the other stores of the process
  */
+@Internal
 public record ClusterParts(
     Platform platform,
     LoopDriver.Starter loops,

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The part of a {@link Cluster} that reports its status to operators. */
+@Internal
 public interface ClusterReports {
   /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {

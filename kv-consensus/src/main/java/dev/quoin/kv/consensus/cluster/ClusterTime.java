@@ -1,5 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
+
 /**
  * The time of a cluster, as seen from one node.
  *
@@ -8,6 +10,7 @@ package dev.quoin.kv.consensus.cluster;
  *     behind
  * @param leadMillis how far the latest hybrid time of any shard is ahead of {@code millis}
  */
+@Internal
 public record ClusterTime(long millis, long skewMillis, long leadMillis) {
   /** Returns the approximate latest hybrid time of any shard, in epoch milliseconds. */
   public long latestMillis() {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairedEntries the number of writes that anti-entropy has fetched
  * @param repairBytes the bytes that anti-entropy has transferred
  */
+@Internal
 public record EventualPoolStatus(
     int shards,
     int coordinated,

@@ -4,11 +4,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Converts the failures of futures to {@link KvException}. */
+@Internal
 public final class Failure {
   private Failure() {}
 

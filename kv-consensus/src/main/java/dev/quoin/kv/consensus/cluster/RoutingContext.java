@@ -4,6 +4,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.session.SessionWindow;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
@@ -16,6 +17,7 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
  *
  * @param seen has no positions if the caller's token belongs to another cluster's history
  */
+@Internal
 public record RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
   public static RoutingContext of(RequestContext context, ShardMap map) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * non-blocking. Deadlines are on the platform's monotonic clock. Futures fail with {@link
  * dev.quoin.kv.KvException}, and their callbacks must not block.
  */
+@Internal
 public interface Shard {
   /** Returns the shard's group number. */
   long group();

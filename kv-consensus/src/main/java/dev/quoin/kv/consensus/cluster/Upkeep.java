@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.time.Duration;
 
 /**
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param parentRetention how long the shards that a split has replaced are kept, so that watches
  *     and backups can read their last changes
  */
+@Internal
 public record Upkeep(String zone, Duration repairDelay, Duration parentRetention) {
   public static final Upkeep DEFAULTS =
       new Upkeep("", Duration.ofMinutes(10), Duration.ofMinutes(5));

@@ -2,12 +2,14 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write that was executed but may not be durable yet. Its owner must call either {@link #confirm}
  * or {@link #fail}, exactly once; retries of the write wait until then. Not thread-safe.
  */
+@Internal
 public final class Attempt {
   private final Result result;
   private final @Nullable Receipt receipt;

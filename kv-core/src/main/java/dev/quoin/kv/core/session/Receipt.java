@@ -2,6 +2,7 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Adds the session record of a write to the batch that holds its effect, so that a crash keeps both
  * or neither. Used only by the thread that executes the write.
  */
+@Internal
 public final class Receipt {
   private final SessionTable table;
   private final Session session;

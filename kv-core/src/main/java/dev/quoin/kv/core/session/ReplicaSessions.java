@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * commands' changes. One thread modifies them; {@link #count}, {@link #idleSince} and {@link
  * #hasIdleSince} are thread-safe.
  */
+@Internal
 public final class ReplicaSessions {
   /** Adds changes of the session table to the batch of the log entry that is being applied. */
   public interface RecordWriter {

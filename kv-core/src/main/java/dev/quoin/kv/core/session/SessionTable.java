@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * or earlier if there are too many. Its later writes are not executed, and fail as IN_DOUBT.
  * Thread-safe.
  */
+@Internal
 public final class SessionTable implements AutoCloseable {
   private static final Duration MAX_EXPIRY_INTERVAL = Duration.ofMinutes(5);
 

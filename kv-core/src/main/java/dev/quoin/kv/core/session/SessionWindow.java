@@ -3,6 +3,7 @@ package dev.quoin.kv.core.session;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.RequestContext;
 import java.util.Arrays;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the state of one write
  */
+@Internal
 public final class SessionWindow<T> {
   /** The maximum number of unacknowledged writes. The standalone record format depends on it. */
   public static final int SIZE = 1024;

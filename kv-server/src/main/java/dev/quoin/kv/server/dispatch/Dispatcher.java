@@ -2,6 +2,7 @@ package dev.quoin.kv.server.dispatch;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * short ones. A request counts against the limits until it is answered, even while it holds no
  * thread.
  */
+@Internal
 public final class Dispatcher implements RequestHandler {
   /** The transport name of the node's internal requests, which metrics exclude. */
   public static final String INTERNAL_TRANSPORT = "own";

@@ -1,8 +1,10 @@
 package dev.quoin.kv.server.dispatch;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.time.Duration;
 
 /** Determines which threads run requests. Thread-safe. */
+@Internal
 public interface ExecutionModel {
   /** Returns the model's name in the configuration. */
   String name();

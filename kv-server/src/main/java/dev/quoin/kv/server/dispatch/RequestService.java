@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -9,6 +10,7 @@ import java.util.List;
  * Executes requests. An implementation may block and respond before it returns, or return
  * immediately and respond later. Thread-safe.
  */
+@Internal
 public interface RequestService {
   /**
    * Executes a request and reports its outcome to {@code caller} once. If this method throws, the
