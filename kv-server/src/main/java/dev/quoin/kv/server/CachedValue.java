@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,11 @@ final class CachedValue<T> {
   private static final long TTL_NANOS = 200_000_000;
 
   private final Supplier<T> source;
+
+  @GuardedBy("this")
   private @Nullable T value;
+
+  @GuardedBy("this")
   private long readNanos;
 
   CachedValue(Supplier<T> source) {

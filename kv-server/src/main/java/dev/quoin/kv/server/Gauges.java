@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,6 +18,8 @@ final class Gauges<T> {
   private final String prefix;
   private final Tags tags;
   private final T watched;
+
+  @GuardedBy("this")
   private final List<Gauge> gaugeList = new ArrayList<>();
 
   Gauges(MeterRegistry registry, String prefix, String node, T watched) {

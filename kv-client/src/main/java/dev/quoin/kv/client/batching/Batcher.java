@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.batching;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
@@ -34,12 +35,25 @@ public final class Batcher implements Interceptor {
   private final BatcherOptions options;
   private final Clock clock;
   private final Scheduler scheduler;
+
+  @GuardedBy("this")
   private final Set<BatchedCall> queue = new LinkedHashSet<>();
+
   private final SerialTask send = new SerialTask(this::sendBatches);
+
+  @GuardedBy("this")
   private int inFlight;
+
+  @GuardedBy("this")
   private boolean lingering;
+
+  @GuardedBy("this")
   private boolean lingered;
+
+  @GuardedBy("this")
   private boolean sweepScheduled;
+
+  @GuardedBy("this")
   private long nextSweepNanos;
 
   public Batcher(Interceptor next, BatcherOptions options, Platform platform) {
@@ -71,6 +85,7 @@ public final class Batcher implements Interceptor {
   }
 
   /** Ensures that the queue is checked for expired calls no later than {@code nanos}. */
+  @GuardedBy("this")
   private void scheduleSweep(long nanos) {
     if (sweepScheduled && nextSweepNanos - nanos <= 0) {
       return;
@@ -136,6 +151,7 @@ public final class Batcher implements Interceptor {
     return nextBatch();
   }
 
+  @GuardedBy("this")
   private void linger() {
     if (!lingering) {
       lingering = true;
@@ -152,6 +168,7 @@ public final class Batcher implements Interceptor {
   }
 
   /** Removes the oldest call from the queue, along with the calls that can join its batch. */
+  @GuardedBy("this")
   private List<BatchedCall> nextBatch() {
     Iterator<BatchedCall> waiting = queue.iterator();
     BatchedCall first = waiting.next();

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.KvException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +13,7 @@ public final class RecentFailures {
   private static final int MAX_FAILURES = 4;
 
   /** Keyed by the root cause's message, because one cause can recur with different wrappers. */
+  @GuardedBy("this")
   private final Map<String, KvException> failures = new LinkedHashMap<>();
 
   public synchronized void add(KvException failure) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.transport.Call;
 
 /**
@@ -7,8 +8,13 @@ import dev.quoin.kv.spi.transport.Call;
  * it cancels the current stage and every later one. Thread-safe.
  */
 public class StagedCall implements Pending {
+  @GuardedBy("this")
   private Call current = Pending.ENDED;
+
+  @GuardedBy("this")
   private int stage;
+
+  @GuardedBy("this")
   private boolean cancelled;
 
   /** Ends the previous stage and returns the new stage's number for {@link #attach}. */

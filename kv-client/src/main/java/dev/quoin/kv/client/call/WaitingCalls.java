@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class WaitingCalls {
   private final Platform platform;
   private final String awaited;
+
+  @GuardedBy("this")
   private final Set<WaitingCall> queue = new LinkedHashSet<>();
+
   private final RecentFailures recentFailures = new RecentFailures();
 
   /** The queue's size, readable without the lock because every call checks it. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.pool;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BreakerState;
@@ -59,22 +60,32 @@ final class Pool implements Interceptor {
   private final List<PooledConnection> open = new CopyOnWriteArrayList<>();
   private final AtomicBoolean healthCheckStarted = new AtomicBoolean();
 
+  @GuardedBy("this")
   private int connecting;
+
+  @GuardedBy("this")
   private int failures;
+
+  @GuardedBy("this")
   private boolean backingOff;
 
   /** Whether the current connection attempt has taken longer than the ping timeout. */
+  @GuardedBy("this")
   private boolean slow;
 
+  @GuardedBy("this")
   private int lost;
 
   /** The cause that was last logged for an unusable node; null once a connection succeeds. */
+  @GuardedBy("this")
   private @Nullable String loggedCause;
 
   /** The reason for the last backoff; null once a connection succeeds. */
+  @GuardedBy("this")
   private @Nullable KvException lastFailure;
 
   /** The failure for new calls once the pool is closed or retired; null until then. */
+  @GuardedBy("this")
   private @Nullable KvException terminalFailure;
 
   Pool(

@@ -1,5 +1,6 @@
 package dev.quoin.kv.client.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
@@ -36,6 +37,8 @@ public final class Sessions implements Interceptor {
   private final Platform platform;
   private final ClientListener listener;
   private final Function<Request, Object> sessionKeys;
+
+  @GuardedBy("this")
   private final Map<Object, Session> current = new HashMap<>();
 
   /** Writes for which {@code sessionKeys} returns equal keys share a session. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -15,7 +16,10 @@ final class QuorumCollector<T> {
   private final Members members;
   private final Map<String, T> responses = new HashMap<>();
   private final CompletableFuture<Map<String, T>> majority = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private int outstanding;
+
   private @Nullable Throwable failure;
 
   private QuorumCollector(long group, Members members, int outstanding) {

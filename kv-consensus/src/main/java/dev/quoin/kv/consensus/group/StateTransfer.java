@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -51,7 +52,10 @@ final class StateTransfer {
   private volatile long failedAtNanos;
 
   private int attempts;
+
+  @GuardedBy("this")
   private @Nullable SnapshotInstall install;
+
   private volatile boolean stopped;
 
   StateTransfer(

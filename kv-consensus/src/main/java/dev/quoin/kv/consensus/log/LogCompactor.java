@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import java.util.Collection;
@@ -21,9 +22,12 @@ final class LogCompactor {
   private final SharedLogListener listener;
 
   /** The position before which live records are being copied, or 0 if no compaction is running. */
+  @GuardedBy("this")
   private long cut;
 
+  @GuardedBy("this")
   private long copied;
+
   private volatile long targetBytes;
 
   LogCompactor(
@@ -76,6 +80,7 @@ final class LogCompactor {
     }
   }
 
+  @GuardedBy("this")
   private boolean copyStep() {
     long quota = STEP_BYTES;
     for (GroupLog group : groups) {
@@ -93,6 +98,7 @@ final class LogCompactor {
   }
 
   /** Drops the records before the first live record of any group. */
+  @GuardedBy("this")
   private void dropObsolete() {
     // Read the end first, so that concurrent appends are at or after this position.
     long lowest = log.endPosition();

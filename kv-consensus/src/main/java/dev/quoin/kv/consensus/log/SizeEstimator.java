@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -15,7 +16,11 @@ final class SizeEstimator {
   record Sample(long position, long before) {}
 
   private final long spacing;
+
+  @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long appended;
 
   SizeEstimator(long spacing) {

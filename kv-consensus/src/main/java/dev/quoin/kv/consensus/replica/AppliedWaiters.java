@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.util.ArrayList;
@@ -18,9 +19,14 @@ final class AppliedWaiters {
 
   private final int limit;
   private final Runnable onWait;
+
+  @GuardedBy("this")
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
+
   private volatile long applied;
+
+  @GuardedBy("this")
   private @Nullable KvException stopped;
 
   /** Starts at index {@code applied}. {@code onWait} runs whenever a read starts to wait. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,8 +25,14 @@ final class ApplyQueue {
   }
 
   private final long limitBytes;
+
+  @GuardedBy("this")
   private final ArrayDeque<Committed> entries = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private long last;
 
   /** Creates an empty queue after applied index {@code last}. */
@@ -84,6 +91,7 @@ final class ApplyQueue {
     return all;
   }
 
+  @GuardedBy("this")
   private void drop() {
     bytes -= entries.remove().length();
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.LogEntry;
@@ -21,7 +22,10 @@ final class EntryTraces {
   private static final int MAX_TRACES = 1 << 14;
 
   private final Tracer tracer;
+
+  @GuardedBy("this")
   private final Map<Long, List<String>> expected = new LinkedHashMap<>();
+
   private volatile int count;
 
   EntryTraces(Tracer tracer) {

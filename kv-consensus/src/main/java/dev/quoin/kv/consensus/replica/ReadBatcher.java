@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -31,9 +32,17 @@ final class ReadBatcher {
   private final int limit;
   private final ReplicaListener listener;
   private final Runnable turns;
+
+  @GuardedBy("this")
   private List<Read> next = new ArrayList<>();
+
+  @GuardedBy("this")
   private List<Read> inFlight = List.of();
+
+  @GuardedBy("this")
   private boolean round;
+
+  @GuardedBy("this")
   private @Nullable KvException stopped;
 
   /** Creates a batcher that lets at most {@code limit} reads wait for a round. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.export;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayDeque;
@@ -14,8 +15,14 @@ public final class KeyspaceLifetimes {
   private static final int MAX_DROPPED = 1024;
 
   private final Clock clock;
+
+  @GuardedBy("this")
   private final Map<Integer, Layout.Lifetime> byNumber = new TreeMap<>();
+
+  @GuardedBy("this")
   private final Deque<Integer> dropped = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long latest;
 
   public KeyspaceLifetimes(Clock clock) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.ExpiryIndex;
@@ -60,8 +61,13 @@ public final class ContentPages implements AutoCloseable {
 
   private final StorageEngine engine;
   private final ContentDigest digest;
+
+  @GuardedBy("this")
   private final Set<Integer> unread = new TreeSet<>();
+
+  @GuardedBy("this")
   private @Nullable Snapshot undigested;
+
   private volatile boolean ready;
 
   ContentPages(StorageEngine engine, ContentDigest digest) {

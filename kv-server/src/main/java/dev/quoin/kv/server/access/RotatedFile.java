@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -27,7 +28,11 @@ final class RotatedFile implements AutoCloseable {
   private final FileStore store;
   private StorageFile file;
   private long length;
+
+  @GuardedBy("this")
   private long retryAtLength;
+
+  @GuardedBy("this")
   private boolean isFailing;
 
   private RotatedFile(Path path, long maxBytes, int files, FileStore store) throws IOException {
@@ -75,6 +80,7 @@ final class RotatedFile implements AutoCloseable {
   }
 
   /** Reopens the file after a failure, or if a tool such as logrotate has moved or truncated it. */
+  @GuardedBy("this")
   private void reopenIfNeeded() throws IOException {
     if (!store.exists(path) || isFailing || store.size(path) != length) {
       file.close();
@@ -94,6 +100,7 @@ final class RotatedFile implements AutoCloseable {
     }
   }
 
+  @GuardedBy("this")
   private void rotate() throws IOException {
     file.close();
     try {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.spi.internal.Futures;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogBarrier {
   private final Cluster cluster;
+
+  @GuardedBy("this")
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
+
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Void> next;
 
   CatalogBarrier(Cluster cluster) {

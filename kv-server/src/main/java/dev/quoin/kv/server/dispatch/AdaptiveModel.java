@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
@@ -32,8 +33,14 @@ final class AdaptiveModel implements ExecutionModel {
   private final DoubleSupplier load;
   private volatile boolean isOffloading;
   private volatile long offloadUntilNanos;
+
+  @GuardedBy("this")
   private long windowNanos;
+
+  @GuardedBy("this")
   private long waitedNanos;
+
+  @GuardedBy("this")
   private long offloadNanos = MIN_OFFLOAD_NANOS;
 
   /** {@code load} returns the CPU load since its previous call, from 0 to 1. */
@@ -93,6 +100,7 @@ final class AdaptiveModel implements ExecutionModel {
     }
   }
 
+  @GuardedBy("this")
   private void startWindow(long now) {
     windowNanos = now;
     waitedNanos = 0;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.UnsafeBytes;
@@ -31,8 +32,13 @@ final class SlowCalls {
       Comparator.comparingLong(SlowCall::nanos).reversed();
 
   private final Clock clock;
+
+  @GuardedBy("this")
   private List<SlowCall> before = List.of();
+
+  @GuardedBy("this")
   private List<SlowCall> current = new ArrayList<>();
+
   private volatile long beganNanos;
 
   /** The latency that a call must exceed to be recorded. */
@@ -97,6 +103,7 @@ final class SlowCalls {
     }
   }
 
+  @GuardedBy("this")
   private void rotateWindow(long nowNanos) {
     long passed = nowNanos - beganNanos;
     if (passed >= WINDOW_NANOS) {

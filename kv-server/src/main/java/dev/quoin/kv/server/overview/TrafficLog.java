@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.overview;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import java.time.Duration;
@@ -31,9 +32,17 @@ final class TrafficLog implements AutoCloseable {
 
   private final Platform platform;
   private final Supplier<@Nullable RequestTotals> counters;
+
+  @GuardedBy("this")
   private final Deque<Step> steps = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private @Nullable Sample last;
+
+  @GuardedBy("this")
   private @Nullable Cancellable next;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** Creates an empty log. {@code counters} returns null while counting is disabled. */
@@ -56,6 +65,7 @@ final class TrafficLog implements AutoCloseable {
     next = platform.scheduler().schedule(this::sample, untilNext);
   }
 
+  @GuardedBy("this")
   private void add(Sample now) {
     Sample before = last;
     if (before != null && now.number() == before.number()) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -17,8 +18,13 @@ final class CompactionQueue {
   static final int MAX_ROUNDS = 2;
 
   private final Scheduler scheduler;
+
+  @GuardedBy("this")
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+
   private final BackgroundTask retry;
+
+  @GuardedBy("this")
   private int running;
 
   CompactionQueue(Scheduler scheduler) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.SpareSegments;
@@ -25,7 +26,11 @@ final class LeakDetector {
   private final OpenViews views;
   private final SpareSegments spares;
   private final StorageListener listener;
+
+  @GuardedBy("this")
   private boolean reported;
+
+  @GuardedBy("this")
   private boolean warned;
 
   LeakDetector(OpenViews views, SpareSegments spares, StorageListener listener) {

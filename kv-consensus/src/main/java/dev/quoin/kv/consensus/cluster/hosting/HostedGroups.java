@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
@@ -44,7 +45,10 @@ public final class HostedGroups implements AutoCloseable {
   private final ConcurrentSkipListMap<Long, GroupReplica> replicas = new ConcurrentSkipListMap<>();
   private final Map<Long, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
   private CatalogState state = CatalogState.EMPTY;
+
+  @GuardedBy("this")
   private boolean closed;
+
   private long ticks;
 
   private HostedGroups(

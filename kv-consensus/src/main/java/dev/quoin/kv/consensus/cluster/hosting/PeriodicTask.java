@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -10,9 +11,12 @@ public final class PeriodicTask implements AutoCloseable {
   private final Scheduler scheduler;
   private final Supplier<Duration> task;
   private final Consumer<Throwable> failed;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** The number of runs so far. A scheduled run is obsolete if another one came first. */
+  @GuardedBy("this")
   private long runs;
 
   private PeriodicTask(Scheduler scheduler, Supplier<Duration> task, Consumer<Throwable> failed) {

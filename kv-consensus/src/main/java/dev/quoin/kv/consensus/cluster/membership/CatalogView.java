@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
@@ -16,6 +17,8 @@ public final class CatalogView {
   private record Waiter(long epoch, CompletableFuture<Void> reached) {}
 
   private volatile CatalogState state = CatalogState.EMPTY;
+
+  @GuardedBy("this")
   private final List<Waiter> waiters = new ArrayList<>();
 
   private final KeyspaceLifetimes lifetimes;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -18,6 +19,8 @@ public final class Conflicts {
   private record Report(String node, long nanos) {}
 
   private final Clock clock;
+
+  @GuardedBy("this")
   private final Map<String, Report> byCause = new TreeMap<>();
 
   Conflicts(Clock clock) {
@@ -40,6 +43,7 @@ public final class Conflicts {
     return byNode;
   }
 
+  @GuardedBy("this")
   private void expire() {
     long now = clock.nanos();
     byCause.values().removeIf(report -> now - report.nanos() >= LIFETIME.toNanos());

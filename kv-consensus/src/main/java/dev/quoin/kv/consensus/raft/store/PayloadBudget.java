@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.raft.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import java.util.ArrayDeque;
@@ -13,7 +14,11 @@ public final class PayloadBudget {
   private record Charged(Operation operation, GroupLog log, long index) {}
 
   private final long limitBytes;
+
+  @GuardedBy("this")
   private final ArrayDeque<Charged> oldestFirst = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long bytes;
 
   public PayloadBudget(long limitBytes) {

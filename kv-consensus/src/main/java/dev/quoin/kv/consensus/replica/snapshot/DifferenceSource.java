@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -51,7 +52,11 @@ final class DifferenceSource {
 
   private final SnapshotSource.Origin origin;
   private final Platform platform;
+
+  @GuardedBy("this")
   private final Map<Long, OpenSnapshot> snapshots = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean closed;
 
   DifferenceSource(SnapshotSource.Origin origin, Platform platform) {

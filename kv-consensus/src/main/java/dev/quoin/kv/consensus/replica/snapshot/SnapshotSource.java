@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -43,9 +44,17 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   private final Platform platform;
   private final SnapshotListener listener;
   private final DifferenceSource differences;
+
+  @GuardedBy("this")
   private @Nullable CompletableFuture<SnapshotManifest> creating;
+
+  @GuardedBy("this")
   private @Nullable Checkpoint current;
+
+  @GuardedBy("this")
   private long usedAtNanos;
+
+  @GuardedBy("this")
   private boolean closed;
 
   private record Checkpoint(SnapshotManifest manifest, Path directory, List<StorageFile> files) {}
@@ -226,6 +235,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   }
 
   /** Deletes the checkpoint in the background. If that fails, the next startup deletes it. */
+  @GuardedBy("this")
   private void releaseCheckpoint() {
     Checkpoint old = current;
     current = null;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 
@@ -7,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 public final class Throttle {
   private final Clock clock;
   private final long bytesPerSecond;
+
+  @GuardedBy("this")
   private long freeAtNanos;
 
   public Throttle(Clock clock, long bytesPerSecond) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,7 +40,9 @@ public final class OpenViews {
     }
   }
 
+  @GuardedBy("this")
   private final List<Epoch> past = new ArrayList<>();
+
   private volatile Epoch currentEpoch = new Epoch(0);
   private volatile boolean traceAll;
 

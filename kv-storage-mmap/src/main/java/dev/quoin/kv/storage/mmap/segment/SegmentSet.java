@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentSet {
   private volatile @Nullable Segment[] segments = new Segment[1];
+
+  @GuardedBy("this")
   private int count;
 
   /** Returns the segment of an address, or null if the address is stale and its segment retired. */
@@ -76,6 +79,7 @@ public final class SegmentSet {
     rebuild(kept);
   }
 
+  @GuardedBy("this")
   private void rebuild(List<Segment> all) {
     @Nullable Segment[] next = new Segment[8 * Integer.highestOneBit(all.size() + 1)];
     for (Segment segment : all) {

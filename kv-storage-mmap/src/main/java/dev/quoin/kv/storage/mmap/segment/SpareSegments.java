@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.segment;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import java.util.ArrayDeque;
@@ -26,6 +27,8 @@ public final class SpareSegments {
   private final CloseGate gate;
   private final OpenViews views;
   private final Clock clock;
+
+  @GuardedBy("this")
   private final Deque<Spare> spares = new ArrayDeque<>();
 
   public SpareSegments(CloseGate gate, OpenViews views, Clock clock) {
@@ -69,11 +72,13 @@ public final class SpareSegments {
     return null;
   }
 
+  @GuardedBy("this")
   private Segment remove(Spare spare) {
     spares.remove(spare);
     return spare.segment;
   }
 
+  @GuardedBy("this")
   private List<Spare> withoutReaders() {
     List<Spare> unviewed = new ArrayList<>();
     long busy = 0;
