@@ -12,6 +12,7 @@
 
   <name>Quoin</name>
   <description>A layered key-value SDK for Java: embedded, behind a server, or replicated.</description>
+  <!-- This address, and those under developers and scm, are placeholders. -->
   <url>https://quoin.dev</url>
 
   <licenses>
