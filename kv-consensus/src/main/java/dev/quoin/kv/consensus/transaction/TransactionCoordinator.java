@@ -179,6 +179,10 @@ public final class TransactionCoordinator {
                 if (result instanceof Result.Prepared timed) {
                   preparedAt = Math.max(preparedAt, timed.time());
                   result = timed.done();
+                } else if (result instanceof Result.Decided replayed) {
+                  // Earlier releases wrap the stored result of a resent prepare. Nothing is
+                  // decided.
+                  result = replayed.done();
                 }
                 if (result instanceof Result.Transacted done) {
                   if (done.failedCheck() != Result.Transacted.ALL_HOLD) {

@@ -508,9 +508,11 @@ public final class KeyspaceStateMachine {
       return execute(submission.command(), now, overlay);
     }
     Result earlierResult = sessions.earlierResult(submission, now);
+    // The stored result of a prepare is no decision, even though it has the same type.
     if (earlierResult instanceof Result.Transacted done
         && done.failedCheck() < Command.Decline.OFFSET
-        && submission.command() instanceof Command.TwoPhase) {
+        && submission.command() instanceof Command.TwoPhase
+        && !(submission.command() instanceof Command.Prepare)) {
       return new Result.Decided(UNCOORDINATED, 0, done);
     } else if (earlierResult != null) {
       return earlierResult;

@@ -21,9 +21,11 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.LogEntry;
+import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
@@ -395,5 +397,21 @@ class KeyspaceStateMachineTest {
     assertThat(engine.tableNames()).doesNotContain("d" + KEYSPACE);
     apply(put(A, "2"));
     assertThat(value(A)).isEqualTo("2");
+  }
+
+  @Test
+  void resentPrepareRepeatsItsFailedCheckInsteadOfReportingADecision() {
+    apply(new Command.RegisterSession(5), put(A, "taken"));
+    Command prepare =
+        new Command.Prepare(
+            new TransactionId(Long.MAX_VALUE, 1),
+            2,
+            List.of(new Precondition.OfEntry(KEYSPACE, A, Condition.ABSENT, false)),
+            List.of(),
+            true);
+    Result failed = new Result.Transacted(0, List.of());
+
+    assertThat(submit(5, 1, 0, prepare)).isEqualTo(failed);
+    assertThat(submit(5, 1, 0, prepare)).isEqualTo(failed);
   }
 }
