@@ -337,6 +337,7 @@ public final class KeyspaceStateMachine {
       results.add(executeOnce(submissions.get(ordinal), now, overlay));
     }
     sessions.save(overlay::session);
+    transactions.endEntry();
     overlay.endEntry();
     if (before.tracks() && !split.role().tracks()) {
       write();

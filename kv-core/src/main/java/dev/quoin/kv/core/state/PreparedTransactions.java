@@ -48,16 +48,23 @@ final class PreparedTransactions {
   private final ConcurrentSkipListMap<TransactionId, Decision> decisions =
       new ConcurrentSkipListMap<>();
 
-  /** Resolved transactions whose effect is not yet in the engine. */
+  /** The transactions that the current log entry has resolved. */
   private final Set<TransactionId> resolved = new HashSet<>();
 
-  private volatile List<Held> held = List.of();
+  /**
+   * The transactions that commands see. One that is resolved stays until the end of its log entry,
+   * as in earlier releases, and no longer, or effects would depend on when the engine is written.
+   */
+  private final List<Held> held = new ArrayList<>();
+
+  /** The locks that other threads see: {@link #held}, and those whose effect is not yet written. */
+  private volatile List<Held> visible = List.of();
 
   PreparedTransactions(StorageEngine engine, @Nullable Table table) {
     if (table == null) {
       return;
     }
-    List<Held> found = new ArrayList<>();
+
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       while (cursor.next()) {
         Bytes key = cursor.key();
@@ -65,11 +72,11 @@ final class PreparedTransactions {
           decisions.put(
               TransactionRecords.id(key), TransactionRecords.decision(key, cursor.value()));
         } else {
-          found.add(TransactionRecords.held(key, cursor.value()));
+          held.add(TransactionRecords.held(key, cursor.value()));
         }
       }
     }
-    held = List.copyOf(found);
+    visible = List.copyOf(held);
   }
 
   // Methods for any thread.
@@ -77,7 +84,7 @@ final class PreparedTransactions {
   /** Implements {@link KeyspaceStateMachine#lockedAt}. */
   long lockedAt(Query query, boolean expires) {
     long first = KeyspaceStateMachine.NOT_LOCKED;
-    for (Held each : held) {
+    for (Held each : visible) {
       // An entry that a transaction has read must not be seen to expire before the decision.
       if (each.keys().blocks(query, expires)) {
         first = Math.min(first, each.index());
@@ -87,7 +94,7 @@ final class PreparedTransactions {
   }
 
   boolean isLocked(ReadWriteSet keys) {
-    for (Held each : held) {
+    for (Held each : visible) {
       if (each.keys().conflictsWith(keys)) {
         return true;
       }
@@ -96,21 +103,25 @@ final class PreparedTransactions {
   }
 
   boolean isPrepared(TransactionId id) {
-    for (Held each : held) {
+    return find(visible, id) != null;
+  }
+
+  private static @Nullable Held find(List<Held> all, TransactionId id) {
+    for (Held each : all) {
       if (each.prepared().id().equals(id)) {
-        return true;
+        return each;
       }
     }
-    return false;
+    return null;
   }
 
   /** Returns the transactions prepared before a hybrid time, each with its deciding group. */
   Map<TransactionId, Long> preparedBefore(long hybridTime) {
-    if (held.isEmpty()) {
+    if (visible.isEmpty()) {
       return Map.of();
     }
     Map<TransactionId, Long> result = new TreeMap<>();
-    for (Held each : held) {
+    for (Held each : visible) {
       if (each.since() < hybridTime) {
         result.put(each.prepared().id(), each.prepared().decider());
       }
@@ -160,11 +171,18 @@ final class PreparedTransactions {
     return false;
   }
 
-  /** Releases the locks of resolved transactions. Called once their effect is in the engine. */
-  void written() {
+  /** Called after the last command of a log entry. */
+  void endEntry() {
     if (!resolved.isEmpty()) {
-      held = held.stream().filter(each -> !resolved.contains(each.prepared().id())).toList();
+      held.removeIf(each -> resolved.contains(each.prepared().id()));
       resolved.clear();
+    }
+  }
+
+  /** Lets readers pass the locks of resolved transactions, once their effect is in the engine. */
+  void written() {
+    if (visible.size() != held.size()) {
+      visible = List.copyOf(held);
     }
   }
 
@@ -203,10 +221,11 @@ final class PreparedTransactions {
         || done.failedCheck() != Result.Transacted.ALL_HOLD) {
       return result;
     }
-    if (!isPrepared(id)) {
-      List<Held> more = new ArrayList<>(held);
+    if (find(held, id) == null) {
+      held.add(fresh);
+      List<Held> more = new ArrayList<>(visible);
       more.add(fresh);
-      held = List.copyOf(more);
+      visible = more;
       overlay.transaction(TransactionRecords.preparedKey(id), TransactionRecords.encode(fresh));
     }
     return prepare.isTimed() ? new Result.Prepared(now, done) : result;
@@ -273,26 +292,24 @@ final class PreparedTransactions {
    * ensure that the keys have not changed since.
    */
   private Result resolve(Command.Resolve resolve, Overlay overlay) {
-    for (Held each : held) {
-      Command.Prepare prepared = each.prepared();
-      if (prepared.id().equals(resolve.id()) && !resolved.contains(resolve.id())) {
-        if (resolve.time() != 0) {
-          ValueHeader stamp = overlay.stamp();
-          overlay.beginCommand(
-              new ValueHeader(stamp.index(), stamp.ordinal(), resolve.time(), ValueHeader.NEVER),
-              each.since());
-          Result result =
-              TransactionSteps.run(Result.Transacted.ALL_HOLD, prepared.steps(), overlay, true);
-          if (result instanceof Result.Refused) {
-            // The steps do not fit in this log entry; a retry in a later one will.
-            return new Result.Locked();
-          }
-        }
-        resolved.add(resolve.id());
-        overlay.transaction(TransactionRecords.preparedKey(resolve.id()), null);
-        break;
+    Held found = find(held, resolve.id());
+    if (found == null || resolved.contains(resolve.id())) {
+      return new Result.Done();
+    }
+    if (resolve.time() != 0) {
+      ValueHeader stamp = overlay.stamp();
+      overlay.beginCommand(
+          new ValueHeader(stamp.index(), stamp.ordinal(), resolve.time(), ValueHeader.NEVER),
+          found.since());
+      Result result =
+          TransactionSteps.run(Result.Transacted.ALL_HOLD, found.prepared().steps(), overlay, true);
+      if (result instanceof Result.Refused) {
+        // The steps do not fit in this log entry; a retry in a later one will.
+        return new Result.Locked();
       }
     }
+    resolved.add(resolve.id());
+    overlay.transaction(TransactionRecords.preparedKey(resolve.id()), null);
     return new Result.Done();
   }
 }
