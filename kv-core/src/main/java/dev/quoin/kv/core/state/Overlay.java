@@ -445,7 +445,7 @@ final class Overlay implements WriteView {
 
   private NavigableMap<Bytes, Change> pending(int keyspace, KeyRange range) {
     NavigableMap<Bytes, Change> pending = pending(keyspace);
-    if (pending == null) {
+    if (pending == null || range.isEmpty()) {
       return Collections.emptyNavigableMap();
     }
     if (range.from() != null) {

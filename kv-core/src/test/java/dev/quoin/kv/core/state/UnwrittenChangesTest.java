@@ -4,13 +4,16 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Evictor;
+import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.ReadOperation;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.TransactionId;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,5 +79,15 @@ class UnwrittenChangesTest {
     replica.apply(PREPARE);
 
     assertThat(replica.apply(PUT)).containsExactly(new Result.Locked());
+  }
+
+  @Test
+  void checkOfAReversedRangeFindsItEmpty() {
+    replica.execute(PUT);
+    Precondition empty =
+        new Precondition.OfRange(1, new KeyRange(utf8("z"), utf8("a")), 0, 0, false);
+
+    assertThat(replica.apply(new TransactOperation(List.of(empty), List.of(), List.of())))
+        .containsExactly(new Result.Transacted(Result.Transacted.ALL_HOLD, List.of()));
   }
 }
