@@ -8,6 +8,9 @@ import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.operation.WriteCost;
+import dev.quoin.kv.core.operation.WriteView;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -20,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +39,14 @@ import org.jspecify.annotations.Nullable;
  * is NOT_APPLIED. A proposed command cannot be withdrawn: it gets a result or is IN_DOUBT.
  */
 final class Proposals {
-  /** The maximum existing data that one entry may rewrite, so that it fits in an engine batch. */
-  private static final long MAX_REWRITTEN_BYTES = 18L << 20;
+  /**
+   * The maximum cost of an entry with several commands, so that none lacks room because of the
+   * others.
+   */
+  private static final long MAX_SHARED_BYTES = WriteView.MAX_LOG_ENTRY_BYTES - (2 << 20);
+
+  /** The same for large results. The rest is for the small ones, which a cost does not count. */
+  private static final long MAX_SHARED_RESULT_BYTES = WriteCost.MAX_RESULT_BYTES - (1 << 20);
 
   /** The maximum size of an entry during a split, so that the copy is faster than the writers. */
   private static final int MAX_BYTES_WHILE_COPIED = 512 << 10;
@@ -54,7 +63,7 @@ final class Proposals {
   private final ReplicaOptions options;
   private final ReplicaListener listener;
   private final IntSupplier featureLevel;
-  private final BooleanSupplier isBeingCopied;
+  private final Supplier<@Nullable KeyspaceStateMachine> state;
   private final SerialTask turns;
 
   private final ConcurrentLinkedQueue<PendingCommand> inbox = new ConcurrentLinkedQueue<>();
@@ -71,8 +80,12 @@ final class Proposals {
 
   private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
 
-  Proposals(ReplicaParts parts, HybridLogicalClock hybridClock, BooleanSupplier isBeingCopied) {
-    this.isBeingCopied = isBeingCopied;
+  /** {@code state} returns null while the state machine is being replaced. */
+  Proposals(
+      ReplicaParts parts,
+      HybridLogicalClock hybridClock,
+      Supplier<@Nullable KeyspaceStateMachine> state) {
+    this.state = state;
     this.proposer = parts.proposer();
     this.hybridClock = hybridClock;
     this.clock = parts.platform().clock();
@@ -205,17 +218,26 @@ final class Proposals {
     List<PendingCommand> commands =
         new ArrayList<>(Math.min(waiting.size(), EntryCodec.MAX_COMMANDS));
     int size = 0;
-    long rewritten = 0;
-    int maxBytes = isBeingCopied.getAsBoolean() ? MAX_BYTES_WHILE_COPIED : Integer.MAX_VALUE;
+    long costBytes = 0;
+    long resultBytes = 0;
+    KeyspaceStateMachine machine = state.get();
+    int maxBytes =
+        machine != null && machine.isBeingCopied() ? MAX_BYTES_WHILE_COPIED : Integer.MAX_VALUE;
     while (!waiting.isEmpty()) {
       PendingCommand next = waiting.element();
       if (dropIfDone(next, now)) {
         waiting.remove();
         continue;
       }
-      rewritten += next.submission.command().rewrittenBytes();
+      Command command = next.submission.command();
+      WriteCost cost = machine == null ? WriteCost.of(command) : machine.cost(command);
+      costBytes += cost.logEntryBytes();
+      resultBytes += cost.resultBytes();
       boolean isFull =
-          !commands.isEmpty() && (rewritten > MAX_REWRITTEN_BYTES || size + next.bytes > maxBytes);
+          !commands.isEmpty()
+              && (costBytes > MAX_SHARED_BYTES
+                  || resultBytes > MAX_SHARED_RESULT_BYTES
+                  || size + next.bytes > maxBytes);
       if (isFull || !EntryCodec.fits(commands.size(), size, next.bytes)) {
         break;
       }

@@ -65,7 +65,7 @@ public final class Replica implements AutoCloseable {
     this.clock = parts.platform().clock();
     this.listener = parts.listener();
     this.hybridClock = new HybridLogicalClock(clock, machine.appliedTimestamp());
-    this.proposals = new Proposals(parts, hybridClock, this::isBeingCopied);
+    this.proposals = new Proposals(parts, hybridClock, this::state);
     this.lockWaiters = new LockWaitQueue(this::propose, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
     this.batcher = new ReadBatcher(parts.readIndex(), waiters, clock, options.reads(), listener);
@@ -417,8 +417,7 @@ public final class Replica implements AutoCloseable {
     waiters.stop(why);
   }
 
-  private boolean isBeingCopied() {
-    KeyspaceStateMachine machine = applier.machine();
-    return machine != null && machine.isBeingCopied();
+  private @Nullable KeyspaceStateMachine state() {
+    return applier.machine();
   }
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -19,8 +20,8 @@ final class Growth {
   /** The index memory of a new key, including its copy during the next merge. */
   private static final int MEMORY_BYTES_PER_KEY = 64;
 
-  /** The headers that the store and the engine add to a key and its value. */
-  private static final int DISK_BYTES_PER_ENTRY = 64;
+  /** The header that an engine adds to a record. */
+  private static final int DISK_BYTES_PER_ENTRY = 38;
 
   private final IntPredicate isEssentialKeyspace;
   private final StoredKeys stored;
@@ -78,7 +79,7 @@ final class Growth {
       memoryPriority = diskPriority = Priority.BACKGROUND;
     } else if (command instanceof ExpireOperation expire) {
       memoryBytes += MEMORY_BYTES_PER_KEY;
-      diskBytes += DISK_BYTES_PER_ENTRY + expire.key().length();
+      diskBytes += DISK_BYTES_PER_ENTRY + WriteCost.of(expire).bytes();
     } else if (command instanceof Operation.OnKey edit && edit.addsData()) {
       int valueBytes = edit instanceof AppendOperation append ? append.suffix().length() : 0;
       addEntry(edit.keyspace(), edit.key(), valueBytes, !edit.changesOneRecord());
@@ -94,7 +95,7 @@ final class Growth {
             (stored.contains(cell.keyspace(), cell.key()) ? 1L : 2L) * MEMORY_BYTES_PER_KEY;
         memoryPriority = memoryPriority == Priority.DATA ? Priority.DATA : Priority.TOMBSTONES;
       } else {
-        addEntry(cell.keyspace(), cell.key(), cell.stored().length(), cell.expires());
+        addEntry(cell.keyspace(), cell.key(), cell.valueBytes(), cell.expires());
       }
     }
     return this;
@@ -104,7 +105,7 @@ final class Growth {
   private void addEntry(int keyspace, Bytes key, int valueBytes, boolean expires) {
     boolean isNew = !stored.contains(keyspace, key);
     memoryBytes += (isNew ? MEMORY_BYTES_PER_KEY : 0) + (expires ? MEMORY_BYTES_PER_KEY : 0);
-    diskBytes += DISK_BYTES_PER_ENTRY + key.length() + valueBytes;
+    diskBytes += DISK_BYTES_PER_ENTRY + WriteCost.entryBytes(key, valueBytes, expires);
     if (!isEssentialKeyspace.test(keyspace)) {
       diskPriority = Priority.DATA;
       memoryPriority = isNew ? Priority.DATA : memoryPriority;

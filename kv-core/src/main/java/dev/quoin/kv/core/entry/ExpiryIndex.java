@@ -59,6 +59,11 @@ public final class ExpiryIndex {
     return isCut(key) ? key : Bytes.EMPTY;
   }
 
+  /** Returns the size of the key and the value of an entry's index record. */
+  public static int recordBytes(Bytes key) {
+    return AT_KEY + Math.min(key.length(), MAX_KEY_BYTES) + value(key).length();
+  }
+
   private static boolean isCut(Bytes key) {
     return key.length() > MAX_KEY_BYTES;
   }

@@ -46,8 +46,9 @@ public record AppendOperation(int keyspace, Bytes key, Bytes suffix, int limitBy
   }
 
   @Override
-  public int rewrittenBytes() {
-    return limitBytes;
+  public void addCostTo(WriteCost cost) {
+    cost.put(key, 0, false);
+    cost.rewrite(limitBytes);
   }
 
   @Override

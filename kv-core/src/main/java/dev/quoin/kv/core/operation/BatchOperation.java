@@ -112,6 +112,17 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    for (Batch.Write write : writes) {
+      if (write instanceof Batch.Put put) {
+        cost.put(put.key(), put.value().length(), Lifespan.isIndexed(lifespan(put)));
+      } else {
+        cost.remove(write.key());
+      }
+    }
+  }
+
+  @Override
   public Result execute(WriteView view) {
     int records = writes.size();
     long bytes = 0;

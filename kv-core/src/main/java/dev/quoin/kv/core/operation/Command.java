@@ -30,10 +30,8 @@ public interface Command {
     return 0;
   }
 
-  /** Returns how many bytes of existing values the command may rewrite. */
-  default int rewrittenBytes() {
-    return 0;
-  }
+  /** Adds the most that the command can write. */
+  default void addCostTo(WriteCost cost) {}
 
   /** A command with the context of its parent span, which is not written to the log. */
   record Traced(Command command, String trace) implements Command {
@@ -58,8 +56,8 @@ public interface Command {
     }
 
     @Override
-    public int rewrittenBytes() {
-      return command.rewrittenBytes();
+    public void addCostTo(WriteCost cost) {
+      command.addCostTo(cost);
     }
 
     @Override
@@ -100,8 +98,8 @@ public interface Command {
     }
 
     @Override
-    public int rewrittenBytes() {
-      return 2 * ExpirySweep.RECORDS_PER_COMMAND * ExpirySweep.MAX_REMOVAL_BYTES;
+    public void addCostTo(WriteCost cost) {
+      cost.rewrite(2L * ExpirySweep.RECORDS_PER_COMMAND * ExpirySweep.MAX_REMOVAL_BYTES);
     }
   }
 
@@ -120,8 +118,8 @@ public interface Command {
     }
 
     @Override
-    public int rewrittenBytes() {
-      return records.size() * ExpirySweep.MAX_REMOVAL_BYTES;
+    public void addCostTo(WriteCost cost) {
+      cost.rewrite((long) records.size() * ExpirySweep.MAX_REMOVAL_BYTES);
     }
   }
 
@@ -142,8 +140,8 @@ public interface Command {
     }
 
     @Override
-    public int rewrittenBytes() {
-      return victims.size() * ExpirySweep.MAX_REMOVAL_BYTES;
+    public void addCostTo(WriteCost cost) {
+      cost.rewrite((long) victims.size() * ExpirySweep.MAX_REMOVAL_BYTES);
     }
   }
 
@@ -160,6 +158,11 @@ public interface Command {
     @Override
     public void encode(BinaryWriter out) {
       out.octet(CommandCodec.PURGE).number(keyspace).number(limit);
+    }
+
+    @Override
+    public void addCostTo(WriteCost cost) {
+      removal().addCostTo(cost);
     }
   }
 
@@ -179,8 +182,8 @@ public interface Command {
     }
 
     @Override
-    public int rewrittenBytes() {
-      return MAX_LEASES * MAX_BYTES_PER_LEASE;
+    public void addCostTo(WriteCost cost) {
+      cost.rewrite((long) MAX_LEASES * MAX_BYTES_PER_LEASE);
     }
 
     @Override
@@ -268,6 +271,11 @@ public interface Command {
     }
 
     @Override
+    public void addCostTo(WriteCost cost) {
+      TransactionSteps.addCost(checks, steps, cost);
+    }
+
+    @Override
     public void addKeysTo(ReadWriteSet keys) {
       keys.add(checks, steps);
     }
@@ -319,6 +327,12 @@ public interface Command {
       if (notBefore != 0) {
         out.number(notBefore);
       }
+    }
+
+    @Override
+    public void addCostTo(WriteCost cost) {
+      TransactionSteps.addCost(checks, steps, cost);
+      cost.result(ResultCodec.encode(new Result.Transacted(failedCheck, results)).length());
     }
 
     @Override

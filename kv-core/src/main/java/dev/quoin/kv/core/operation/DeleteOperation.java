@@ -36,6 +36,11 @@ public record DeleteOperation(int keyspace, Bytes key, Condition condition)
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.remove(key);
+  }
+
+  @Override
   public Result execute(WriteView view) {
     boolean exists;
     if (condition instanceof Condition.Always) {

@@ -42,6 +42,11 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit) impl
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.rewrite((long) limit * ExpirySweep.MAX_REMOVAL_BYTES);
+  }
+
+  @Override
   public Result execute(WriteView view) {
     if (range.isEmpty()) {
       return new Result.Deleted(0, false);

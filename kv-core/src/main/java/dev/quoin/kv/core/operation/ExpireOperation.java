@@ -55,8 +55,9 @@ public record ExpireOperation(
   }
 
   @Override
-  public int rewrittenBytes() {
-    return limitBytes;
+  public void addCostTo(WriteCost cost) {
+    cost.put(key, 0, Lifespan.isIndexed(lifespan));
+    cost.rewrite(limitBytes);
   }
 
   @Override

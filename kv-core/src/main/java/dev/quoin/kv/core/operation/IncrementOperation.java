@@ -11,6 +11,8 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
 /** Adds to a value that is a decimal integer. A missing entry counts as 0. */
 public record IncrementOperation(int keyspace, Bytes key, long delta) implements Operation.OnKey {
+  private static final int MAX_DIGITS = Long.toString(Long.MIN_VALUE).length();
+
   static IncrementOperation of(KeyspaceRoute keyspace, Bytes key, Edit.Increment edit) {
     return new IncrementOperation(keyspace.number(), key, edit.delta());
   }
@@ -37,6 +39,11 @@ public record IncrementOperation(int keyspace, Bytes key, long delta) implements
   @Override
   public boolean changesOneRecord() {
     return true;
+  }
+
+  @Override
+  public void addCostTo(WriteCost cost) {
+    cost.put(key, MAX_DIGITS, false);
   }
 
   @Override

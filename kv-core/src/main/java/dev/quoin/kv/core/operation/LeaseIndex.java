@@ -41,6 +41,9 @@ public final class LeaseIndex {
 
   private static final int REAPED_PER_STEP = 500;
 
+  /** The most that an edit changes, apart from the value of the entry that it attaches. */
+  static final long MAX_EDIT_BYTES = (PRUNED_PER_RENEWAL + 4L) * EngineLimits.GUARANTEED_KEY_BYTES;
+
   /**
    * The value of a lease's record.
    *
@@ -102,9 +105,7 @@ public final class LeaseIndex {
         command.edit().action() == Edit.Lease.Action.ATTACH
             ? view.find(command.keyspace(), command.key())
             : null;
-    long bytes =
-        (entry == null ? 0 : entry.value().length())
-            + (PRUNED_PER_RENEWAL + 4L) * EngineLimits.GUARANTEED_KEY_BYTES;
+    long bytes = (entry == null ? 0 : entry.value().length()) + MAX_EDIT_BYTES;
     if (!view.hasRoom(PRUNED_PER_RENEWAL + 4, bytes)) {
       return Result.Refused.entryTooLarge();
     }

@@ -44,6 +44,11 @@ public record LeaseOperation(int keyspace, Bytes key, Edit.Lease edit) implement
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.rewrite(LeaseIndex.MAX_EDIT_BYTES);
+  }
+
+  @Override
   public Result execute(WriteView view) {
     return LeaseIndex.execute(this, view);
   }

@@ -130,6 +130,9 @@ public interface Operation extends Command {
   @Override
   void addKeysTo(ReadWriteSet keys);
 
+  @Override
+  void addCostTo(WriteCost cost);
+
   /**
    * Executes the operation. The effect and the result must depend only on the operation and the
    * view, or replicas would diverge.

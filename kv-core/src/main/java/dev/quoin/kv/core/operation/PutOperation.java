@@ -53,6 +53,11 @@ public record PutOperation(int keyspace, Bytes key, Bytes value, Condition condi
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.put(key, value.length(), Lifespan.isIndexed(lifespan));
+  }
+
+  @Override
   public Result execute(WriteView view) {
     // An unconditional put does not read the old entry, so it can overwrite a damaged one.
     StoredEntry before = null;

@@ -31,6 +31,11 @@ public record ReadOperation(int keyspace, Bytes key) implements Operation.OnKey 
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.result(key.length());
+  }
+
+  @Override
   public Result execute(WriteView view) {
     StoredEntry found = view.find(keyspace, key);
     if (found == null) {

@@ -45,6 +45,13 @@ public record TransactOperation(
   }
 
   @Override
+  public void addCostTo(WriteCost cost) {
+    cost.either(
+        TransactionSteps.addCost(List.of(), then, new WriteCost()),
+        TransactionSteps.addCost(List.of(), otherwise, new WriteCost()));
+  }
+
+  @Override
   public Result execute(WriteView view) {
     int failed = TransactionSteps.firstFailed(checks, view, new ArrayList<>());
     return TransactionSteps.run(failed, failed < 0 ? then : otherwise, view, true);

@@ -10,7 +10,28 @@ public final class TransactionSteps {
   /** The maximum total size of the values that the steps may read. */
   private static final long MAX_READ_BYTES = 256 << 10;
 
+  /**
+   * The maximum encoded size of the result of a check or step, without an entry's key and value.
+   */
+  private static final int MAX_RESULT_BYTES = 30;
+
   private TransactionSteps() {}
+
+  /** Adds the steps and their results to a cost, and returns it. */
+  static WriteCost addCost(List<Precondition> checks, List<Operation> steps, WriteCost cost) {
+    // Besides the results of the steps, there are the transaction's id, time and failed check.
+    long results = steps.size() + 2L;
+    for (Precondition check : checks) {
+      results += check instanceof Precondition.OfRange ? 1 : 0;
+    }
+    boolean reads = false;
+    for (Operation step : steps) {
+      step.addCostTo(cost);
+      reads |= step instanceof ReadOperation;
+    }
+    cost.result(results * MAX_RESULT_BYTES + (reads ? MAX_READ_BYTES : 0));
+    return cost;
+  }
 
   /** Executes the steps if all checks hold. Unless {@code apply} is set, this is a dry run. */
   public static Result runIf(

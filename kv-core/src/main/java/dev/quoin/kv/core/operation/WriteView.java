@@ -17,6 +17,9 @@ public interface WriteView {
   /** The maximum number of bytes that the commands of one log entry may change. */
   long MAX_LOG_ENTRY_BYTES = 24L << 20;
 
+  /** What a change counts toward that maximum, in addition to its key and value. */
+  int CHANGE_BYTES = 64;
+
   /** Returns the header for the command's writes, without an expiry. */
   ValueHeader stamp();
 
@@ -28,7 +31,10 @@ public interface WriteView {
     return find(keyspace, key) != null;
   }
 
-  /** Returns whether {@code count} more changes fit, given the total size of keys and values. */
+  /**
+   * Returns whether {@code count} more changes fit, given the total size of keys and values.
+   * Replicas of all releases must agree on the answer, so callers must not change how they count.
+   */
   boolean hasRoom(int count, long keysAndValues);
 
   void put(int keyspace, Bytes key, Bytes value, ValueHeader header);

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.session;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.operation.Result;
@@ -25,7 +26,14 @@ final class ReplicaSession {
   /** A record's key is the session number followed by the record's slot. */
   private static final int KEY_BYTES = Long.BYTES + Short.BYTES;
 
-  private static final int MAX_RESULT_BYTES = 1 << 20;
+  /** The stored size up to which a result is always kept. It exceeds that of any single write. */
+  private static final int SMALL_RESULT_BYTES = 128;
+
+  private static final Result NOT_KEPT =
+      new Result.Refused(
+          ErrorCode.TOO_LARGE,
+          Outcome.IN_DOUBT,
+          "the request was executed, but its result was too large to keep for a retry");
 
   private record Added(long sequence, Result result) {}
 
@@ -70,7 +78,7 @@ final class ReplicaSession {
     long last = 0;
     while (in.remaining() > 0) {
       last = in.number();
-      window.put(last, ResultCodec.decode(in.bytes("result", MAX_RESULT_BYTES)));
+      window.put(last, ResultCodec.decode(in.bytes("result", in.remaining())));
     }
     slots.add(last);
   }
@@ -92,8 +100,8 @@ final class ReplicaSession {
     added.add(at, new Added(sequence, result));
   }
 
-  /** Writes the record for the current log entry. */
-  void save(ReplicaSessions.RecordWriter records) {
+  /** Writes the record for the current log entry, and returns its size. */
+  int save(ReplicaSessions.RecordWriter records, long roomBytes) {
     long acknowledged = window.acknowledged();
     int slot = 0;
     while (slot < slots.size() && slots.get(slot) > acknowledged) {
@@ -101,10 +109,21 @@ final class ReplicaSession {
     }
     BinaryWriter out = new BinaryWriter().number(lastUsed).number(acknowledged);
     for (Added each : added) {
-      ResultCodec.encodeNested(each.result(), out.number(each.sequence()));
+      out.number(each.sequence());
+      if (each.result() instanceof Result.Written) {
+        ResultCodec.encodeNested(each.result(), out);
+        continue;
+      }
+      Bytes result = ResultCodec.encode(each.result());
+      if (result.length() > Math.max(SMALL_RESULT_BYTES, roomBytes - out.length())) {
+        window.put(each.sequence(), NOT_KEPT);
+        result = ResultCodec.encode(NOT_KEPT);
+      }
+      out.bytes(result);
     }
     Bytes key = key(slot);
-    records.write(key, MetaRecord.seal(key, out.finish()));
+    Bytes record = MetaRecord.seal(key, out.finish());
+    records.write(key, record);
     long last = added.isEmpty() ? 0 : added.get(added.size() - 1).sequence();
     if (slot == slots.size()) {
       slots.add(last);
@@ -112,6 +131,7 @@ final class ReplicaSession {
       slots.set(slot, last);
     }
     added.clear();
+    return record.length();
   }
 
   /** Deletes all records, and returns their number. */

@@ -170,10 +170,16 @@ public final class ReplicaSessions {
     }
   }
 
-  /** Writes the records of all used sessions. Called after the last command of a log entry. */
-  public void save(RecordWriter writer) {
+  /**
+   * Writes the records of all used sessions. Called after the last command of a log entry.
+   *
+   * @param roomBytes the room for large results. A command whose result does not fit still executes
+   *     only once, but its retry fails as IN_DOUBT
+   */
+  public void save(RecordWriter writer, long roomBytes) {
+    long left = roomBytes;
     for (ReplicaSession session : used) {
-      session.save(writer);
+      left -= session.save(writer, left);
     }
     used.clear();
     current = null;

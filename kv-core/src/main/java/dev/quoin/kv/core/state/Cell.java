@@ -44,6 +44,11 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
         && ValueHeader.expiresAtMillis(stored) != ValueHeader.NEVER;
   }
 
+  /** Returns the size of the value, without verifying its checksum. */
+  public int valueBytes() {
+    return stored.length() - ValueHeader.MAX_BYTES + (expires() ? 0 : Long.BYTES);
+  }
+
   public Version version() {
     return header().version();
   }

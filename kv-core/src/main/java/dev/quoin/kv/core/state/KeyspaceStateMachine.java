@@ -12,6 +12,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.history.ChangeBlock;
+import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
@@ -24,6 +25,7 @@ import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
@@ -312,7 +314,7 @@ public final class KeyspaceStateMachine {
   private List<Result> execute(LogEntry entry) {
     ShardRole before = split.role();
     // A child loads its sessions from the engine when it starts to serve.
-    if (unwritten != null && (!unwritten.hasRoomForAnEntry() || before == ShardRole.FILLING)) {
+    if (unwritten != null && (!unwritten.hasRoomFor(entry) || before == ShardRole.FILLING)) {
       write();
     }
     if (unwritten == null) {
@@ -336,9 +338,12 @@ public final class KeyspaceStateMachine {
       overlay.beginCommand(new ValueHeader(entry.index(), ordinal, now, ValueHeader.NEVER));
       results.add(executeOnce(submissions.get(ordinal), now, overlay));
     }
-    sessions.save(overlay::session);
+    sessions.save(overlay::session, overlay.roomForResults());
     transactions.endEntry();
     overlay.endEntry();
+    if (submissions.size() == 1 && submissions.get(0).command() instanceof BatchOperation) {
+      overlay.writeIndexAheadIfTooLarge(durability);
+    }
     if (before.tracks() && !split.role().tracks()) {
       write();
       tables.dropChanged();
@@ -480,7 +485,16 @@ public final class KeyspaceStateMachine {
 
   /** Returns whether a transaction is prepared here and not yet resolved. */
   public boolean isPrepared(TransactionId id) {
-    return transactions.isPrepared(id);
+    return transactions.prepareOf(id) != null;
+  }
+
+  /** Returns the cost of a command, which for a commit is that of the steps prepared here. */
+  public WriteCost cost(Command command) {
+    Command prepare =
+        command instanceof Command.Resolve resolve && resolve.time() != 0
+            ? transactions.prepareOf(resolve.id())
+            : null;
+    return WriteCost.of(prepare == null ? command : prepare);
   }
 
   /** Returns unresolved transactions prepared before a hybrid time, with their deciding groups. */

@@ -15,13 +15,17 @@ import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.LeaseIndex;
+import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -47,14 +51,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Overlay implements WriteView {
 
-  /**
-   * The pending size up to which another log entry may join the batch. It leaves room, within every
-   * engine's batch limit, for an entry of maximum size and for session records.
-   */
+  /** The maximum of the pending size plus the encoded size of a log entry that joins the batch. */
   private static final long MAX_JOINED_BYTES = 4L << 20;
 
-  /** The overhead of a change, in addition to its key and value. */
-  private static final int CHANGE_BYTES = 64;
+  /**
+   * The maximum size of one log entry's changes and large results. The rest of the smallest engine
+   * batch is for the entries that it joins, and for small results.
+   */
+  private static final long MAX_WITH_RESULTS_BYTES =
+      EngineLimits.GUARANTEED_BATCH_BYTES - MAX_JOINED_BYTES - (1 << 20);
 
   /** The size at which a record of changed keys is full. */
   private static final int CHANGED_BYTES = 64 << 10;
@@ -83,8 +88,13 @@ final class Overlay implements WriteView {
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
   private long expiryTime;
   private boolean isMuted;
+
+  /** What the current log entry has used of {@link #MAX_LOG_ENTRY_BYTES}. */
   private long entryBytes;
+
+  // The size of the pending keys and stored values, now and when the current log entry began.
   private long allBytes;
+  private long earlierBytes;
 
   /**
    * A row that no command reads before it is written, or its deletion if {@code stored} is null.
@@ -104,6 +114,7 @@ final class Overlay implements WriteView {
   /** Starts a log entry and resets the size budget. */
   void beginEntry() {
     entryBytes = 0;
+    earlierBytes = allBytes;
     changedParts = 0;
   }
 
@@ -140,7 +151,7 @@ final class Overlay implements WriteView {
   /** Writes a row as it is, or deletes it if {@code stored} is null. */
   void raw(Table table, Bytes key, @Nullable Bytes stored) {
     rawRows.add(new RawRow(table, key, stored));
-    allBytes += key.length() + (stored == null ? 0 : stored.length()) + CHANGE_BYTES;
+    allBytes += key.length() + (stored == null ? 0 : stored.length());
   }
 
   /** Starts a command whose writes get this header. Expiry is evaluated at the header's time. */
@@ -166,8 +177,13 @@ final class Overlay implements WriteView {
   }
 
   /** Returns whether another log entry may be added before the changes must be written. */
-  boolean hasRoomForAnEntry() {
-    return allBytes <= MAX_JOINED_BYTES;
+  boolean hasRoomFor(LogEntry entry) {
+    return allBytes + entry.payload().length() <= MAX_JOINED_BYTES;
+  }
+
+  /** Returns how many bytes of results the sessions may store for the current log entry. */
+  long roomForResults() {
+    return Math.min(WriteCost.MAX_RESULT_BYTES, MAX_WITH_RESULTS_BYTES - (allBytes - earlierBytes));
   }
 
   @Override
@@ -305,17 +321,22 @@ final class Overlay implements WriteView {
     change(new Change(keyspace, key, null, Bytes.EMPTY));
   }
 
+  /** Returns the size of the largest record that the engine accepts. */
+  int maxRecordBytes() {
+    return engine.limits().valueBytes();
+  }
+
   /** Writes a transaction record, or deletes it if {@code record} is null. */
   void transaction(Bytes key, @Nullable Bytes record) {
     transactions.put(key, Optional.ofNullable(record));
-    allBytes += key.length() + (record == null ? 0 : record.length()) + CHANGE_BYTES;
+    allBytes += key.length() + (record == null ? 0 : record.length());
   }
 
   /** Writes a session record, or deletes it if {@code record} is null. */
   void session(Bytes key, @Nullable Bytes record) {
     sessions.put(key, Optional.ofNullable(record));
     track(CopyPage.SESSIONS, key);
-    allBytes += key.length() + (record == null ? 0 : record.length()) + CHANGE_BYTES;
+    allBytes += key.length() + (record == null ? 0 : record.length());
   }
 
   @Override
@@ -341,6 +362,24 @@ final class Overlay implements WriteView {
       }
     }
     return new Result.Measured(count, digest);
+  }
+
+  /**
+   * Writes the changes of the expiry index at once if they may not fit in one engine batch with the
+   * rest. {@link #hasRoom} counts too little for the index records of the longest keys.
+   *
+   * <p>The current log entry must be a single batch operation. Its index records are hints that it
+   * does not read, so it has the same effect if it is applied again after a crash.
+   */
+  void writeIndexAheadIfTooLarge(Durability durability) {
+    if (earlierBytes == 0
+        && allBytes > MAX_WITH_RESULTS_BYTES
+        && pending(ExpiryIndex.KEYSPACE) != null) {
+      try (WriteBatch batch = engine.newBatch()) {
+        write(Objects.requireNonNull(index.remove(ExpiryIndex.KEYSPACE)).values(), batch);
+        engine.write(batch, durability);
+      }
+    }
   }
 
   void writeTo(WriteBatch batch) {
@@ -397,9 +436,9 @@ final class Overlay implements WriteView {
     }
     changes.add(change);
     track(change.keyspace(), change.key());
-    long size = (long) change.key().length() + change.value().length() + CHANGE_BYTES;
-    entryBytes += size;
-    allBytes += size;
+    long size = (long) change.key().length() + change.value().length();
+    entryBytes += size + CHANGE_BYTES;
+    allBytes += size + (change.header() == null ? 0 : change.header().bytes());
   }
 
   /** Returns the last pending change of each key in a keyspace, or null if there are none. */

@@ -48,6 +48,9 @@ final class PreparedTransactions {
   private final ConcurrentSkipListMap<TransactionId, Decision> decisions =
       new ConcurrentSkipListMap<>();
 
+  /** The prepared transactions whose record has two parts. */
+  private final Set<TransactionId> continued = new HashSet<>();
+
   /** The transactions that the current log entry has resolved. */
   private final Set<TransactionId> resolved = new HashSet<>();
 
@@ -71,8 +74,15 @@ final class PreparedTransactions {
         if (TransactionRecords.isDecision(key)) {
           decisions.put(
               TransactionRecords.id(key), TransactionRecords.decision(key, cursor.value()));
-        } else {
-          held.add(TransactionRecords.held(key, cursor.value()));
+        } else if (!TransactionRecords.isContinuation(key)) {
+          TransactionId id = TransactionRecords.id(key);
+          Bytes rest = engine.get(table, TransactionRecords.continuationKey(id));
+          held.add(
+              TransactionRecords.held(
+                  key, rest == null ? cursor.value() : cursor.value().concat(rest)));
+          if (rest != null) {
+            continued.add(id);
+          }
         }
       }
     }
@@ -102,8 +112,9 @@ final class PreparedTransactions {
     return false;
   }
 
-  boolean isPrepared(TransactionId id) {
-    return find(visible, id) != null;
+  Command.@Nullable Prepare prepareOf(TransactionId id) {
+    Held found = find(visible, id);
+    return found == null ? null : found.prepared();
   }
 
   private static @Nullable Held find(List<Held> all, TransactionId id) {
@@ -226,9 +237,19 @@ final class PreparedTransactions {
       List<Held> more = new ArrayList<>(visible);
       more.add(fresh);
       visible = more;
-      overlay.transaction(TransactionRecords.preparedKey(id), TransactionRecords.encode(fresh));
+      save(id, TransactionRecords.encode(fresh), overlay);
     }
     return prepare.isTimed() ? new Result.Prepared(now, done) : result;
+  }
+
+  private void save(TransactionId id, Bytes record, Overlay overlay) {
+    int end = Math.min(record.length(), overlay.maxRecordBytes());
+    overlay.transaction(TransactionRecords.preparedKey(id), record.slice(0, end));
+    if (end < record.length()) {
+      continued.add(id);
+      overlay.transaction(
+          TransactionRecords.continuationKey(id), record.slice(end, record.length()));
+    }
   }
 
   private Result decide(Command.Decide decide, long now, Overlay overlay) {
@@ -310,6 +331,9 @@ final class PreparedTransactions {
     }
     resolved.add(resolve.id());
     overlay.transaction(TransactionRecords.preparedKey(resolve.id()), null);
+    if (continued.remove(resolve.id())) {
+      overlay.transaction(TransactionRecords.continuationKey(resolve.id()), null);
+    }
     return new Result.Done();
   }
 }

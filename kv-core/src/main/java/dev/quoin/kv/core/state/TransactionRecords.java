@@ -15,13 +15,14 @@ import java.nio.ByteBuffer;
 /**
  * The format of a replica's table {@code transaction}. The key "1, transaction id" holds the time
  * of the prepare and its command. The key "2, transaction id" holds the commit time (0 if aborted)
- * and the groups that must learn the outcome.
+ * and the groups that must learn the outcome. If the first is too large for the engine, it
+ * continues under "3, transaction id".
  */
 final class TransactionRecords {
   private static final byte PREPARED = 1;
   private static final byte DECIDED = 2;
+  private static final byte CONTINUED = 3;
   private static final int KEY_BYTES = 1 + 2 * Long.BYTES;
-  private static final int MAX_BYTES = 64 << 20;
 
   private TransactionRecords() {}
 
@@ -31,6 +32,14 @@ final class TransactionRecords {
 
   static Bytes decisionKey(TransactionId id) {
     return key(DECIDED, id);
+  }
+
+  static Bytes continuationKey(TransactionId id) {
+    return key(CONTINUED, id);
+  }
+
+  static boolean isContinuation(Bytes key) {
+    return key.byteAt(0) == CONTINUED;
   }
 
   private static Bytes key(byte kind, TransactionId id) {
@@ -63,7 +72,7 @@ final class TransactionRecords {
   static PreparedTransactions.Held held(Bytes key, Bytes record) {
     BinaryReader in = open(key, record);
     long since = in.number();
-    Bytes command = in.bytes("command", MAX_BYTES);
+    Bytes command = in.bytes("command", in.remaining());
     return new PreparedTransactions.Held(
         (Command.Prepare) CommandCodec.decode(command).command(), since, 0);
   }
