@@ -1,9 +1,12 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.ResultCodec;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import java.util.Collection;
 import java.util.List;
 
@@ -13,18 +16,24 @@ import java.util.List;
  */
 public final class CellCodec {
   private static final int FORMAT = 1;
-  private static final int MAX_FIELD_BYTES = 17 << 20;
 
-  /** An upper bound on the encoded numbers that precede one write, or the whole list. */
-  private static final int HEADER_BYTES = 24;
+  /** An upper bound on the format byte and the count. */
+  private static final int HEADER_BYTES = 6;
 
   private CellCodec() {}
 
   static int maxBytes(Collection<Cell> cells) {
-    return Math.toIntExact(PendingWrites.bytes(cells) + (cells.size() + 1L) * HEADER_BYTES);
+    long bytes = HEADER_BYTES + PendingWrites.bytes(cells);
+    for (Cell cell : cells) {
+      bytes +=
+          ResultCodec.varintBytes(cell.keyspace())
+              + ResultCodec.varintBytes(cell.key().length())
+              + ResultCodec.varintBytes(cell.stored().length());
+    }
+    return Math.toIntExact(bytes);
   }
 
-  static Bytes encode(Collection<Cell> cells) {
+  public static Bytes encode(Collection<Cell> cells) {
     BinaryWriter out = new BinaryWriter().reserve(maxBytes(cells)).octet(FORMAT);
     write(cells, out);
     return out.finish();
@@ -52,7 +61,8 @@ public final class CellCodec {
   private static Cell cell(BinaryReader in) {
     int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
     Cell cell =
-        new Cell(keyspace, in.bytes("key", MAX_FIELD_BYTES), in.bytes("entry", MAX_FIELD_BYTES));
+        new Cell(
+            keyspace, CommandCodec.key(in), in.bytes("entry", EngineLimits.GUARANTEED_VALUE_BYTES));
     // Parse the header now so that a corrupted write is rejected before it is stored.
     cell.header();
     return cell;

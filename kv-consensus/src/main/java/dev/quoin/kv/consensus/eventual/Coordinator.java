@@ -154,6 +154,7 @@ public final class Coordinator {
               Change corrected = change.withExistence(newest != null && isUnexpired(newest));
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
+              own.checkSize(cells);
               return store(own, config, cells, Set.of(), deadlineNanos)
                   .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(

@@ -16,6 +16,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -182,9 +183,14 @@ public final class EventualReplica implements AutoCloseable {
    *
    * @return a future that completes when the writes are durable and visible, with the greatest
    *     hybrid time of any write that superseded one of them, or 0; a rejection is NOT_APPLIED with
-   *     OVERLOADED, NO_SPACE, UNAVAILABLE or CLOSED
+   *     TOO_LARGE, OVERLOADED, NO_SPACE, UNAVAILABLE or CLOSED
    */
   public CompletableFuture<Long> store(List<Cell> cells) {
+    try {
+      checkSize(cells);
+    } catch (KvException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     long bytes = PendingWrites.bytes(cells);
     if (closing) {
       return refused(ErrorCode.CLOSED, "the replica is closed");
@@ -215,6 +221,12 @@ public final class EventualReplica implements AutoCloseable {
         : write.done();
   }
 
+  /** Throws TOO_LARGE unless a write fits in an engine batch and in a log entry. */
+  void checkSize(List<Cell> cells) {
+    Cell.cost(cells).check();
+    WriteCost.check("the log entry of the write", CellCodec.maxBytes(cells), log.maxEntryBytes());
+  }
+
   /** Rejects all further writes, and returns whether the earlier ones are in the engine. */
   boolean retire() {
     retired = true;
@@ -239,10 +251,13 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Appends the pending writes in as few log entries as possible. Runs on the Raft loop. */
   private void log() {
-    for (long left = pending.bytes();
-        left >= 0 && pending.hasNext() && !closing;
-        left -= ENTRY_BYTES) {
-      log(pending.next(ENTRY_BYTES));
+    long left = pending.bytes();
+    while (left >= 0 && pending.hasNext() && !closing) {
+      List<PendingWrites.Write> writes = pending.next(ENTRY_BYTES);
+      log(writes);
+      for (PendingWrites.Write write : writes) {
+        left -= write.bytes();
+      }
     }
   }
 

@@ -52,16 +52,14 @@ final class PendingWrites {
     return write;
   }
 
-  /** Removes and returns the next batch to log, in arrival order. */
+  /** Removes and returns the next batch to log, in arrival order. Only one thread may call it. */
   List<Write> next(long maxBytes) {
     List<Write> writes = new ArrayList<>();
     long size = 0;
-    while (size < maxBytes) {
-      Write next = unlogged.poll();
-      if (next == null) {
-        break;
-      }
-      writes.add(next);
+    for (Write next = unlogged.peek();
+        next != null && (writes.isEmpty() || size + next.bytes() <= maxBytes);
+        next = unlogged.peek()) {
+      writes.add(unlogged.remove());
       size += next.bytes();
     }
     return writes;

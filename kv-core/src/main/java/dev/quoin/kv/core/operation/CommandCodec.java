@@ -142,7 +142,8 @@ public final class CommandCodec {
     return in.number("keyspace", 1, Integer.MAX_VALUE);
   }
 
-  static Bytes key(BinaryReader in) {
+  /** Reads a key that every engine accepts. */
+  public static Bytes key(BinaryReader in) {
     Bytes key = in.bytes("key", MAX_KEY_BYTES);
     if (key.isEmpty()) {
       throw in.malformed("empty key");

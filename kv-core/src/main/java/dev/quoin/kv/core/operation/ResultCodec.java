@@ -71,7 +71,8 @@ public final class ResultCodec {
     }
   }
 
-  private static int varintBytes(long value) {
+  /** Returns the size of a number as {@link BinaryWriter#number} writes it. */
+  public static int varintBytes(long value) {
     return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
 

@@ -92,7 +92,8 @@ public final class WriteCost {
     check("the result of the transaction", resultBytes, MAX_RESULT_BYTES);
   }
 
-  private static void check(String what, long size, long max) {
+  /** Throws TOO_LARGE if {@code what} has more than {@code max} bytes. */
+  public static void check(String what, long size, long max) {
     if (size > max) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,

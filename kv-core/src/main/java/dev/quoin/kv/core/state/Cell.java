@@ -5,6 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.WriteCost;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,15 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
   /** Returns the size of the value, without verifying its checksum. */
   public int valueBytes() {
     return stored.length() - ValueHeader.MAX_BYTES + (expires() ? 0 : Long.BYTES);
+  }
+
+  /** Returns the cost of storing cells in one engine batch. */
+  public static WriteCost cost(List<Cell> cells) {
+    WriteCost cost = new WriteCost();
+    for (Cell cell : cells) {
+      cost.put(cell.key(), cell.valueBytes(), cell.expires());
+    }
+    return cost;
   }
 
   public Version version() {

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.StaleRecords;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.RecentWrites.LastWrite;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -128,7 +129,9 @@ public final class LastWriteWinsStore {
   }
 
   /**
-   * Merges writes. The cells of each element of {@code writes} become visible atomically.
+   * Merges writes. The cells of each element of {@code writes} become visible atomically, unless
+   * they cost more than {@link WriteCost#MAX_BYTES}. Earlier releases have logged such writes, and
+   * the log completes one that a crash interrupts.
    *
    * @param winners receives, for each element of {@code writes}, the greatest hybrid time of a
    *     stored write that beat one of its cells, including by a tie-break
@@ -143,10 +146,14 @@ public final class LastWriteWinsStore {
     long greatest = latest;
     try (WriteBatch batch = engine.newBatch()) {
       for (int i = 0; i < writes.size(); i++) {
-        if (batch.bytes() >= BATCH_BYTES) {
+        long cost = Cell.cost(writes.get(i)).bytes();
+        if (batch.count() > 0 && batch.bytes() + cost > BATCH_BYTES) {
           write(batch);
         }
         for (Cell cell : writes.get(i)) {
+          if (cost > WriteCost.MAX_BYTES && batch.bytes() > BATCH_BYTES) {
+            write(batch);
+          }
           long hash = ContentDigest.hash(cell.keyspace(), cell.key());
           LastWrite known = recent.find(hash, cell.keyspace(), cell.key());
           LastWrite last = known == null ? read(cell) : known;

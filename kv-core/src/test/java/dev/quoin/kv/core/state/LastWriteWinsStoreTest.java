@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,5 +209,18 @@ class LastWriteWinsStoreTest {
     long[] winners = new long[3];
     one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);
     assertThat(winners).containsExactly(0, 0, SECOND);
+  }
+
+  @Test
+  void loggedWriteThatExceedsAnEngineBatchIsMergedWhole() {
+    ValueHeader stamp = new ValueHeader(HOUR, 0, HOUR, ValueHeader.NEVER);
+    List<Cell> removals =
+        IntStream.range(0, 23_000)
+            .mapToObj(i -> Cell.removal(KEYSPACE, utf8("%480s".formatted(i)), stamp))
+            .toList();
+
+    assertThat(one.merge(removals)).isEqualTo(removals.size());
+
+    assertThat(removals).allMatch(cell -> cell.equals(one.find(KEYSPACE, cell.key())));
   }
 }

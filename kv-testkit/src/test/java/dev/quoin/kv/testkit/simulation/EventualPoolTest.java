@@ -11,9 +11,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
@@ -27,6 +30,8 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -366,5 +371,24 @@ class EventualPoolTest {
         cluster.run(Duration.ofMillis(100));
       }
     }
+  }
+
+  @Test
+  void batchWhoseTombstonesExceedAnEngineBatchIsRefusedAndChangesNothing() {
+    VirtualCluster cluster = start();
+    String pool = cluster.catalog().keyspaces().get(EventualPool.FAST).pool();
+    ClusterOperations.call(cluster, new Request.CreateKeyspace("tagged", pool, RouteRule.tag()));
+    Keyspace keyspace = cluster.client().keyspace("tagged");
+    keyspace.put(utf8("{a}kept"), utf8("1"), STRONG);
+    Batch.Builder batch = Batch.builder().delete(utf8("{a}kept"));
+    for (int i = 0; i < 23_000; i++) {
+      batch.delete(utf8("{a}%477s".formatted(i)));
+    }
+
+    KvException failure = ClusterOperations.failure(() -> keyspace.batch(batch.build()));
+
+    assertThat(failure.code()).isEqualTo(ErrorCode.TOO_LARGE);
+    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(value(keyspace, "{a}kept", QUORUM)).isEqualTo("1");
   }
 }
