@@ -135,12 +135,18 @@ final class WriteFeed {
     for (Write first = oldest; first != null && first.hasEnded; first = oldest) {
       oldest = first.next;
       newest = oldest == null ? null : newest;
+      // A write with more changes than positions takes further numbers, and later writes move up.
+      int extra = Math.max(0, first.changes.size() - 1) / StoredChange.MAX_PER_WRITE;
+      last += extra;
+      for (Write later = oldest; extra > 0 && later != null; later = later.next) {
+        later.moved += extra;
+      }
       if (first.failure != null) {
         gap = first.failure;
       }
       try {
         if (gap == null) {
-          history.add(first.toPublish, StoredChange.endOf(first.number));
+          history.add(first.positioned(), StoredChange.endOf(first.number + first.moved + extra));
         }
       } catch (RuntimeException | Error e) {
         gap = e;
@@ -155,7 +161,7 @@ final class WriteFeed {
   private synchronized void restart() {
     Throwable cause = gap;
     if (cause != null) {
-      history.restart(StoredChange.endOf(oldest == null ? last : oldest.number - 1));
+      history.restart(StoredChange.endOf(oldest == null ? last : oldest.number + oldest.moved - 1));
       gap = null;
       logGap(cause);
     }
@@ -188,6 +194,9 @@ final class WriteFeed {
     private @Nullable Write next;
     private boolean hasEnded;
 
+    /** How many numbers earlier writes have taken since this one began. Guarded by the feed. */
+    private long moved;
+
     Write(long number, long timestamp) {
       this.number = number;
       this.timestamp = timestamp;
@@ -208,6 +217,12 @@ final class WriteFeed {
       Bytes before = previous(keyspace, key, KeyspaceReader.NOTHING_EXPIRES);
       add(keyspace, key, null, removal(), null);
       changes.add(changes.remove(changes.size() - 1).expired(before));
+    }
+
+    private List<StoredChange> positioned() {
+      return moved == 0
+          ? toPublish
+          : toPublish.stream().map(change -> change.later(moved)).toList();
     }
 
     private ValueHeader removal() {

@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAtMillis when the entry expires, or {@link ValueHeader#NEVER}
  */
 public record StoredChange(int keyspace, Response.Changed changed, long expiresAtMillis) {
-  /** The number of bits for the offset, which is enough for the largest batch. */
+
   private static final int OFFSET_BITS = 20;
 
   private static final long LAST_OFFSET = (1L << OFFSET_BITS) - 1;
+
+  /** The number of positions of one write. That suffices for any log entry. */
+  public static final int MAX_PER_WRITE = (int) LAST_OFFSET;
 
   /** The approximate memory overhead of a change, excluding its key and values. */
   private static final int FIXED_BYTES = 160;
@@ -31,7 +34,8 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
    * Creates a change.
    *
    * @param write the number of the write; positive
-   * @param offset the index of the change within the write
+   * @param offset the index of the change within the write. From {@link #MAX_PER_WRITE} on,
+   *     positions continue in the following write numbers, which the caller must skip
    * @param value the new value, or null for a deletion
    * @param header the version and time of the write
    */
@@ -43,7 +47,7 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
       @Nullable Bytes value,
       ValueHeader header,
       @Nullable Bytes previous) {
-    long position = write << OFFSET_BITS | Math.min(offset, LAST_OFFSET - 1);
+    long position = (write + offset / MAX_PER_WRITE) << OFFSET_BITS | offset % MAX_PER_WRITE;
     long millis = HybridLogicalClock.millis(header.timestamp());
     return new StoredChange(
         keyspace,
@@ -63,6 +67,21 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
             changed.millis(),
             previous,
             true),
+        expiresAtMillis);
+  }
+
+  /** Returns this change with its write's number increased by {@code writes}. */
+  public StoredChange later(long writes) {
+    return new StoredChange(
+        keyspace,
+        new Response.Changed(
+            changed.position() + (writes << OFFSET_BITS),
+            changed.key(),
+            changed.value(),
+            changed.version(),
+            changed.millis(),
+            changed.previous(),
+            changed.isExpiry()),
         expiresAtMillis);
   }
 
