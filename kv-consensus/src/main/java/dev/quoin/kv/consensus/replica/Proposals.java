@@ -117,6 +117,14 @@ final class Proposals {
       completion.failed(e);
       return;
     }
+    KeyspaceStateMachine machine = state.get();
+    if (machine != null && machine.lacksTableFor(command.submission.command())) {
+      completion.failed(
+          KvException.notApplied(
+              ErrorCode.OVERLOADED,
+              "the shard must delete the entries of dropped keyspaces before it stores a new keyspace; retry later"));
+      return;
+    }
     boolean isTooMany = count.incrementAndGet() > options.commands();
     if (bytes.addAndGet(command.bytes) > options.commandBytes() || isTooMany) {
       release(List.of(command));

@@ -70,6 +70,13 @@ public final class ReadWriteSet {
         || (includesReads && reads.stream().anyMatch(span::has));
   }
 
+  public Set<Integer> writtenKeyspaces() {
+    Set<Integer> keyspaces = new HashSet<>();
+    writes.forEach(key -> keyspaces.add(key.keyspace()));
+    writtenRanges.forEach(range -> keyspaces.add(range.keyspace()));
+    return keyspaces;
+  }
+
   /** Returns whether this set reads or writes a key. */
   public boolean contains(int keyspace, Bytes key) {
     Key target = new Key(keyspace, key);

@@ -30,16 +30,19 @@ import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +63,9 @@ public final class KeyspaceStateMachine {
 
   /** The result of {@link #lockedAt} if no lock affects the query. */
   public static final long NOT_LOCKED = Long.MAX_VALUE;
+
+  /** The number of tables at which a leader admits no new one. The rest is for writes in flight. */
+  private static final int MAX_TABLES = EngineLimits.GUARANTEED_TABLES / 2;
 
   private static final Bytes APPLIED = Bytes.utf8("applied");
 
@@ -189,6 +195,27 @@ public final class KeyspaceStateMachine {
               "cannot remove empty tables; will retry at the next start",
               e);
     }
+  }
+
+  /**
+   * Returns the dropped keyspaces that still have a table, the newest first. The next write removes
+   * those tables that are empty. No command can tell an empty table from none, so replicas need not
+   * agree.
+   */
+  public List<Integer> releaseTables(IntPredicate isDropped) {
+    List<Integer> dropped =
+        tables.open().stream()
+            .filter(keyspace -> keyspace != ExpiryIndex.KEYSPACE && isDropped.test(keyspace))
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    dropped.forEach(tables::release);
+    return dropped;
+  }
+
+  /** Returns whether a command needs a new table while too many dropped keyspaces keep theirs. */
+  public boolean lacksTableFor(Command command) {
+    return tables.open().size() >= MAX_TABLES
+        && !tables.open().containsAll(ReadWriteSet.of(command).writtenKeyspaces());
   }
 
   /** Returns the index of the last applied log entry, or 0. */
@@ -377,6 +404,10 @@ public final class KeyspaceStateMachine {
     visibleRole = split.role();
     transactions.written();
     changeLog.markWritten();
+    // A split reads all tables of its parent.
+    if (!visibleRole.tracks()) {
+      tables.dropReleased();
+    }
   }
 
   private void checkNotFailed() {
@@ -561,6 +592,7 @@ public final class KeyspaceStateMachine {
       return new Result.Done();
     } else if (command instanceof Command.Purge purge) {
       overlay.mute();
+      tables.release(purge.keyspace());
       return execute(purge.removal(), now, overlay);
     } else if (command instanceof Command.SplitStep step) {
       return execute(step, overlay);

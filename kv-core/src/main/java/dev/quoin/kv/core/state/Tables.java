@@ -16,7 +16,9 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +35,14 @@ final class Tables {
   private final Table session;
   private final ConcurrentHashMap<Integer, Table> data = new ConcurrentHashMap<>();
 
+  /** The dropped keyspaces whose tables are to be removed if they are empty. */
+  private final Set<Integer> released = new ConcurrentSkipListSet<>();
+
   Tables(StorageEngine engine) {
     this.engine = engine;
     this.meta = engine.table(MetaRecord.TABLE);
     this.session = engine.table(StoreLayout.SESSIONS);
-    if (has(ExpiryIndex.KEYSPACE)) {
-      of(ExpiryIndex.KEYSPACE);
-    }
+    keyspaces().forEach(this::of);
   }
 
   Table meta() {
@@ -68,13 +71,38 @@ final class Tables {
 
   /** Drops the tables of keyspaces that have no entries. A later write creates its table again. */
   void dropEmpty() {
-    for (int keyspace : keyspaces()) {
-      if (keyspace != ExpiryIndex.KEYSPACE && isEmpty(of(keyspace))) {
-        engine.sync(); // the drop must not become durable before the deletes
+    keyspaces().stream()
+        .filter(keyspace -> keyspace != ExpiryIndex.KEYSPACE)
+        .forEach(this::release);
+    dropReleased();
+  }
+
+  void release(int keyspace) {
+    released.add(keyspace);
+  }
+
+  /** Drops the released tables that are empty. No write may be pending. */
+  void dropReleased() {
+    if (released.isEmpty()) {
+      return;
+    }
+    boolean isSynced = false;
+    for (int keyspace : released) {
+      released.remove(keyspace);
+      if (has(keyspace) && isEmpty(of(keyspace))) {
+        if (!isSynced) {
+          engine.sync(); // the drop must not become durable before the deletes
+          isSynced = true;
+        }
         engine.dropTable(of(keyspace));
         forget(keyspace);
       }
     }
+  }
+
+  /** Returns a live view of the keyspaces that have a table. Does not access the engine. */
+  Set<Integer> open() {
+    return data.keySet();
   }
 
   private boolean isEmpty(Table table) {
@@ -157,8 +185,15 @@ final class Tables {
 
   /** Reads a page for a backup, as {@link Export#scan} does. */
   Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
-    return has(keyspace)
-        ? EngineExport.scan(engine, of(keyspace), from, sinceMillis)
-        : EngineExport.NOTHING;
+    try {
+      return has(keyspace)
+          ? EngineExport.scan(engine, of(keyspace), from, sinceMillis)
+          : EngineExport.NOTHING;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return EngineExport.NOTHING; // the keyspace was dropped during the read
+    }
   }
 }

@@ -25,6 +25,12 @@ public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
   public static final long GUARANTEED_BATCH_BYTES = 32L << 20;
 
   /**
+   * The number of tables that an engine must support as a {@linkplain StorageEngine#markAsReplica
+   * replica}.
+   */
+  public static final int GUARANTEED_TABLES = 4096;
+
+  /**
    * Checks the length of a key.
    *
    * @throws KvException {@code INVALID_ARGUMENT} if it is empty, or {@code TOO_LARGE}

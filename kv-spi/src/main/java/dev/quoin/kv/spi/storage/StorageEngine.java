@@ -59,7 +59,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
    * Declares, until the engine is closed, that its writes are already committed to a replication
    * log. The engine then need not sync them in the background, and must not reject them merely to
    * keep disk space in reserve or to stay within a memory limit. The cluster enforces those limits
-   * before it commits a write; see {@link #indexMemory}.
+   * before it commits a write; see {@link #indexMemory}. Nor may a setting limit it to fewer than
+   * {@link EngineLimits#GUARANTEED_TABLES} tables.
    */
   default void markAsReplica() {}
 

@@ -115,6 +115,7 @@ public final class LmdbEngine implements StorageEngine {
   public void markAsReplica() {
     store.committer().disableBackgroundSync();
     store.space().disableHeadroom();
+    tables.useAllSlots();
   }
 
   @Override

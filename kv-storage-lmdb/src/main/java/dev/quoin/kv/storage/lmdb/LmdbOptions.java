@@ -4,6 +4,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -102,7 +103,7 @@ public final class LmdbOptions {
     private boolean readAhead = true;
     private long mapBytes;
     private int maxReaders = 512;
-    private int maxTables = 1024;
+    private int maxTables = EngineLimits.GUARANTEED_TABLES;
     private Duration readerWait = Duration.ofSeconds(1);
     private Duration longRead = Duration.ofMinutes(1);
 
@@ -167,7 +168,10 @@ public final class LmdbOptions {
       return this;
     }
 
-    /** Sets the maximum number of tables. Default: 1024. */
+    /**
+     * Sets the maximum number of tables. Default: 4096, which a replica in a cluster may always
+     * have.
+     */
     public Builder maxTables(int value) {
       maxTables = (int) SettingsReader.inRange("maxTables", value, 1, 100_000);
       return this;

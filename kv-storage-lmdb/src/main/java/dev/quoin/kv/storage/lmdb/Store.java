@@ -144,7 +144,7 @@ final class Store {
     Env<NativeBytes> env =
         Env.create(NativeBytesProxy.INSTANCE)
             .setMapSize(mapBytes)
-            .setMaxDbs(options.maxTables)
+            .setMaxDbs(Tables.slots(options.maxTables))
             .setMaxReaders(options.maxReaders)
             .open(NativeLibraries.utf8Name(options.directory), flags.toArray(EnvFlags[]::new));
     return new Environment(env, "engine at " + options.directory, env.info().mapSize);

@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.lmdb;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -26,7 +27,8 @@ final class Tables {
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private final Environment environment;
-  private final int maxTables;
+  private volatile int maxTables;
+  private final int slots;
   private final Committer committer;
   private final ConcurrentMap<String, LmdbTable> byName = new ConcurrentHashMap<>();
 
@@ -34,6 +36,17 @@ final class Tables {
     this.committer = committer;
     this.environment = environment;
     this.maxTables = maxTables;
+    this.slots = slots(maxTables);
+  }
+
+  /** Returns the number of databases to open LMDB with, before it is known to hold a replica. */
+  static int slots(int maxTables) {
+    return Math.max(maxTables, EngineLimits.GUARANTEED_TABLES);
+  }
+
+  /** Lifts a low limit, which would keep a replica from applying committed entries. */
+  void useAllSlots() {
+    maxTables = slots;
   }
 
   /** Opens all existing tables. Must be called once, before other threads use the environment. */

@@ -58,4 +58,18 @@ class LmdbOptionsTest {
       assertThat(injector.getInstance(StorageEngine.class)).isSameAs(engine);
     }
   }
+
+  @Test
+  void replicaHoldsATableForEveryKeyspaceOfAClusterWhateverItsSetting() {
+    LmdbOptions options = LmdbOptions.builder(directory).maxTables(2).build();
+    try (LmdbEngine engine = LmdbEngine.open(options)) {
+      engine.markAsReplica();
+      for (int i = 0; i < 1_030; i++) {
+        engine.table("t" + i);
+      }
+    }
+    try (LmdbEngine engine = LmdbEngine.open(options)) {
+      assertThat(engine.tableNames()).hasSize(1_030);
+    }
+  }
 }

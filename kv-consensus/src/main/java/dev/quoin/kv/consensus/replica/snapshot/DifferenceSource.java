@@ -14,12 +14,14 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +43,20 @@ final class DifferenceSource {
   private static final class OpenSnapshot {
     final StorageEngine engine;
     final Snapshot snapshot;
+    final Map<String, Table> tables = new TreeMap<>();
     volatile long usedAtNanos;
 
     OpenSnapshot(StorageEngine engine, long nowNanos) {
       this.engine = engine;
+      // List the tables twice, to include one that is dropped or created at the same time.
+      addTables();
       this.snapshot = engine.snapshot();
+      addTables();
       this.usedAtNanos = nowNanos;
+    }
+
+    private void addTables() {
+      engine.tableNames().forEach(name -> tables.computeIfAbsent(name, engine::table));
     }
   }
 
@@ -78,8 +88,7 @@ final class DifferenceSource {
     OpenSnapshot fresh = new OpenSnapshot(origin.engine(), platform.clock().nanos());
     long id = platform.random().nextLong() >>> 1;
     snapshots.put(id, fresh);
-    // List the tables afterwards, so that none of the snapshot's tables is missed.
-    List<String> tables = List.copyOf(fresh.engine.tableNames());
+    List<String> tables = List.copyOf(fresh.tables.keySet());
     return new Difference(id, index, fresh.engine.statistics().liveBytes(), tables);
   }
 
@@ -95,11 +104,24 @@ final class DifferenceSource {
 
   DifferencePage page(DifferencePage.Location location) {
     OpenSnapshot state = find(location.id());
+    Table table = state.tables.get(location.table());
+    if (table == null) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND, "the snapshot has no table " + location.table());
+    }
+    DifferencePage page = read(state.snapshot, table, location);
+    // A snapshot may lose a table that is dropped, and must not pass it off as empty. This then
+    // fails with NOT_FOUND, and the receiver starts over.
+    var unused = state.engine.get(table, Bytes.utf8("any key"));
+    return page;
+  }
+
+  private static DifferencePage read(
+      Snapshot snapshot, Table table, DifferencePage.Location location) {
     Bytes after = location.after();
     KeyRange rest = after == null ? KeyRange.all() : KeyRange.atLeast(KeyRange.after(after));
     PageBuilder page = new PageBuilder(location);
-    try (Cursor cursor =
-        state.snapshot.scan(state.engine.table(location.table()), ScanRange.forward(rest))) {
+    try (Cursor cursor = snapshot.scan(table, ScanRange.forward(rest))) {
       while (cursor.next()) {
         if (page.add(cursor.key(), cursor.value())) {
           return page.upTo(cursor.key());

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -228,5 +229,23 @@ class DifferenceTest {
         node.source.page(new DifferencePage.Location(held.join().id(), 0, "d1", null));
     node.scheduler.runAll();
     return !page.isCompletedExceptionally();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void pageOfATableThatWasDroppedDuringTheTransferFailsInsteadOfBeingEmpty(TestEngine kind) {
+    try (SnapshotNode ahead = node(kind, "a")) {
+      apply(ahead, List.of(entry(1, put(1, Bytes.utf8("k"), 9, new SplittableRandom(1)))));
+      DifferenceSource source = new DifferenceSource(ahead.engine, Platform.system());
+      DifferencePage.Location first =
+          new DifferencePage.Location(source.open().id(), 0, "d1", null);
+
+      apply(ahead, List.of(entry(2, new Command.Purge(1, 10))));
+
+      assertThatThrownBy(() -> source.page(first))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND));
+      source.close();
+    }
   }
 }

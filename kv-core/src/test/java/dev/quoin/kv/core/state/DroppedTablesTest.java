@@ -1,0 +1,75 @@
+package dev.quoin.kv.core.state;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.DeleteOperation;
+import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.EngineLimits;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.reference.ReferenceEngine;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DroppedTablesTest {
+  private TestReplica replica;
+
+  @BeforeEach
+  void open() {
+    replica =
+        new TestReplica(
+            ReferenceEngine.open(
+                Path.of("/engine"),
+                Platform.system().withFiles(new CrashableFiles()),
+                StorageListener.NONE));
+  }
+
+  @AfterEach
+  void close() {
+    replica.close();
+  }
+
+  private static Command put(int keyspace, String key) {
+    return new PutOperation(keyspace, utf8(key), Bytes.EMPTY, Condition.ALWAYS, 0);
+  }
+
+  @Test
+  void purgeRemovesTheTableWithItsLastEntry() {
+    replica.apply(put(1, "a"), put(1, "b"));
+    replica.apply(new Command.Purge(1, 1));
+    assertThat(replica.engine.tableNames()).contains("d1");
+
+    replica.apply(new Command.Purge(1, 1));
+    assertThat(replica.engine.tableNames()).doesNotContain("d1");
+  }
+
+  @Test
+  void replicaRemovesAnEmptyTableThatItsLeaderNeverPurges() {
+    replica.apply(put(1, "a"), put(2, "a"), new DeleteOperation(1, utf8("a"), Condition.ALWAYS));
+
+    assertThat(replica.machine.releaseTables(keyspace -> keyspace < 3)).containsExactly(2, 1);
+    replica.apply(put(3, "a"));
+
+    assertThat(replica.engine.tableNames()).contains("d2", "d3").doesNotContain("d1");
+  }
+
+  @Test
+  void newKeyspaceWaitsWhileTooManyTablesRemain() {
+    int count = EngineLimits.GUARANTEED_TABLES / 2;
+    replica.apply(
+        IntStream.rangeClosed(1, count).mapToObj(i -> put(i, "a")).toArray(Command[]::new));
+    assertThat(replica.machine.lacksTableFor(put(count, "b"))).isFalse();
+    assertThat(replica.machine.lacksTableFor(put(count + 1, "b"))).isTrue();
+
+    replica.apply(new Command.Purge(1, 1));
+    assertThat(replica.machine.lacksTableFor(put(count + 1, "b"))).isFalse();
+  }
+}
