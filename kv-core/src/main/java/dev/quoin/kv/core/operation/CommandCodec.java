@@ -111,7 +111,7 @@ public final class CommandCodec {
       case ADVANCE -> new Command.Advance(in.number());
       case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);
       case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
-      case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE));
+      case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE - 1));
       case ABORT -> new Command.Abort(TransactionCodec.id(in));
       case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), in.number());
       case FORGET -> new Command.Forget(TransactionCodec.id(in));

@@ -18,15 +18,21 @@ final class TransactionCodec {
   }
 
   static Command decide(BinaryReader in, boolean isTimed) {
-    return new Command.Decide(
-        id(in),
-        in.list("groups", BinaryReader::number),
-        in.number("check", 0, Integer.MAX_VALUE) - 1,
-        checks(in),
-        steps(in),
-        in.list("results", TransactionCodec::result),
-        in.list("places", place -> place.number("place", 0, Integer.MAX_VALUE)),
-        isTimed ? notBefore(in) : 0);
+    Command.Decide decide =
+        new Command.Decide(
+            id(in),
+            in.list("groups", BinaryReader::number),
+            in.number("check", 0, Integer.MAX_VALUE) - 1,
+            checks(in),
+            steps(in),
+            in.list("results", TransactionCodec::result),
+            in.list("places", place -> place.number("place", 0, Integer.MAX_VALUE)),
+            isTimed ? notBefore(in) : 0);
+    if (decide.places().size() > decide.steps().size()
+        || decide.places().stream().anyMatch(place -> place >= decide.results().size())) {
+      throw in.malformed("the places of a decision do not match its steps and results");
+    }
+    return decide;
   }
 
   private static long notBefore(BinaryReader in) {

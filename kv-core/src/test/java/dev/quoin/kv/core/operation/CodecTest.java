@@ -387,4 +387,22 @@ class CodecTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
+
+  @Test
+  void commandWhoseResultCannotBeBuiltOrReadBackDoesNotDecode() {
+    Command misplaced =
+        new Command.Decide(
+            new TransactionId(1, 1),
+            List.of(),
+            0,
+            List.of(),
+            List.of(new ReadOperation(1, Bytes.utf8("k"))),
+            List.of(),
+            List.of(0),
+            0);
+    for (Command command : List.of(misplaced, new Command.Decline(Integer.MAX_VALUE))) {
+      Bytes encoded = CommandCodec.encode(Submission.of(command));
+      assertThatThrownBy(() -> CommandCodec.decode(encoded)).isInstanceOf(KvException.class);
+    }
+  }
 }
