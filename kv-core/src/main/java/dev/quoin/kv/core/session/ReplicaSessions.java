@@ -48,10 +48,6 @@ public final class ReplicaSessions {
    */
   private @Nullable ReplicaSession current;
 
-  public ReplicaSessions(StorageEngine engine, Table table) {
-    load(engine, table);
-  }
-
   /** Replaces the sessions with those in the table. */
   public void load(StorageEngine engine, Table table) {
     sessions.clear();

@@ -88,7 +88,7 @@ public final class KeyspaceStateMachine {
   private final StorageEngine engine;
   private final Durability durability;
   private final Tables tables;
-  private final ReplicaSessions sessions;
+  private final ReplicaSessions sessions = new ReplicaSessions();
   private final PreparedTransactions transactions;
   private final AtomicLong addedRecords = new AtomicLong();
   private volatile long appliedIndex;
@@ -99,6 +99,9 @@ public final class KeyspaceStateMachine {
 
   /** The role as of the last log entry that was executed. Only for the applying thread. */
   private SplitState split;
+
+  /** The last log entry that gave a child a new page. Only for the applying thread. */
+  private long filledIndex;
 
   /** The role as of the last log entry that was written. */
   private volatile ShardRole visibleRole;
@@ -130,7 +133,10 @@ public final class KeyspaceStateMachine {
     }
     this.split = SplitState.decode(engine.get(tables.meta(), SplitState.KEY));
     this.visibleRole = split.role();
-    this.sessions = new ReplicaSessions(engine, tables.session());
+    // Until a child has all pages, it may have only some records of a session.
+    if (split.role() != ShardRole.FILLING) {
+      sessions.load(engine, tables.session());
+    }
     this.transactions =
         new PreparedTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
   }
@@ -183,10 +189,14 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Removes the empty tables that dropped keyspaces leave. No other thread may be using the engine.
+   * Removes the empty tables that dropped keyspaces leave, and the changed keys that a crash at the
+   * end of a split leaves. No other thread may be using the engine.
    */
   public void dropEmptyTables() {
     try {
+      if (!split.role().tracks()) {
+        tables.dropChanged();
+      }
       tables.dropEmpty();
     } catch (KvException e) {
       System.getLogger(KeyspaceStateMachine.class.getName())
@@ -608,10 +618,15 @@ public final class KeyspaceStateMachine {
 
   private Result execute(Command.SplitStep step, Overlay overlay) {
     boolean seals = step instanceof Command.SetRole set && set.role() == ShardRole.SEALED;
-    if (!split.accepts(step) || (seals && transactions.prepared() > 0)) {
+    // Commands cannot read the rows of a page before they are in the engine.
+    boolean isEarly = step instanceof Command.SetRole && filledIndex == executedIndex;
+    if (!split.accepts(step) || isEarly || (seals && transactions.prepared() > 0)) {
       return OBSOLETE_STEP;
     }
     boolean wasFilling = split.role() == ShardRole.FILLING;
+    if (step instanceof Command.Fill fill && fill.step() > split.step()) {
+      filledIndex = executedIndex;
+    }
     split = split.after(step);
     overlay.raw(tables.meta(), SplitState.KEY, split.encode());
     overlay.trackChanges(split.role().tracks());
