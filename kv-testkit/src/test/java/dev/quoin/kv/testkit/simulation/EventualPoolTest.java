@@ -30,6 +30,8 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -373,7 +375,10 @@ class EventualPoolTest {
 
   @Test
   void batchWhoseTombstonesExceedAnEngineBatchIsRefusedAndChangesNothing() {
-    Keyspace keyspace = start().client().keyspace(EventualPool.FAST);
+    VirtualCluster cluster = start();
+    String pool = cluster.catalog().keyspaces().get(EventualPool.FAST).pool();
+    ClusterOperations.call(cluster, new Request.CreateKeyspace("tagged", pool, RouteRule.tag()));
+    Keyspace keyspace = cluster.client().keyspace("tagged");
     keyspace.put(utf8("{a}kept"), utf8("1"), STRONG);
     Batch.Builder batch = Batch.builder().delete(utf8("{a}kept"));
     for (int i = 0; i < 23_000; i++) {
