@@ -32,7 +32,8 @@ public enum Release {
   FIRST("3dce908", 1),
   SECOND("6e9beaff", 5),
   THIRD("a6c9b045", 10),
-  FOURTH("f9ee20d7", 11);
+  FOURTH("f9ee20d7", 11),
+  FIFTH("63bbb00e", 13);
 
   final int featureLevel;
   private final String commit;
@@ -135,7 +136,7 @@ public enum Release {
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx300m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    command.addAll(List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of("-cp", String.join(File.pathSeparator, path), program.getName()));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command)
