@@ -14,9 +14,11 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,12 +50,14 @@ final class RunningTransaction implements Transaction {
   private record Added(long delta) implements Change {}
 
   private final TransactionalStore store;
+  private final Clock clock;
   private final Map<EntryId, Optional<Entry>> reads = new LinkedHashMap<>();
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
   private boolean hasEnded;
 
-  RunningTransaction(TransactionalStore store) {
+  RunningTransaction(TransactionalStore store, Clock clock) {
+    this.clock = clock;
     this.store = store;
   }
 
@@ -113,9 +117,18 @@ final class RunningTransaction implements Transaction {
     return Optional.ofNullable(applyWrite(key, change, null));
   }
 
+  /** Returns a change as later calls see it: a put that has already expired acts as a delete. */
+  private @Nullable Change effectOf(@Nullable Change change) {
+    return change instanceof Written written
+            && written.expiry() instanceof Expiry.At at
+            && at.epochMillis() <= clock.wallMillis()
+        ? new Removed()
+        : change;
+  }
+
   /** Applies a buffered write to an entry. Returns null for a delete. */
-  private static @Nullable Entry applyWrite(Bytes key, Change change, @Nullable Entry entry) {
-    if (change instanceof Written written) {
+  private @Nullable Entry applyWrite(Bytes key, Change change, @Nullable Entry entry) {
+    if (effectOf(change) instanceof Written written) {
       return new Entry(key, written.value(), UNCOMMITTED);
     } else if (change instanceof Added added) {
       return new Entry(
@@ -159,28 +172,49 @@ final class RunningTransaction implements Transaction {
     if (scan.limit() == 0 || scan.range().isEmpty()) {
       return new Page(List.of(), null);
     }
-    Page page = store.keyspace(keyspace).scan(scan.with(ReadOptions.DEFAULT));
-    KeyRange covered = covered(scan, page);
-    long digest = 0;
-    TreeMap<Bytes, Entry> entries = new TreeMap<>();
-    for (Entry entry : page.entries()) {
-      digest += Check.digest(entry);
-      entries.put(entry.key(), entry);
+    Page page = readPage(keyspace, scan);
+    while (page.entries().isEmpty() && page.next() != null) {
+      page = readPage(keyspace, page.next());
     }
-    ranges.add(new Check.RangeUnchanged(keyspace, covered, entries.size(), digest));
+    return page;
+  }
+
+  /** Reads a page of the store and applies the buffered writes, which may leave it empty. */
+  private Page readPage(String keyspace, Scan scan) {
+    Map<Bytes, Change> own = new HashMap<>();
     writes.forEach(
         (id, change) -> {
-          if (id.keyspace().equals(keyspace) && covered.contains(id.key())) {
-            Entry entry = applyWrite(id.key(), change, entries.get(id.key()));
-            if (entry == null) {
-              entries.remove(id.key());
-            } else {
-              Bytes value = scan.isKeysOnly() ? Bytes.EMPTY : entry.value();
-              entries.put(id.key(), new Entry(id.key(), value, entry.version()));
-            }
+          if (id.keyspace().equals(keyspace) && scan.range().contains(id.key())) {
+            own.put(id.key(), change);
           }
         });
-    return toPage(scan, covered, entries);
+    // Entries that this transaction has deleted do not count toward the limit.
+    long deleted =
+        own.values().stream().filter(change -> effectOf(change) instanceof Removed).count();
+    Scan wider = scan.limit(scan.limit() + Math.min(deleted, Long.MAX_VALUE - scan.limit()));
+    Page stored = store.keyspace(keyspace).scan(wider.with(ReadOptions.DEFAULT));
+    KeyRange read = covered(wider, stored);
+
+    TreeMap<Bytes, Entry> entries = new TreeMap<>();
+    stored.entries().forEach(entry -> entries.put(entry.key(), entry));
+    own.keySet().removeIf(key -> !read.contains(key));
+    own.forEach(
+        (key, change) ->
+            entries.compute(
+                key,
+                (same, entry) ->
+                    scan.isKeysOnly() && !(effectOf(change) instanceof Removed)
+                        ? new Entry(key, Bytes.EMPTY, UNCOMMITTED)
+                        : applyWrite(key, change, entry)));
+    Page page = toPage(scan, read, entries);
+
+    KeyRange seen = covered(scan, page);
+    List<Entry> checked =
+        stored.entries().stream().filter(entry -> seen.contains(entry.key())).toList();
+    ranges.add(
+        new Check.RangeUnchanged(
+            keyspace, seen, checked.size(), checked.stream().mapToLong(Check::digest).sum()));
+    return page;
   }
 
   /** Returns the part of the scan's range that the page covers completely. */
@@ -225,7 +259,14 @@ final class RunningTransaction implements Transaction {
   @Override
   public void put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
     checkOpen();
-    writes.put(new EntryId(keyspace, key), new Written(value, expiry));
+    EntryId id = new EntryId(keyspace, key);
+    // Only the last write of a key is sent, so it carries the expiry that the earlier ones left.
+    Change before = expiry instanceof Expiry.Kept ? effectOf(writes.get(id)) : null;
+    Expiry effective =
+        before instanceof Written written
+            ? written.expiry()
+            : before instanceof Removed ? Expiry.NEVER : expiry;
+    writes.put(id, new Written(value, effective));
   }
 
   @Override
@@ -238,10 +279,12 @@ final class RunningTransaction implements Transaction {
   public void increment(String keyspace, Bytes key, long delta) {
     checkOpen();
     writes.merge(
-        new EntryId(keyspace, key), new Added(delta), (before, added) -> add(key, before, delta));
+        new EntryId(keyspace, key),
+        new Added(delta),
+        (before, added) -> add(key, effectOf(before), delta));
   }
 
-  private static Change add(Bytes key, Change before, long delta) {
+  private static Change add(Bytes key, @Nullable Change before, long delta) {
     if (before instanceof Written written) {
       return new Written(sum(key, written.value(), delta), written.expiry());
     } else if (before instanceof Added added) {

@@ -52,7 +52,7 @@ public final class TransactionRunner {
     Check conflict = null;
     try {
       for (int attempt = 0; ; attempt++) {
-        RunningTransaction transaction = new RunningTransaction(store);
+        RunningTransaction transaction = new RunningTransaction(store, platform.clock());
         Supplier<T> completion = attempt(transaction, work);
         conflict = end(transaction, end - platform.clock().nanos(), conflict);
         if (conflict == null) {
