@@ -16,6 +16,15 @@ import java.util.Optional;
  * IllegalStateException}.
  */
 public interface Transaction {
+  /**
+   * Checks that a keyspace belongs to the store on which this transaction runs. If it comes from
+   * another client, this may block to ask both for their store. By default, every keyspace is
+   * accepted.
+   *
+   * @throws KvException INVALID_ARGUMENT if the keyspace is known to belong to another store
+   */
+  default void checkSameStore(Keyspace keyspace) {}
+
   /** Returns the entry for a key, or empty if it is absent. */
   Optional<Entry> get(String keyspace, Bytes key);
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -60,8 +61,11 @@ public final class TypedKeyspace<K, V> {
    *   return order;
    * });
    * }</pre>
+   *
+   * @throws KvException INVALID_ARGUMENT if the transaction runs on another store
    */
   public TypedTransaction<K, V> in(Transaction transaction) {
+    Objects.requireNonNull(transaction, "transaction").checkSameStore(keyspace);
     return new TypedTransaction<>(transaction, codecs);
   }
 

@@ -17,6 +17,7 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * options have no effect. Calls that consist of one engine read or write start immediately and
  * cannot be aborted, so they do not read the clock.
  */
-final class EmbeddedKeyspace implements Edits.Blocking {
+final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -57,6 +58,11 @@ final class EmbeddedKeyspace implements Edits.Blocking {
   @Override
   public String name() {
     return name;
+  }
+
+  @Override
+  public boolean sharesStoreWith(StoreMember other) {
+    return other instanceof EmbeddedKeyspace embedded && store.equals(embedded.store);
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -22,6 +23,7 @@ import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -33,13 +35,15 @@ final class StandaloneBackend implements NodeBackend {
   private final StoreService service;
   private final DeviceFailureListener device;
   private final Tracer tracer;
+  private final String instance;
 
   private StandaloneBackend(
-      EmbeddedKv store, StoreService service, DeviceFailureListener device, Tracer tracer) {
+      EmbeddedKv store, StoreService service, DeviceFailureListener device, Platform platform) {
     this.store = store;
     this.service = service;
     this.device = device;
-    this.tracer = tracer;
+    this.tracer = platform.tracer();
+    this.instance = Long.toHexString(platform.random().nextLong());
   }
 
   static StandaloneBackend open(
@@ -51,7 +55,7 @@ final class StandaloneBackend implements NodeBackend {
     StoreService service = StoreService.open(store, config.sessions(), sessions);
     closers.add(service::close);
     service.limitKeyspaces(config.store().keyspaceLimit());
-    return new StandaloneBackend(store, service, device, parts.platform().tracer());
+    return new StandaloneBackend(store, service, device, parts.platform());
   }
 
   private static EmbeddedKv store(
@@ -76,7 +80,9 @@ final class StandaloneBackend implements NodeBackend {
 
   @Override
   public Map<String, String> facts() {
-    return service.facts();
+    Map<String, String> facts = new LinkedHashMap<>(service.facts());
+    facts.put(StoreMember.INSTANCE_FACT, instance);
+    return facts;
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * results. Every future that it returns is a {@link CallFuture}.
  */
 public final class ClientAsyncKeyspace implements Edits.Async {
-  private final Calls calls;
+  final Calls calls;
   private final String name;
   private final Duration timeout;
   private final long timeoutNanos;
@@ -62,6 +63,17 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public ClientAsyncKeyspace withTimeout(Duration other) {
     return new ClientAsyncKeyspace(calls, name, other);
+  }
+
+  /** Asks a node for the id of its standalone store, or else of its cluster. */
+  CallFuture<String> storeId() {
+    return calls.call(
+        timeoutNanos,
+        new Request.Describe(),
+        Response.Described.class,
+        node ->
+            node.facts()
+                .getOrDefault(StoreMember.INSTANCE_FACT, node.facts().getOrDefault("cluster", "")));
   }
 
   /** Returns the store that this keyspace's watches poll. */

@@ -8,16 +8,21 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
+import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The blocking view of a client's keyspace. */
-public final class ClientKeyspace extends BlockingKeyspace {
+public final class ClientKeyspace extends BlockingKeyspace implements StoreMember {
   final ClientAsyncKeyspace awaited;
   private final ClientAsyncKeyspace async;
   private final Platform platform;
+
+  /** The last other client that was found to use the same store. */
+  private volatile @Nullable Calls verified;
 
   /** Makes blocking calls on {@code awaited}; {@link #async()} returns {@code async}. */
   public ClientKeyspace(ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, Platform platform) {
@@ -30,6 +35,20 @@ public final class ClientKeyspace extends BlockingKeyspace {
   @Override
   protected <T> T await(CompletableFuture<T> call) {
     return Calls.await((CallFuture<T>) call);
+  }
+
+  @Override
+  public boolean sharesStoreWith(StoreMember other) {
+    if (!(other instanceof ClientKeyspace remote)) {
+      return false;
+    }
+    Calls client = remote.awaited.calls;
+    if (client.equals(awaited.calls) || client.equals(verified)) {
+      return true;
+    }
+    boolean isSame = await(awaited.storeId()).equals(await(remote.awaited.storeId()));
+    verified = isSame ? client : null;
+    return isSame;
   }
 
   @Override

@@ -147,8 +147,12 @@ final class KeyCommands {
     int to = Math.min(deletes.size(), from + DELETE_CHUNK_KEYS);
     return new RespCall<>(
         new Request.Many(deletes.subList(from, to)),
-        Response.Many.class,
-        (many, out) -> {
+        Response.class,
+        (answer, out) -> {
+          if (!(answer instanceof Response.Many many)) {
+            RespWriter.error(out, deleteError(answer, before));
+            return null;
+          }
           long removed = before;
           Response failure = null;
           for (Response response : many.responses()) {

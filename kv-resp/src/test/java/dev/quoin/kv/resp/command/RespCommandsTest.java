@@ -2,12 +2,17 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.StoreHandler;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +118,24 @@ final class RespCommandsTest {
         .isEqualTo(
             "+OK|-ERR failed after deleting 1 keys: injected failure (in doubt)|"
                 + "-CLUSTERDOWN injected failure|");
+  }
+
+  @Test
+  void delWhoseLaterPartIsRejectedReportsThatItDeletedKeys() {
+    ask("SET a 1");
+    AtomicInteger parts = new AtomicInteger();
+    RequestHandler busy =
+        (context, request, responder) -> {
+          if (request instanceof Request.Many && parts.incrementAndGet() > 1) {
+            responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "too busy"));
+          } else {
+            node.handle(context, request, responder);
+          }
+        };
+    try (EmbeddedClient other = EmbeddedClient.resp(busy)) {
+      assertThat(ask(other, "DEL a" + " absent".repeat(200)))
+          .isEqualTo("-ERR failed after deleting 1 keys: too busy (in doubt)|");
+    }
   }
 
   @Test

@@ -4,13 +4,17 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -96,6 +100,18 @@ final class RunningTransaction implements Transaction {
     if (hasEnded) {
       throw new IllegalStateException(
           "the transaction has ended; use it only inside the function passed to transact");
+    }
+  }
+
+  @Override
+  public void checkSameStore(Keyspace keyspace) {
+    if (keyspace instanceof StoreMember given
+        && store.keyspace(keyspace.name()) instanceof StoreMember own
+        && !given.sharesStoreWith(own)) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "keyspace %s belongs to another store than the transaction; get it from the Kv that runs the transaction"
+              .formatted(keyspace.name()));
     }
   }
 
