@@ -187,6 +187,32 @@ class LoopThreadsTest {
   }
 
   @Test
+  void loopThatHasToSyncPassesItsFollowUpToThePool() throws Exception {
+    Barrier unsynced =
+        new Barrier() {
+          @Override
+          public long written() {
+            return 1;
+          }
+
+          @Override
+          public void sync() {}
+        };
+    Queue<Runnable> pool = new ConcurrentLinkedQueue<>();
+    Runnable apply = () -> {};
+    try (LoopThreads driver = start(unsynced)) {
+      driver
+          .loop()
+          .execute(
+              () -> {
+                driver.loop().whenDurable(() -> {});
+                driver.afterTurn(pool::add).execute(apply);
+              });
+      Awaits.until("the pool has the task", () -> pool.contains(apply));
+    }
+  }
+
+  @Test
   void loopKeepsRunningWhileAFollowUpAndASyncAreBothBlocked() throws Exception {
     CountDownLatch blocked = new CountDownLatch(2);
     CompletableFuture<Boolean> released = new CompletableFuture<>();

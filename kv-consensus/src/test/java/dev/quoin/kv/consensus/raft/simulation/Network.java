@@ -16,14 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries Raft messages between routers, each encoded as a frame of its own. A test can drop, delay
  * and reorder messages, but cannot change them.
  */
 final class Network {
-  /** A message in transit. The receiver gets only the frame. */
-  record Packet(Link link, RaftMessage message, Bytes frame) {
+  /** A message in transit. The receiver gets only the frame. A call has no Raft message. */
+  record Packet(Link link, @Nullable RaftMessage message, Bytes frame) {
     NodeId from() {
       return link.from;
     }
@@ -94,12 +95,17 @@ final class Network {
     routers.remove(replica);
   }
 
-  private void transmit(Packet packet) {
+  /** Carries the request or response of a call, under the same faults as a Raft message. */
+  void carry(NodeId from, NodeId to, Runnable onArrival) {
+    transmit(new Packet(new Link(from, to), null, Bytes.EMPTY), onArrival);
+  }
+
+  private void transmit(Packet packet, Runnable onArrival) {
     var unused =
         time.schedule(
             () -> {
               if (!isDropped.test(packet)) {
-                deliver(packet);
+                onArrival.run();
               }
             },
             Duration.ofNanos(delayNanos.applyAsLong(packet)));
@@ -137,7 +143,7 @@ final class Network {
 
     @Override
     public void flush() {
-      queued.forEach(Network.this::transmit);
+      queued.forEach(packet -> transmit(packet, () -> deliver(packet)));
       queued.clear();
     }
 

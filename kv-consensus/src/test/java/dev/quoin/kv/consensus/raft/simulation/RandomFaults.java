@@ -64,7 +64,7 @@ final class RandomFaults {
     // Half of the faults end before an election can begin.
     long nanos = MILLISECONDS.toNanos(random.nextInt(1, random.nextBoolean() ? 300 : 2_500));
     long end = group.time.nanos() + nanos;
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(15)) {
       case 0 -> {
         group.losePower(target.id);
         restartAfter(nanos, target.id);
@@ -93,6 +93,13 @@ final class RandomFaults {
       case 8 -> cutUntil.put(new Link(link.to(), link.from()), end);
       case 9 -> target.fetchNanos = random.nextLong(MAX_DELAY_NANOS);
       case 10 -> refuse(target.id);
+      case 11 -> {
+        // A leader that is cut off steps down by itself, unless its loop stalls too.
+        target.stalledUntilNanos = end;
+        if (random.nextBoolean()) {
+          partition(List.of(link.from(), link.to()), end);
+        }
+      }
       default -> compact(target);
     }
   }

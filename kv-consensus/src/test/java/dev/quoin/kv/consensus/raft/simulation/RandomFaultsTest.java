@@ -17,27 +17,27 @@ class RandomFaultsTest {
     // A scaled-down build runs 120 seeds rather than a fifth of the full run, to stay near 5 s.
     boolean isFull = Double.parseDouble(System.getProperty("quoin.tck.scale", "1")) >= 1;
     int seeds = Seeds.rounds(isFull ? 1_250 : 600);
+    Coverage total = Coverage.NONE;
     for (int i = 0; i < seeds; i++) {
       long seed = first + i;
       try {
-        var unused = RandomRun.run(seed);
+        total = total.plus(RandomRun.run(seed));
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
             "repeat with -Dquoin.tck.seed=%s -Dquoin.tck.rounds=1: %s".formatted(seed, e), e);
       }
     }
+    // A few seeds, as in the replay of a failure, may be far from the average.
+    if (seeds >= 100) {
+      assertExercised(total, seeds);
+    }
   }
 
-  @Test
-  void raftFaultSimulationExercisesEachKindOfOperationAMinimumNumberOfTimes() {
-    int seeds = 10;
-    Coverage total = Coverage.NONE;
-    for (int seed = 0; seed < seeds; seed++) {
-      total = total.plus(RandomRun.run(seed));
-    }
+  private static void assertExercised(Coverage total, int seeds) {
 
     assertThat(total.commits()).isGreaterThan(100L * seeds);
     assertThat(total.reads()).isGreaterThan(30 * seeds);
+    assertThat(total.sharedReads()).isGreaterThan(30 * seeds);
     assertThat(total.leaders()).isGreaterThan(5 * seeds);
     assertThat(total.moves()).isGreaterThan(3 * seeds);
     assertThat(total.snapshots()).isGreaterThan(3 * seeds);
@@ -45,6 +45,7 @@ class RandomFaultsTest {
 
   @Test
   void raftFaultSimulationGivesTheSameResultForTheSameSeed() {
-    assertThat(RandomRun.run(7)).isEqualTo(RandomRun.run(7));
+    long seed = Seeds.next("a repeated run");
+    assertThat(RandomRun.run(seed)).isEqualTo(RandomRun.run(seed));
   }
 }

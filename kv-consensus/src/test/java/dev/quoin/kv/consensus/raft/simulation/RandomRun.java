@@ -27,16 +27,17 @@ final class RandomRun {
           GroupOptions.defaults().snapshotEvery(500),
           GroupOptions.defaults().snapshotEvery(100));
 
-  private static final int[] FOUNDERS = {1, 3, 3, 3, 3, 5};
+  private static final int[] FOUNDERS = {1, 3, 3, 3, 5, 5};
 
   /** What a run has exercised. */
-  record Coverage(long commits, int reads, int leaders, int moves, int snapshots) {
-    static final Coverage NONE = new Coverage(0, 0, 0, 0, 0);
+  record Coverage(long commits, int reads, int sharedReads, int leaders, int moves, int snapshots) {
+    static final Coverage NONE = new Coverage(0, 0, 0, 0, 0, 0);
 
     Coverage plus(Coverage other) {
       return new Coverage(
           commits + other.commits,
           reads + other.reads,
+          sharedReads + other.sharedReads,
           leaders + other.leaders,
           moves + other.moves,
           snapshots + other.snapshots);
@@ -52,6 +53,7 @@ final class RandomRun {
   private final double writeRate;
 
   private int reads;
+  private int sharedReads;
 
   private RandomRun(SimulatedGroup group) {
     this.group = group;
@@ -89,6 +91,7 @@ final class RandomRun {
     return new Coverage(
         checks.commitIndex(),
         reads,
+        sharedReads,
         checks.leaderCount(),
         moves.finished(),
         checks.installedSnapshots());
@@ -100,6 +103,10 @@ final class RandomRun {
       for (SimulatedReplica replica : List.copyOf(group.replicas())) {
         if (replica.member.leads()) {
           use(replica);
+        }
+        replica.reads.tick();
+        if (random.nextInt(replica.member.leads() ? 2 : 8) == 0) {
+          readShared(replica);
         }
       }
       if (random.nextInt(12) == 0) {
@@ -138,12 +145,31 @@ final class RandomRun {
             .thenAccept(
                 index -> {
                   reads++;
-                  if (index < committed) {
-                    group.checks.fail(
-                        "%s served a read at index %s that began after entry %s was committed"
-                            .formatted(leader.id, index, committed));
+                  checkRead(leader, index, committed);
+                });
+  }
+
+  private void readShared(SimulatedReplica replica) {
+    long committed = group.checks.lastCommand();
+    var unused =
+        replica
+            .reads
+            .confirm()
+            .thenAccept(
+                index -> {
+                  if (index.isPresent()) {
+                    sharedReads++;
+                    checkRead(replica, index.getAsLong(), committed);
                   }
                 });
+  }
+
+  private void checkRead(SimulatedReplica replica, long index, long committed) {
+    if (index < committed) {
+      group.checks.fail(
+          "%s served a read at index %s that began after entry %s was committed"
+              .formatted(replica.id, index, committed));
+    }
   }
 
   /** Stops one replica, if every membership that a replica uses can spare one. */

@@ -40,6 +40,7 @@ final class SafetyChecks {
   private final Map<SimulatedReplica, Long> commitIndices = new HashMap<>();
   private @Nullable AssertionError violation;
   private int installedSnapshots;
+  private long lastCommand;
 
   SafetyChecks(List<NodeId> founders) {
     votersAt.put(new Position(0, 0), Set.copyOf(founders));
@@ -48,6 +49,11 @@ final class SafetyChecks {
   /** Returns the highest index that any replica has committed. */
   long commitIndex() {
     return committed.size() - 1L;
+  }
+
+  /** Returns the index of the last committed entry that is no membership change. */
+  long lastCommand() {
+    return lastCommand;
   }
 
   /** Returns how many snapshots replicas have received from a leader. */
@@ -63,6 +69,7 @@ final class SafetyChecks {
     int term = termAt(replica.log, index);
     if (index == committed.size()) {
       committed.add(new Committed(term, replica.machine.hash(), replica.member.term()));
+      lastCommand = replica.log.entry(index).kind() == RaftCodec.COMMAND ? index : lastCommand;
       // Read the entry now, because a snapshot may replace it before the turn ends.
       var unused = votersAt(replica.log, index);
     }

@@ -1,9 +1,11 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.group.SharedReads;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
+import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
@@ -19,10 +21,13 @@ import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReportListener;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /** One replica of a {@link SimulatedGroup}, from a start to the next crash. */
 final class SimulatedReplica {
   private static final long GROUP = 1;
+  private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
   private static final int TIME_SCALE = 10;
   private static final long SYNC_NANOS = 1_000_000;
 
@@ -31,6 +36,10 @@ final class SimulatedReplica {
   final GroupLog log;
   final HashMachine machine;
   final GroupMember member;
+  final SharedReads reads;
+
+  /** The time until which the Raft loop gets no CPU, while the threads that serve reads do. */
+  long stalledUntilNanos;
 
   /** Whether the disk has no space for new entries. */
   boolean isDiskFull;
@@ -77,7 +86,30 @@ final class SimulatedReplica {
     this.machine =
         new HashMachine(index -> group.checks.applied(this, index), this::installed, this::fetch);
     this.member = GroupMember.of(this::open, (leader, term) -> {});
+    this.reads = new SharedReads(member, node -> askStanding(new NodeId(node)), group.time);
     port.router.join(member.group());
+  }
+
+  private CompletableFuture<Standing> askStanding(NodeId other) {
+    CompletableFuture<Standing> response = new CompletableFuture<>();
+    Cancellable timeout =
+        group.time.schedule(
+            () -> response.completeExceptionally(new TimeoutException()), CALL_TIMEOUT);
+    group.network.carry(
+        id,
+        other,
+        () -> {
+          Standing standing =
+              group.isRunning(other) ? group.replica(other).reads.standing() : Standing.NONE;
+          group.network.carry(
+              other,
+              id,
+              () -> {
+                timeout.cancel();
+                response.complete(standing);
+              });
+        });
+    return response;
   }
 
   /** Starts the Raft node. As on a real node, messages can arrive before that. */
@@ -145,6 +177,10 @@ final class SimulatedReplica {
 
   private void turn() {
     nextTurnNanos = Long.MAX_VALUE;
+    if (group.time.nanos() < stalledUntilNanos) {
+      turnIn(stalledUntilNanos - group.time.nanos());
+      return;
+    }
     loop.runTurn();
     if (hasStarted()) {
       group.checks.afterTurn(this);
