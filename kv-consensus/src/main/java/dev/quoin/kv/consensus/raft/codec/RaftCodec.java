@@ -146,7 +146,7 @@ public final class RaftCodec {
     new Members(change.getMembers(), change.getVotingMembers()).encode(out);
     endpoint(out, change.getEndpoint());
     out.octet(
-        switch (change.getMode()) {
+        switch (change instanceof Removal ? MembershipChangeMode.REMOVE_MEMBER : change.getMode()) {
           case ADD_LEARNER -> 1;
           case ADD_OR_PROMOTE_TO_FOLLOWER -> 2;
           case REMOVE_MEMBER -> 3;
@@ -174,7 +174,7 @@ public final class RaftCodec {
                 .setMode(mode(in))
                 .build();
         in.end();
-        yield change;
+        yield change.getMode() == MembershipChangeMode.REMOVE_MEMBER ? new Removal(change) : change;
       }
       default -> throw in.malformed("kind: " + kind + " (expected: 1 or 2)");
     };

@@ -72,6 +72,9 @@ final class RandomMoves {
       removing = leader.voters().size() > targetSize ? pickOther(leader.voters(), id) : null;
     } else if (!leader.members().contains(id)) {
       ignore(leader.addLearner(id));
+    } else if (random.nextInt(10) == 0) {
+      // The learner is given up, but returns before its move is abandoned.
+      ignore(leader.remove(id));
     } else if (isAbandoned) {
       adding = null;
       removing = id;

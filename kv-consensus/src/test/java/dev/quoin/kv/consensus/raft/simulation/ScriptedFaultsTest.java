@@ -44,6 +44,21 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  void learnerThatIsRemovedAndAddedAgainCatchesUpAndRestarts() {
+    group.start(D);
+    group.onLeader("D to be added", leader -> leader.member.addLearner(D));
+    group.onLeader("D to be given up", leader -> leader.member.remove(D));
+    group.onLeader("D to be added again", leader -> leader.member.addLearner(D));
+    group.awaitCaughtUp();
+
+    group.kill(D);
+    group.start(D);
+    group.onLeader("D to be promoted", leader -> leader.member.add(D));
+
+    assertThat(group.elect(D).member.voters()).containsExactlyInAnyOrder(A, B, C, D);
+  }
+
+  @Test
   void removedVoterCannotElectARestartedReplicaThatMissedTheMembershipChange() {
     SimulatedReplica first = group.elect(B);
     group.awaitCaughtUp();

@@ -184,7 +184,7 @@ class GroupStoreTest {
     UpdateRaftGroupMembersOp found =
         (UpdateRaftGroupMembersOp) state.getLogEntries().get(2).getOperation();
     assertThat(found.getEndpoint()).isEqualTo(B);
-    assertThat(found.getMode()).isEqualTo(MembershipChangeMode.REMOVE_MEMBER);
+    assertThat(RaftCodec.encode(found)).isEqualTo(RaftCodec.encode(change));
   }
 
   @Test
