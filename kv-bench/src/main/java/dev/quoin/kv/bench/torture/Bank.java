@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bank workload. Clients transfer money between accounts while an auditor repeatedly reads all
- * accounts and checks that the total never changes.
+ * accounts and checks that the total never changes. A transfer that is lost or repeated would keep
+ * the total, so each also increments a receipt of its own.
  */
 final class Bank {
   static final int ACCOUNTS = 1_000;
@@ -33,6 +34,7 @@ final class Bank {
 
   private final FaultLog faultLog;
   private final List<Thread> threads = new ArrayList<>();
+  private final Receipts receipts = new Receipts();
   private final AtomicLong transfers = new AtomicLong();
   private final AtomicLong audits = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
@@ -114,7 +116,8 @@ final class Bank {
   private void transfer(Kv kv, SplittableRandom random, Runnable onAttempt) {
     Bytes from = account(random.nextInt(ACCOUNTS));
     Bytes to = account(random.nextInt(ACCOUNTS));
-    kv.transact(
+    receipts.transact(
+        kv,
         tx -> {
           onAttempt.run();
           long balance = balance(tx.get(Kv.DEFAULT_KEYSPACE, from));
@@ -123,7 +126,6 @@ final class Bank {
             tx.put(Kv.DEFAULT_KEYSPACE, from, utf8(Long.toString(balance - amount)));
             tx.increment(Kv.DEFAULT_KEYSPACE, to, amount);
           }
-          return balance;
         });
     transfers.incrementAndGet();
   }
@@ -156,12 +158,13 @@ final class Bank {
     return violation.get();
   }
 
-  /** Stops all clients and waits for them. */
-  void end() throws InterruptedException {
+  /** Stops all clients, waits for them, and checks the receipts. */
+  void end(Kv kv) throws InterruptedException {
     stopping = true;
     for (Thread thread : threads) {
       thread.join();
     }
+    violation.compareAndSet(null, receipts.violation(kv));
   }
 
   @Override

@@ -94,7 +94,7 @@ final class Torture {
 
   /**
    * Runs the bank workload for the given time while nodes are killed and paused, prints a report,
-   * and returns whether the total was always correct.
+   * and returns whether the total was always correct and each transfer took effect once.
    */
   boolean runBank(Duration time, PrintWriter out) throws IOException, InterruptedException {
     List<String> violations =
@@ -111,7 +111,7 @@ final class Torture {
                     "%s; slowest call %s ms; faults: %s"
                         .formatted(bank, faultLog.slowestMillis(), faultLog.counts()));
               }
-              bank.end();
+              bank.end(clients.get(0));
               out.printf("%s clients: %s%n", BANK_CLIENTS, bank);
               String violation = bank.violation();
               return violation == null ? List.of() : List.of(violation);
