@@ -1,5 +1,9 @@
 package dev.quoin.kv.transport.netty;
 
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.Batch;
+import java.lang.management.ManagementFactory;
+import com.sun.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class WaitingTest {
   private static final long SERVICE_NANOS = 30_000_000;
 
-  private final FakeClock clock = new FakeClock();
+  private FakeClock clock = new FakeClock();
   private final BlockingQueue<Long> waited = new LinkedBlockingQueue<>();
 
   /** Records each request's queueing time, and takes {@link #SERVICE_NANOS} to serve it. */
@@ -84,6 +88,33 @@ final class WaitingTest {
       // No time passes between loop iterations, so this may have arrived during those two.
       other.send(gets(1));
       assertWaitedInServiceTimes(2);
+    }
+  }
+
+  @Test
+  void queueTimeOfALargeRequestExcludesItsDecoding() throws Exception {
+    Batch.Builder batch = Batch.builder();
+    Bytes key = Bytes.utf8("k");
+    for (int i = 0; i < 200_000; i++) {
+      batch.delete(key);
+    }
+    // One nanosecond passes per allocated byte, so decoding takes several per write.
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    clock = new FakeClock(new Clock() {
+      @Override
+      public long nanos() {
+        return threads.getCurrentThreadAllocatedBytes();
+      }
+
+      @Override
+      public long wallMillis() {
+        return 0;
+      }
+    });
+    try (Listener listener = listen();
+        RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
+      peer.send(RawPeer.requestFrames(1, new Request.Batch("k", batch.build())));
+      assertThat(waited.poll(20, TimeUnit.SECONDS)).isLessThan(2_000_000);
     }
   }
 }

@@ -40,6 +40,9 @@ final class NativeServerHandler extends FrameHandler {
   /** The maximum number of requests dispatched at once, which bounds the unread responses. */
   private static final int MAX_BATCH = 16;
 
+  /** The size from which the time to decode a request is worth measuring. */
+  private static final int LARGE_REQUEST_BYTES = 64 << 10;
+
   private final ConnectionContext context;
   private final int clientFrameBytes;
 
@@ -153,7 +156,13 @@ final class NativeServerHandler extends FrameHandler {
     int bytes = frame.remaining();
     long arrived = context.arrivedNanos();
     RequestContext requestContext = RequestCodec.readContext(frame, arrived);
+    boolean isLarge = bytes >= LARGE_REQUEST_BYTES;
+    long decodingBegan = isLarge ? context.clock().nanos() : 0;
     Request request = RequestCodec.read(frame);
+    if (isLarge) {
+      // If decoding counted as waiting, an idle node would shed every attempt of a large batch.
+      arrived += context.clock().nanos() - decodingBegan;
+    }
     if (calls.containsKey(id)) {
       throw Frame.malformed("call ID " + id + " is already in use");
     }
