@@ -1,5 +1,8 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.spi.internal.Futures;
+import java.util.HashSet;
+import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -15,6 +18,7 @@ final class QuorumCollector<T> {
   private final long group;
   private final Members members;
   private final Map<String, T> responses = new HashMap<>();
+  private final Map<String, KvException> rejections = new TreeMap<>();
   private final CompletableFuture<Map<String, T>> majority = new CompletableFuture<>();
 
   @GuardedBy("this")
@@ -30,7 +34,7 @@ final class QuorumCollector<T> {
 
   /**
    * Returns the responses of the first quorum, by node id. The future fails with UNAVAILABLE and
-   * NOT_APPLIED if all calls finish without a quorum.
+   * NOT_APPLIED if all calls finish without a quorum, or with TOO_LARGE or OVERLOADED if the replicas that failed with that code would have completed one.
    */
   static <T> CompletableFuture<Map<String, T>> of(
       long group, Members members, Map<String, CompletableFuture<T>> calls) {
@@ -55,6 +59,9 @@ final class QuorumCollector<T> {
         responses.put(id, response);
       } else {
         failure = why;
+        if (Futures.unwrap(why) instanceof KvException rejection) {
+          rejections.put(id, rejection);
+        }
       }
       if (members.isMajority(responses.keySet())) {
         quorum = new TreeMap<>(responses);
@@ -68,7 +75,26 @@ final class QuorumCollector<T> {
     }
   }
 
+  /** Fails with a code if only the replicas that reported it prevented a quorum. */
+  private boolean failIfRejectedWith(ErrorCode code) {
+    Set<String> answered = new HashSet<>(responses.keySet());
+    for (Map.Entry<String, KvException> rejection : rejections.entrySet()) {
+      KvException why = rejection.getValue();
+      if (why.code() == code) {
+        answered.add(rejection.getKey());
+        if (members.isMajority(answered)) {
+          majority.completeExceptionally(KvException.notApplied(code, String.valueOf(why.getMessage()), why));
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private void fail() {
+    if (failIfRejectedWith(ErrorCode.TOO_LARGE) || failIfRejectedWith(ErrorCode.OVERLOADED)) {
+      return;
+    }
     majority.completeExceptionally(
         new KvException(
             ErrorCode.UNAVAILABLE,

@@ -1,5 +1,8 @@
 package dev.quoin.kv.consensus.eventual;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.quoin.kv.KvException;
 import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static dev.quoin.kv.consensus.FailureAssertions.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,5 +59,14 @@ class QuorumCollectorTest {
     assertFailed(votes, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertThat(failure(votes)).hasMessageContainingAll("group 7", "only [n2] responded");
     assertThat(QuorumCollector.of(7, MEMBERS, Map.of())).isCompletedExceptionally();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OVERLOADED, n3#1, OVERLOADED", "TOO_LARGE, n3#1, TOO_LARGE", "OVERLOADED, n1#1, UNAVAILABLE"})
+  void rejectionIsReportedOnlyIfItPreventedTheQuorum(ErrorCode code, String id, ErrorCode reported) {
+    respond("n2#1");
+    responses.get(id).completeExceptionally(KvException.notApplied(code, "rejected"));
+    responses.values().forEach(call -> call.completeExceptionally(new IllegalStateException("gone")));
+    assertFailed(votes, reported, Outcome.NOT_APPLIED);
   }
 }
