@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -253,7 +254,7 @@ public final class EventualShard implements Shard {
               nodes.get(attempt),
               group,
               write,
-              isRepeatable ? attemptDeadline(deadlineNanos) : deadlineNanos)
+              isRepeatable ? attemptDeadline(write, deadlineNanos) : deadlineNanos)
           .thenApply(
               applied -> {
                 context.stamps.observe(applied.index());
@@ -282,6 +283,13 @@ public final class EventualShard implements Shard {
           ? write
           : new EventualWrite(write.command(), write.mode(), write.until(), Long.MAX_VALUE);
     }
+  }
+
+  /** Gives a write one more timeout per MiB, but leaves half of the time for other replicas. */
+  private long attemptDeadline(EventualWrite write, long deadlineNanos) {
+    long deadline = attemptDeadline(deadlineNanos);
+    long mebibytes = WriteCost.of(write.command()).logEntryBytes() >> 20;
+    return deadline + Math.min(mebibytes * ATTEMPT_TIMEOUT.toNanos(), (deadlineNanos - deadline) / 2);
   }
 
   private long attemptDeadline(long deadlineNanos) {
