@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.catalog;
 
+import java.util.Collections;
 import static dev.quoin.kv.consensus.catalog.Samples.accepted;
 import static dev.quoin.kv.consensus.catalog.Samples.execute;
 import static dev.quoin.kv.consensus.catalog.Samples.keyspace;
@@ -192,6 +193,14 @@ class CatalogTest {
       accepted(catalog, new CreatePool("p" + i, "rocks", List.of(ids)));
     }
     assertRefused(new CreatePool("x", "rocks", List.of(ids)), Refusal.LIMIT, "64 pools");
+  }
+
+  @Test
+  void createPoolAcceptsAtMost4096Shards() {
+    List<List<String>> shards = Collections.nCopies(4_097, List.of("n1#1", "n2#1", "n3#1"));
+    assertRefused(new CreatePool("wide", "rocks", shards), Refusal.INVALID, "shards: 4097");
+    accepted(catalog, new CreatePool("wide", "rocks", shards.subList(0, 4_096)));
+    assertThat(catalog.state().pools().get("wide").groups()).hasSize(4_096);
   }
 
   @Test
