@@ -1,14 +1,14 @@
 package dev.quoin.kv.consensus.eventual;
 
-import dev.quoin.kv.spi.internal.Futures;
-import java.util.HashSet;
-import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.Futures;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,8 @@ final class QuorumCollector<T> {
 
   /**
    * Returns the responses of the first quorum, by node id. The future fails with UNAVAILABLE and
-   * NOT_APPLIED if all calls finish without a quorum, or with TOO_LARGE or OVERLOADED if the replicas that failed with that code would have completed one.
+   * NOT_APPLIED if all calls finish without a quorum, or with TOO_LARGE or OVERLOADED if the
+   * replicas that failed with that code would have completed one.
    */
   static <T> CompletableFuture<Map<String, T>> of(
       long group, Members members, Map<String, CompletableFuture<T>> calls) {
@@ -83,7 +84,8 @@ final class QuorumCollector<T> {
       if (why.code() == code) {
         answered.add(rejection.getKey());
         if (members.isMajority(answered)) {
-          majority.completeExceptionally(KvException.notApplied(code, String.valueOf(why.getMessage()), why));
+          majority.completeExceptionally(
+              KvException.notApplied(code, String.valueOf(why.getMessage()), why));
           return true;
         }
       }

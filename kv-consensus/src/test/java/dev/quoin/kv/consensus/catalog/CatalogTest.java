@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.catalog;
 
-import java.util.Collections;
 import static dev.quoin.kv.consensus.catalog.Samples.accepted;
 import static dev.quoin.kv.consensus.catalog.Samples.execute;
 import static dev.quoin.kv.consensus.catalog.Samples.keyspace;
@@ -32,6 +31,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

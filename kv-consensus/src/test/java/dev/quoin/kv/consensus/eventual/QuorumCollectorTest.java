@@ -1,13 +1,11 @@
 package dev.quoin.kv.consensus.eventual;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.quoin.kv.KvException;
 import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
 import static dev.quoin.kv.consensus.FailureAssertions.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** While n4 replaces n1, a quorum needs a majority of both the old and the new members. */
 class QuorumCollectorTest {
@@ -62,11 +62,18 @@ class QuorumCollectorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"OVERLOADED, n3#1, OVERLOADED", "TOO_LARGE, n3#1, TOO_LARGE", "OVERLOADED, n1#1, UNAVAILABLE"})
-  void rejectionIsReportedOnlyIfItPreventedTheQuorum(ErrorCode code, String id, ErrorCode reported) {
+  @CsvSource({
+    "OVERLOADED, n3#1, OVERLOADED",
+    "TOO_LARGE, n3#1, TOO_LARGE",
+    "OVERLOADED, n1#1, UNAVAILABLE"
+  })
+  void rejectionIsReportedOnlyIfItPreventedTheQuorum(
+      ErrorCode code, String id, ErrorCode reported) {
     respond("n2#1");
     responses.get(id).completeExceptionally(KvException.notApplied(code, "rejected"));
-    responses.values().forEach(call -> call.completeExceptionally(new IllegalStateException("gone")));
+    responses
+        .values()
+        .forEach(call -> call.completeExceptionally(new IllegalStateException("gone")));
     assertFailed(votes, reported, Outcome.NOT_APPLIED);
   }
 }

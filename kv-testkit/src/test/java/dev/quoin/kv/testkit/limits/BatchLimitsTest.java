@@ -34,8 +34,12 @@ final class BatchLimitsTest {
 
   @ParameterizedTest
   @MethodSource(Setup.SOURCE + "all")
-  @Covers({"Batch in an embedded store or on a standalone node", "Any request to a node, including a batch",
-    "Write to a Raft pool, as encoded", "Write to any pool, as stored"})
+  @Covers({
+    "Batch in an embedded store or on a standalone node",
+    "Any request to a node, including a batch",
+    "Write to a Raft pool, as encoded",
+    "Write to any pool, as stored"
+  })
   void largestBatchesOfTheLongestKeysAreApplied(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory)) {
       writeLargestBatches(setup, store, MAX_KEY_BYTES);
@@ -44,11 +48,13 @@ final class BatchLimitsTest {
       BatchShape shape = new BatchShape(Write.EXPIRING_PUT, MAX_KEY_BYTES);
       int most = Math.min(shape.mostAccepted(setup), 40_000);
       Keyspace shared = store.create("shared");
-      concurrently(9, caller -> {
-        Batch batch = shape.batch(caller * most, caller == 0 ? most : most / 16);
-        store.via(caller).keyspace(shared.name()).batch(batch);
-        batch.writes().forEach(write -> store.expect(shared, write.key(), Bytes.EMPTY));
-      });
+      concurrently(
+          9,
+          caller -> {
+            Batch batch = shape.batch(caller * most, caller == 0 ? most : most / 16);
+            store.via(caller).keyspace(shared.name()).batch(batch);
+            batch.writes().forEach(write -> store.expect(shared, write.key(), Bytes.EMPTY));
+          });
       store.assertSurvivesRestartAndRestore();
     }
   }
@@ -58,10 +64,19 @@ final class BatchLimitsTest {
    * unless the system property {@code quoin.limits.all} is true.
    */
   static Stream<Setup> forMostEntries() {
-    return Setup.INCLUDES_SLOW ? Setup.all() : Setup.unreplicated().filter(setup -> setup.engine().name().equals("mmap"));
+    return Setup.INCLUDES_SLOW
+        ? Setup.all()
+        : Setup.unreplicated().filter(setup -> setup.engine().name().equals("mmap"));
   }
 
-  @ParameterizedTest @MethodSource("forMostEntries") @Covers({"Write to any pool, as stored", "Records that one write changes in a Raft shard", "Write to an eventual pool, as encoded", "Changes of one batch"})
+  @ParameterizedTest
+  @MethodSource("forMostEntries")
+  @Covers({
+    "Write to any pool, as stored",
+    "Records that one write changes in a Raft shard",
+    "Write to an eventual pool, as encoded",
+    "Changes of one batch"
+  })
   void batchesWithTheMostEntriesAreApplied(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory)) {
       writeLargestBatches(setup, store, 3);
@@ -82,9 +97,10 @@ final class BatchLimitsTest {
         if (count < MAX_WRITES) {
           int refused = shape.fewestRefused(setup);
           if (setup.isCluster()) {
-// This batch also exceeds the margin between a pool's limit and its engine's.
-          assertRefused(TOO_LARGE, () -> target.batch(shape.batch(first, refused + refused / 100)));
-}
+            // This batch also exceeds the margin between a pool's limit and its engine's.
+            assertRefused(
+                TOO_LARGE, () -> target.batch(shape.batch(first, refused + refused / 100)));
+          }
           assertRefused(TOO_LARGE, () -> target.batch(shape.batch(first, refused)));
         }
         target.batch(shape.batch(first, count));

@@ -14,7 +14,11 @@ import java.util.Map;
  * limits page, and deliberately share no code with the store.
  */
 record BatchShape(Write write, int keyBytes) {
-  enum Write { PUT, EXPIRING_PUT, DELETE }
+  enum Write {
+    PUT,
+    EXPIRING_PUT,
+    DELETE
+  }
 
   /** Room for what a size counts once per batch, such as the header of a request. */
   private static final int FIXED_BYTES = 200;

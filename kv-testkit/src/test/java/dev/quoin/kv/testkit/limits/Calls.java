@@ -38,7 +38,7 @@ final class Calls {
     byte[] key = new byte[length];
     for (int i = 0; i < 3; i++) {
       // Consecutive three-byte keys would share few hash codes.
- key[length - 1 - i] = (byte) ((number * 6) >> (8 * i));
+      key[length - 1 - i] = (byte) ((number * 6) >> (8 * i));
     }
     return Bytes.copyOf(key);
   }
@@ -58,7 +58,8 @@ final class Calls {
     KvException failure = assertThrows(KvException.class, call::run);
     if (failure.code() != code || failure.outcome() != Outcome.NOT_APPLIED) {
       throw new AssertionError(
-          "%s, %s (expected: %s, NOT_APPLIED)".formatted(failure.code(), failure.outcome(), code), failure);
+          "%s, %s (expected: %s, NOT_APPLIED)".formatted(failure.code(), failure.outcome(), code),
+          failure);
     }
   }
 
@@ -69,11 +70,12 @@ final class Calls {
     List<Callable<Integer>> tasks = new ArrayList<>();
     for (int i = 0; i < callers; i++) {
       int caller = i;
-      tasks.add(() -> {
-        start.await();
-        Awaits.until("the store to admit a call", () -> isAdmitted(() -> call.accept(caller)));
-        return caller;
-      });
+      tasks.add(
+          () -> {
+            start.await();
+            Awaits.until("the store to admit a call", () -> isAdmitted(() -> call.accept(caller)));
+            return caller;
+          });
     }
     try {
       for (Future<Integer> result : threads.invokeAll(tasks)) {

@@ -1,6 +1,5 @@
 package dev.quoin.kv.testkit.limits;
 
-
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 

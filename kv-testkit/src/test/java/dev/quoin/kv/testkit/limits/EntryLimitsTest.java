@@ -66,13 +66,17 @@ final class EntryLimitsTest {
     Bytes tooLarge = value(MAX_VALUE_BYTES + 1);
     Bytes largest = tooLarge.slice(0, MAX_VALUE_BYTES);
     PutOptions strong = PutOptions.ALWAYS.expires(EXPIRY).acknowledged(Acknowledgement.STRONG);
-    ReadOptions latest = setup.isOrdered() ? ReadOptions.DEFAULT : ReadOptions.of(Consistency.QUORUM);
+    ReadOptions latest =
+        setup.isOrdered() ? ReadOptions.DEFAULT : ReadOptions.of(Consistency.QUORUM);
     try (Store store = Store.open(setup, directory, 2, OptionalInt.of(MAX_VALUE_BYTES))) {
       Keyspace values = store.create("values");
       assertRefused(TOO_LARGE, () -> values.put(KEY, tooLarge));
       values.batch(Batch.builder().put(KEY, largest, EXPIRY).build());
       store.expect(values, KEY, largest);
-      concurrently(3, caller -> store.via(caller).keyspace("values").put(longestKey(1 + caller), largest, strong));
+      concurrently(
+          3,
+          caller ->
+              store.via(caller).keyspace("values").put(longestKey(1 + caller), largest, strong));
       for (int caller = 0; caller < 3; caller++) {
         Bytes key = longestKey(1 + caller);
         store.expect(values, key, largest);
@@ -81,9 +85,11 @@ final class EntryLimitsTest {
         assertThat(reader.getAll(List.of(key), latest)).containsOnlyKeys(key);
       }
       if (!setup.isEmbedded()) {
-        assertRefused(TOO_LARGE, () -> values.getAll(List.of(longestKey(1), longestKey(2)), latest));
+        assertRefused(
+            TOO_LARGE, () -> values.getAll(List.of(longestKey(1), longestKey(2)), latest));
       }
-      if (setup.isOrdered()) { assertRefused(TOO_LARGE, () -> values.append(KEY, value(1)));
+      if (setup.isOrdered()) {
+        assertRefused(TOO_LARGE, () -> values.append(KEY, value(1)));
         checkPreviousValues(setup, store, values, largest);
         checkTransaction(store, largest);
       }
@@ -91,7 +97,8 @@ final class EntryLimitsTest {
     }
   }
 
-  private static void checkPreviousValues(Setup setup, Store store, Keyspace values, Bytes largest) {
+  private static void checkPreviousValues(
+      Setup setup, Store store, Keyspace values, Bytes largest) {
     Bytes key = longestKey(9);
     Bytes previous = largest.slice(0, MAX_VALUE_BYTES - MAX_KEY_BYTES - 1);
     values.put(key, value(1));
@@ -99,7 +106,8 @@ final class EntryLimitsTest {
       values.put(key, previous);
       assertThat(watch.next(TIMEOUT).orElseThrow().previous()).contains(value(1));
       values.put(key, value(2));
-      assertThat(watch.next(TIMEOUT).orElseThrow().previous().isPresent()).isEqualTo(setup.isEmbedded());
+      assertThat(watch.next(TIMEOUT).orElseThrow().previous().isPresent())
+          .isEqualTo(setup.isEmbedded());
       store.put(values, key, largest);
       assertThat(watch.next(TIMEOUT).orElseThrow().value()).contains(largest);
     }
@@ -119,16 +127,27 @@ final class EntryLimitsTest {
 
   @ParameterizedTest
   @MethodSource(Setup.SOURCE + "all")
-  @Covers({"Key", "Value", "Counter (`increment`)", "Name of a keyspace, pool or node", "Routes in one batch",
-    "Response to `getAll` from a node", "Page of a scan", "Duration of a lease",
-    "Name of a lock, semaphore or election", "Permits of a semaphore",
-    "Age of a client's timestamp on a write to an eventual pool"})
+  @Covers({
+    "Key",
+    "Value",
+    "Counter (`increment`)",
+    "Name of a keyspace, pool or node",
+    "Routes in one batch",
+    "Response to `getAll` from a node",
+    "Page of a scan",
+    "Duration of a lease",
+    "Name of a lock, semaphore or election",
+    "Permits of a semaphore",
+    "Age of a client's timestamp on a write to an eventual pool"
+  })
   void argumentsAndResponsesAtTheirLimitsAreAccepted(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory)) {
       checkKeysAndNames(store);
       checkReads(setup, store);
       if (setup.isCluster()) {
-        assertRefused(INVALID_ARGUMENT, () -> store.admin().createPool(Store.POOL + "p", PoolMode.RAFT, 1, ""));
+        assertRefused(
+            INVALID_ARGUMENT,
+            () -> store.admin().createPool(Store.POOL + "p", PoolMode.RAFT, 1, ""));
         Keyspace routes = store.create("routes", RouteRule.prefix(MAX_KEY_BYTES));
         Batch twoRoutes = new BatchShape(Write.PUT, MAX_KEY_BYTES).batch(0, 2);
         assertRefused(ErrorCode.CROSS_SHARD, () -> routes.batch(twoRoutes));
@@ -162,7 +181,8 @@ final class EntryLimitsTest {
     List<Bytes> keys = IntStream.range(0, 65).mapToObj(Calls::longestKey).toList();
     concurrently(65, i -> store.put(keyspace, keys.get(i), value(valueBytes + i / 64)));
     store.assertContents("before reading");
-    concurrently(4, i -> assertThat(store.via(i).keyspace("reads").getAll(keys.subList(0, 64))).hasSize(64));
+    concurrently(
+        4, i -> assertThat(store.via(i).keyspace("reads").getAll(keys.subList(0, 64))).hasSize(64));
     assertThat(keyspace.scan(Scan.all().pageBytes(1)).entries()).hasSize(1);
     // A page ends with the entry that reaches its limit.
     assertThat(keyspace.scan(Scan.all()).entries()).hasSize(MIB / entryBytes + 1);
@@ -216,21 +236,25 @@ final class EntryLimitsTest {
   }
 
   private static void putWithAge(Connection connection, Keyspace keyspace, int seconds) {
-    RequestContext context = RequestContext.until(System.nanoTime() + TIMEOUT.toNanos())
-        .withStamp(HybridLogicalClock.at(System.currentTimeMillis() - seconds * 1_000L));
+    RequestContext context =
+        RequestContext.until(System.nanoTime() + TIMEOUT.toNanos())
+            .withStamp(HybridLogicalClock.at(System.currentTimeMillis() - seconds * 1_000L));
     Request put = new Request.Put(keyspace.name(), longestKey(seconds), KEY, PutOptions.ALWAYS);
     CompletableFuture<Response> answer = new CompletableFuture<>();
-    connection.call(context, put, new AnswerListener() {
-      @Override
-      public void answered(Response response, boolean last) {
-        answer.complete(response);
-      }
+    connection.call(
+        context,
+        put,
+        new AnswerListener() {
+          @Override
+          public void answered(Response response, boolean last) {
+            answer.complete(response);
+          }
 
-      @Override
-      public void failed(KvException failure) {
-        answer.complete(Response.Failed.of(failure));
-      }
-    });
+          @Override
+          public void failed(KvException failure) {
+            answer.complete(Response.Failed.of(failure));
+          }
+        });
     if (answer.join() instanceof Response.Failed failed) {
       throw new KvException(failed.code(), failed.outcome(), failed.message());
     }

@@ -28,11 +28,18 @@ final class KeyspaceLimitsTest {
 
   /** RocksDB rewrites the options of all tables for each new one, so a thousand take minutes. */
   static Stream<Setup> setups() {
-    return Setup.unreplicated().filter(setup -> Setup.INCLUDES_SLOW || !setup.engine().name().equals("rocks"));
+    return Setup.unreplicated()
+        .filter(setup -> Setup.INCLUDES_SLOW || !setup.engine().name().equals("rocks"));
   }
 
-  @ParameterizedTest @MethodSource("setups")
-  @Covers({"Keyspaces on a standalone node", "Keyspaces in a cluster", "Keyspaces in an embedded store", "Tables (one per keyspace, plus a few internal ones)"})
+  @ParameterizedTest
+  @MethodSource("setups")
+  @Covers({
+    "Keyspaces on a standalone node",
+    "Keyspaces in a cluster",
+    "Keyspaces in an embedded store",
+    "Tables (one per keyspace, plus a few internal ones)"
+  })
   void storeHoldsTheMostKeyspacesAndReplacesDroppedOnes(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory, 1, OptionalInt.empty())) {
       fill(store, "first", 1_000);
@@ -57,13 +64,15 @@ final class KeyspaceLimitsTest {
   /** Adds keyspaces with one expiring entry each until the store has {@code total}. */
   private static void fill(Store store, String prefix, int total) throws Exception {
     int missing = total - store.kv().keyspaces().size();
-    concurrently(CALLERS, caller -> {
-      for (int i = caller; i < missing; i += CALLERS) {
-        Keyspace keyspace = store.create(name(prefix, i));
-        keyspace.put(KEY, value(i), PutOptions.ALWAYS.expires(EXPIRY));
-        store.expect(keyspace, KEY, value(i));
-      }
-    });
+    concurrently(
+        CALLERS,
+        caller -> {
+          for (int i = caller; i < missing; i += CALLERS) {
+            Keyspace keyspace = store.create(name(prefix, i));
+            keyspace.put(KEY, value(i), PutOptions.ALWAYS.expires(EXPIRY));
+            store.expect(keyspace, KEY, value(i));
+          }
+        });
     assertThat(store.kv().keyspaces()).hasSize(total);
   }
 

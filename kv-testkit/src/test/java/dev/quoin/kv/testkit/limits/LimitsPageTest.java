@@ -25,30 +25,56 @@ final class LimitsPageTest {
   private static final Path ROOT = Path.of("..");
 
   /** The rows that a test outside this package covers, as "module Class.method". */
-  private static final Map<String, String> ELSEWHERE = Map.ofEntries(Map.entry("Duration of a call or transaction", "kv-core EmbeddedFailureTest.multiKeyOperationsFailWhenTheirDeadlinePasses"),
-      Map.entry("Time for which a cross-shard transaction holds locks", "kv-testkit SlowTransactionsTest.abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator"),
-      Map.entry("Replicas per shard", "kv-testkit RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
-      Map.entry("Nodes", "kv-consensus CatalogTest.registerNodeRejectsInvalidArguments"),
-      Map.entry("Pools", "kv-consensus CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),
-      Map.entry("Shards per pool", "kv-consensus CatalogTest.createPoolAcceptsAtMost4096Shards"),
-      Map.entry("Size of a keyspace", "kv-testkit RepairTest.keyspaceOverItsQuotaRejectsOnlyItsOwnWrites"),
-      Map.entry("Capacity of a keyspace", "kv-core CapacityTest.keyspaceAboveItsCapacityLosesTheEntriesWrittenLongestAgo"),
-      Map.entry("Engine key", "kv-tck LimitsTck.aKeyOfMaximumLengthCanBeWrittenReadAndDeleted"),
-      Map.entry("Engine value", "kv-tck LimitsTck.aValueAtTheSizeLimitIsStoredAndALargerOneIsRefused"),
-      Map.entry("Batch (keys, values and their headers)", "kv-tck LimitsTck.aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely"),
-      Map.entry("Number of keys", "kv-storage-mmap SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
+  private static final Map<String, String> ELSEWHERE =
+      Map.ofEntries(
+          Map.entry(
+              "Duration of a call or transaction",
+              "kv-core EmbeddedFailureTest.multiKeyOperationsFailWhenTheirDeadlinePasses"),
+          Map.entry(
+              "Time for which a cross-shard transaction holds locks",
+              "kv-testkit SlowTransactionsTest.abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator"),
+          Map.entry(
+              "Replicas per shard",
+              "kv-testkit RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
+          Map.entry("Nodes", "kv-consensus CatalogTest.registerNodeRejectsInvalidArguments"),
+          Map.entry(
+              "Pools", "kv-consensus CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),
+          Map.entry(
+              "Shards per pool", "kv-consensus CatalogTest.createPoolAcceptsAtMost4096Shards"),
+          Map.entry(
+              "Size of a keyspace",
+              "kv-testkit RepairTest.keyspaceOverItsQuotaRejectsOnlyItsOwnWrites"),
+          Map.entry(
+              "Capacity of a keyspace",
+              "kv-core CapacityTest.keyspaceAboveItsCapacityLosesTheEntriesWrittenLongestAgo"),
+          Map.entry("Engine key", "kv-tck LimitsTck.aKeyOfMaximumLengthCanBeWrittenReadAndDeleted"),
+          Map.entry(
+              "Engine value",
+              "kv-tck LimitsTck.aValueAtTheSizeLimitIsStoredAndALargerOneIsRefused"),
+          Map.entry(
+              "Batch (keys, values and their headers)",
+              "kv-tck LimitsTck.aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely"),
+          Map.entry(
+              "Number of keys",
+              "kv-storage-mmap SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
 
   /** The rows that no test covers at the documented value. Do not add to them. */
-  private static final Set<String> UNCOVERED = Set.of(
-      "Time from the start of a cross-shard commit to its decision",
-      // Its maximum needs a heap of 4 GiB.
-      "Change history of a node, or of all embedded stores of a process");
+  private static final Set<String> UNCOVERED =
+      Set.of(
+          "Time from the start of a cross-shard commit to its decision",
+          // Its maximum needs a heap of 4 GiB.
+          "Change history of a node, or of all embedded stores of a process");
 
   @Test
   void everyRowHasATestAndEveryTestHasItsRow() throws IOException {
     Set<String> claimed = new TreeSet<>(ELSEWHERE.keySet());
     claimed.addAll(UNCOVERED);
-    Stream.of(BatchLimitsTest.class, EntryLimitsTest.class, KeyspaceLimitsTest.class, NodeLimitsTest.class, TransactionLimitsTest.class)
+    Stream.of(
+            BatchLimitsTest.class,
+            EntryLimitsTest.class,
+            KeyspaceLimitsTest.class,
+            NodeLimitsTest.class,
+            TransactionLimitsTest.class)
         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
         .flatMap(method -> Stream.of(method.getAnnotationsByType(Covers.class)))
         .forEach(covers -> claimed.addAll(List.of(covers.value())));
@@ -72,9 +98,18 @@ final class LimitsPageTest {
   void enginesDeclareTheDocumentedLimits(@TempDir Path directory) throws IOException {
     int column = 1;
     for (StorageEngineFactory factory : Setup.engines().toList()) {
-      try (StorageEngine engine = factory.open(directory.resolve(factory.name()), Platform.system(), StorageListener.NONE, Map.of())) {
-        assertThat(engine.limits()).isEqualTo(new EngineLimits(
-            bytes("Engine key", column), bytes("Engine value", column), bytes("Batch (keys, values and their headers)", column)));
+      try (StorageEngine engine =
+          factory.open(
+              directory.resolve(factory.name()),
+              Platform.system(),
+              StorageListener.NONE,
+              Map.of())) {
+        assertThat(engine.limits())
+            .isEqualTo(
+                new EngineLimits(
+                    bytes("Engine key", column),
+                    bytes("Engine value", column),
+                    bytes("Batch (keys, values and their headers)", column)));
       }
       column++;
     }

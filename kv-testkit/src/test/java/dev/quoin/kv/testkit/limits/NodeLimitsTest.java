@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the thresholds of a node. The simulation tests what a cluster does beyond them. */
 final class NodeLimitsTest {
   @Test
-  @Covers({"Free disk space that a node needs to lead shards", "Free disk space that a node needs to accept new data"})
+  @Covers({
+    "Free disk space that a node needs to lead shards",
+    "Free disk space that a node needs to accept new data"
+  })
   void diskIsFullAndThenExhaustedAtTheDocumentedFreeSpace(@TempDir Path directory) {
     try (MmapLog log = MmapLog.open(MmapLogOptions.at(directory))) {
       assertThat(use(directory, log, 144 * MIB + 1).isFull()).isFalse();

@@ -1,6 +1,5 @@
 package dev.quoin.kv.testkit.limits;
 
-
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
@@ -14,7 +13,12 @@ record Setup(Kind kind, StorageEngineFactory engine, int nodes) {
   /** Whether to add the combinations that take minutes each. */
   static final boolean INCLUDES_SLOW = Boolean.getBoolean("quoin.limits.all");
 
-  enum Kind { EMBEDDED, STANDALONE, RAFT, EVENTUAL }
+  enum Kind {
+    EMBEDDED,
+    STANDALONE,
+    RAFT,
+    EVENTUAL
+  }
 
   static Stream<StorageEngineFactory> engines() {
     return Stream.of(new MmapEngineFactory(), new RocksEngineFactory(), new LmdbEngineFactory());
@@ -23,14 +27,17 @@ record Setup(Kind kind, StorageEngineFactory engine, int nodes) {
   /** Returns every kind of store on every engine, with at most one node. */
   static Stream<Setup> unreplicated() {
     return Stream.of(Kind.values())
-        .flatMap(kind -> engines().map(engine -> new Setup(kind, engine, kind == Kind.EMBEDDED ? 0 : 1)));
+        .flatMap(
+            kind ->
+                engines().map(engine -> new Setup(kind, engine, kind == Kind.EMBEDDED ? 0 : 1)));
   }
 
   /** Adds clusters of three nodes. One engine suffices, since peer messages do not depend on it. */
   static Stream<Setup> all() {
     return Stream.concat(
         unreplicated(),
-        Stream.of(Kind.RAFT, Kind.EVENTUAL).map(kind -> new Setup(kind, new MmapEngineFactory(), 3)));
+        Stream.of(Kind.RAFT, Kind.EVENTUAL)
+            .map(kind -> new Setup(kind, new MmapEngineFactory(), 3)));
   }
 
   static Stream<Setup> ordered() {

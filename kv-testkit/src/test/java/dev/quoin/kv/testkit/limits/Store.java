@@ -88,12 +88,15 @@ final class Store implements AutoCloseable {
   }
 
   /** Opens a store. In a cluster, its keyspaces go to a pool with the given number of shards. */
-  static Store open(Setup setup, Path directory, int shards, OptionalInt valueLimit) throws Exception {
+  static Store open(Setup setup, Path directory, int shards, OptionalInt valueLimit)
+      throws Exception {
     Store store = new Store(setup, directory, valueLimit);
     try {
       store.start(directory.resolve("data"));
       if (setup.isCluster()) {
-        store.admin().createPool(POOL, setup.isOrdered() ? PoolMode.RAFT : PoolMode.EVENTUAL, shards, "");
+        store
+            .admin()
+            .createPool(POOL, setup.isOrdered() ? PoolMode.RAFT : PoolMode.EVENTUAL, shards, "");
       }
       return store;
     } catch (Exception | AssertionError e) {
@@ -159,7 +162,8 @@ final class Store implements AutoCloseable {
     start(directory.resolve("data"));
     assertContents("after the restart");
     try (Backups backups = Backups.open(directory.resolve("backups"));
-        NewDirectory restored = new NewDirectory(Platform.system().files(), directory.resolve("restored"))) {
+        NewDirectory restored =
+            new NewDirectory(Platform.system().files(), directory.resolve("restored"))) {
       Backup.of(kv()).rate(1L << 30).to(backups);
       close();
       Restore restore = backups.latest();
@@ -180,7 +184,8 @@ final class Store implements AutoCloseable {
             .isEqualTo(expected.get(name));
         continue;
       }
-      ReadOptions local = ReadOptions.of(setup.isOrdered() ? Consistency.EVENTUAL : Consistency.LOCAL);
+      ReadOptions local =
+          ReadOptions.of(setup.isOrdered() ? Consistency.EVENTUAL : Consistency.LOCAL);
       for (int node = 0; node < setup.nodes(); node++) {
         Keyspace replica = via(node).keyspace(name);
         Awaits.until(
@@ -209,8 +214,10 @@ final class Store implements AutoCloseable {
   private void start(Path data) throws Exception {
     if (setup.isEmbedded()) {
       EmbeddedOptions options = EmbeddedOptions.defaults().timeout(TIMEOUT);
-      clients.add(EmbeddedKv.open(storage().open(data),
-          valueLimit.isPresent() ? options.valueLimitBytes(valueLimit.getAsInt()) : options));
+      clients.add(
+          EmbeddedKv.open(
+              storage().open(data),
+              valueLimit.isPresent() ? options.valueLimitBytes(valueLimit.getAsInt()) : options));
       return;
     }
     for (int node = 0; node < setup.nodes(); node++) {
@@ -226,8 +233,14 @@ final class Store implements AutoCloseable {
   private void connect(int node, ClientTransport transport) {
     // The nodes share this JVM, whose pauses can exceed the default ping timeout.
     PoolOptions pool = PoolOptions.defaults().ping(PoolOptions.defaults().pingAfter(), TIMEOUT);
-    clients.add(KvClient.builder().transport(transport).endpoints(endpoint(node).toString())
-        .pool(pool).timeout(TIMEOUT).closeTimeout(Duration.ZERO).build());
+    clients.add(
+        KvClient.builder()
+            .transport(transport)
+            .endpoints(endpoint(node).toString())
+            .pool(pool)
+            .timeout(TIMEOUT)
+            .closeTimeout(Duration.ZERO)
+            .build());
   }
 
   Endpoint endpoint(int node) {
@@ -235,15 +248,21 @@ final class Store implements AutoCloseable {
   }
 
   private NodeConfig config(int node, Path data) {
-    StringBuilder text = new StringBuilder("quoin.listeners.main.endpoint = \"" + endpoint(node) + "\"\n");
+    StringBuilder text =
+        new StringBuilder("quoin.listeners.main.endpoint = \"" + endpoint(node) + "\"\n");
     valueLimit.ifPresent(bytes -> text.append("quoin.store.value-limit = " + bytes + "\n"));
     for (int peer = 0; setup.isCluster() && peer < setup.nodes(); peer++) {
-      text.append("quoin.cluster.founders.%s = \"%s\"%n".formatted(name(peer), endpoint(setup.nodes() + peer)));
+      text.append(
+          "quoin.cluster.founders.%s = \"%s\"%n"
+              .formatted(name(peer), endpoint(setup.nodes() + peer)));
     }
-    return NodeConfig.parse(text.toString(), "a test", Map.of(
-        "QUOIN_NODE_NAME", name(node),
-        "QUOIN_STORE_ENGINE", setup.engine().name(),
-        "QUOIN_STORE_DATA", (setup.isCluster() ? data.resolve(name(node)) : data).toString()));
+    return NodeConfig.parse(
+        text.toString(),
+        "a test",
+        Map.of(
+            "QUOIN_NODE_NAME", name(node),
+            "QUOIN_STORE_ENGINE", setup.engine().name(),
+            "QUOIN_STORE_DATA", (setup.isCluster() ? data.resolve(name(node)) : data).toString()));
   }
 
   /** Returns a node's name, which has the maximum length. */

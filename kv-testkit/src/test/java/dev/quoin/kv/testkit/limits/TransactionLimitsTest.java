@@ -58,9 +58,14 @@ final class TransactionLimitsTest {
       Bytes value = value(SHARD_BYTES);
       store.put(keyspace, longestKey(0), value);
       store.put(keyspace, longestKey(1), value(1));
-      assertRefused(TOO_LARGE, () -> readAndWrite(store, List.of(longestKey(0), longestKey(1)), longestKey(2)));
-      concurrently(32, caller ->
-          assertThat(readAndWrite(store, List.of(longestKey(0)), longestKey(3 + caller))).containsExactly(value));
+      assertRefused(
+          TOO_LARGE,
+          () -> readAndWrite(store, List.of(longestKey(0), longestKey(1)), longestKey(2)));
+      concurrently(
+          32,
+          caller ->
+              assertThat(readAndWrite(store, List.of(longestKey(0)), longestKey(3 + caller)))
+                  .containsExactly(value));
       if (store.kv() instanceof KvClient client) {
         readInABurst(client, value);
       }
@@ -74,8 +79,12 @@ final class TransactionLimitsTest {
   void transactionsReadTheMostFromEveryShard(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory, 8, OptionalInt.empty())) {
       List<Bytes> keys = fillShards(store, 8);
-      concurrently(4, caller ->
-          assertThat(readAndWrite(store, keys, key(caller, 3))).hasSize(8).containsOnly(value(SHARD_BYTES)));
+      concurrently(
+          4,
+          caller ->
+              assertThat(readAndWrite(store, keys, key(caller, 3)))
+                  .hasSize(8)
+                  .containsOnly(value(SHARD_BYTES)));
       store.assertSurvivesRestartAndRestore();
     }
   }
@@ -84,10 +93,13 @@ final class TransactionLimitsTest {
   @Covers("All results of a `TransactionRequest` in a cluster")
   void transactionReturnsTheLargestResults() throws Exception {
     int shards = 15 * MIB / SHARD_BYTES;
-    try (Store store = Store.open(raft().findFirst().orElseThrow(), directory, shards, OptionalInt.empty())) {
+    try (Store store =
+        Store.open(raft().findFirst().orElseThrow(), directory, shards, OptionalInt.empty())) {
       List<Bytes> keys = fillShards(store, shards);
       assertRefused(TOO_LARGE, () -> readAndWrite(store, keys, key(0, 3)));
-      assertThat(readAndWrite(store, keys.subList(1, shards), key(1, 3))).hasSize(shards - 1).containsOnly(value(SHARD_BYTES));
+      assertThat(readAndWrite(store, keys.subList(1, shards), key(1, 3)))
+          .hasSize(shards - 1)
+          .containsOnly(value(SHARD_BYTES));
       store.assertSurvivesRestartAndRestore();
     }
   }
@@ -101,9 +113,14 @@ final class TransactionLimitsTest {
       store.put(store.create("reads"), key, value(1));
       int most = (15 * MIB - SHARD_BYTES) / (MAX_KEY_BYTES + 30) - 1;
       if (setup.isCluster()) {
-        assertRefused(TOO_LARGE, () -> readAndWrite(store, Collections.nCopies(most + 2, key), key(9, 3)));
+        assertRefused(
+            TOO_LARGE, () -> readAndWrite(store, Collections.nCopies(most + 2, key), key(9, 3)));
       }
-      concurrently(3, caller -> assertThat(readAndWrite(store, Collections.nCopies(most, key), key(caller, 3))).hasSize(most));
+      concurrently(
+          3,
+          caller ->
+              assertThat(readAndWrite(store, Collections.nCopies(most, key), key(caller, 3)))
+                  .hasSize(most));
       store.assertSurvivesRestartAndRestore();
     }
   }
@@ -114,14 +131,20 @@ final class TransactionLimitsTest {
     Request.Transact request = new Request.Transact(List.of(), List.of(get), List.of());
     List<CompletableFuture<Boolean>> calls = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
-      calls.add(client.commit(request, TIMEOUT).handle((response, failure) -> {
-        if (failure != null) {
-          assertThat(Futures.unwrap(failure)).hasFieldOrPropertyWithValue("code", ErrorCode.OVERLOADED);
-          return false;
-        }
-        assertThat(((Response.Found) response.responses().get(0)).entry().value()).isEqualTo(value);
-        return true;
-      }));
+      calls.add(
+          client
+              .commit(request, TIMEOUT)
+              .handle(
+                  (response, failure) -> {
+                    if (failure != null) {
+                      assertThat(Futures.unwrap(failure))
+                          .hasFieldOrPropertyWithValue("code", ErrorCode.OVERLOADED);
+                      return false;
+                    }
+                    assertThat(((Response.Found) response.responses().get(0)).entry().value())
+                        .isEqualTo(value);
+                    return true;
+                  }));
     }
     assertThat(calls.stream().map(CompletableFuture::join)).contains(true);
   }
@@ -132,7 +155,8 @@ final class TransactionLimitsTest {
     ShardMap map = store.admin().map();
     Map<Long, Bytes> keys = new TreeMap<>();
     for (int i = 0; keys.size() < shards; i++) {
-      keys.putIfAbsent(map.shard(map.keyspace(keyspace.name()), longestKey(i)).group(), longestKey(i));
+      keys.putIfAbsent(
+          map.shard(map.keyspace(keyspace.name()), longestKey(i)).group(), longestKey(i));
     }
     keys.values().forEach(key -> store.put(keyspace, key, value(SHARD_BYTES)));
     return List.copyOf(keys.values());
@@ -145,6 +169,9 @@ final class TransactionLimitsTest {
     request.then(TransactionRequest.Operation.put("reads", written, Bytes.EMPTY));
     TransactionResult result = store.kv().transact(request.build());
     store.expect(store.kv().keyspace("reads"), written, Bytes.EMPTY);
-    return result.entries().stream().limit(keys.size()).map(entry -> entry.orElseThrow().value()).toList();
+    return result.entries().stream()
+        .limit(keys.size())
+        .map(entry -> entry.orElseThrow().value())
+        .toList();
   }
 }

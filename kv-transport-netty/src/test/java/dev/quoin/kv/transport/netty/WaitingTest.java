@@ -1,16 +1,15 @@
 package dev.quoin.kv.transport.netty;
 
-import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.Batch;
-import java.lang.management.ManagementFactory;
-import com.sun.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -18,6 +17,7 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.internal.FakeClock;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -100,17 +100,19 @@ final class WaitingTest {
     }
     // One nanosecond passes per allocated byte, so decoding takes several per write.
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    clock = new FakeClock(new Clock() {
-      @Override
-      public long nanos() {
-        return threads.getCurrentThreadAllocatedBytes();
-      }
+    clock =
+        new FakeClock(
+            new Clock() {
+              @Override
+              public long nanos() {
+                return threads.getCurrentThreadAllocatedBytes();
+              }
 
-      @Override
-      public long wallMillis() {
-        return 0;
-      }
-    });
+              @Override
+              public long wallMillis() {
+                return 0;
+              }
+            });
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
       peer.send(RawPeer.requestFrames(1, new Request.Batch("k", batch.build())));

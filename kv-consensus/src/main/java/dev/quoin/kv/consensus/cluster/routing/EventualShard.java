@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
-import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -25,6 +24,7 @@ import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -289,7 +289,8 @@ public final class EventualShard implements Shard {
   private long attemptDeadline(EventualWrite write, long deadlineNanos) {
     long deadline = attemptDeadline(deadlineNanos);
     long mebibytes = WriteCost.of(write.command()).logEntryBytes() >> 20;
-    return deadline + Math.min(mebibytes * ATTEMPT_TIMEOUT.toNanos(), (deadlineNanos - deadline) / 2);
+    return deadline
+        + Math.min(mebibytes * ATTEMPT_TIMEOUT.toNanos(), (deadlineNanos - deadline) / 2);
   }
 
   private long attemptDeadline(long deadlineNanos) {
