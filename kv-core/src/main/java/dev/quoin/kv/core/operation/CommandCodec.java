@@ -139,7 +139,8 @@ public final class CommandCodec {
   }
 
   static int keyspace(BinaryReader in) {
-    return in.number("keyspace", 1, Integer.MAX_VALUE);
+    // A split could not copy a keyspace with a higher number.
+    return in.number("keyspace", 1, CopyPage.Position.CHANGES - 1);
   }
 
   /** Reads a key that every engine accepts. */

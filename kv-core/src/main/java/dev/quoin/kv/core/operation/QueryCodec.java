@@ -36,7 +36,7 @@ public final class QueryCodec {
     BinaryReader in = new BinaryReader(input, "query");
     in.format(FORMAT);
     int kind = in.octet();
-    int keyspace = CommandCodec.keyspace(in);
+    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
     Query query =
         switch (kind) {
           case GET -> new Query.Get(keyspace, key(in));

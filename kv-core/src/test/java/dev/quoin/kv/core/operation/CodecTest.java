@@ -269,7 +269,7 @@ class CodecTest {
             Map.entry("0000", "format: 0"),
             Map.entry("010000", "unknown command type 0"),
             Map.entry("010018", "unknown command type 24"),
-            Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
+            Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483645)"),
             Map.entry("010002070000", "empty key"),
             Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),
             Map.entry("01000207026b", "key of 2 bytes is truncated: only 1 bytes remain"),
@@ -389,7 +389,7 @@ class CodecTest {
   }
 
   @Test
-  void commandWhoseResultCannotBeBuiltOrReadBackDoesNotDecode() {
+  void commandThatCannotBeAppliedOrReadBackDoesNotDecode() {
     Command misplaced =
         new Command.Decide(
             new TransactionId(1, 1),
@@ -400,7 +400,11 @@ class CodecTest {
             List.of(),
             List.of(0),
             0);
-    for (Command command : List.of(misplaced, new Command.Decline(Integer.MAX_VALUE))) {
+    for (Command command :
+        List.of(
+            misplaced,
+            new Command.Decline(Integer.MAX_VALUE),
+            new Command.Purge(CopyPage.Position.CHANGES, 1))) {
       Bytes encoded = CommandCodec.encode(Submission.of(command));
       assertThatThrownBy(() -> CommandCodec.decode(encoded)).isInstanceOf(KvException.class);
     }

@@ -56,7 +56,7 @@ final class LimitsPageTest {
               "kv-tck LimitsTck.aBatchAtTheSizeLimitIsWrittenAndALargerOneIsRefusedEntirely"),
           Map.entry(
               "Number of keys",
-              "kv-storage-mmap SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
+              "kv-backup SmallHeapTest.backupOfAFullStoreIsRestoredWithTheHeapThatWroteIt"));
 
   /** The rows that no test covers at the documented value. Do not add to them. */
   private static final Set<String> UNCOVERED =
