@@ -170,7 +170,8 @@ public final class TransactionCoordinator {
               decider,
               part.checks(),
               part.steps(),
-              cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level());
+              cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level(),
+              cluster.catalog().featureLevel() >= Feature.EXACT_PREPARES.level());
       return send(group, Submission.of(prepare), routing.deadlineNanos())
           .thenCompose(
               applied -> {

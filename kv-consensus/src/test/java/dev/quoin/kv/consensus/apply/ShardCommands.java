@@ -76,7 +76,8 @@ final class ShardCommands {
             steps::get,
             this::batch,
             () -> new TransactOperation(checks(), steps(), steps()),
-            () -> new Command.Prepare(id(), 2, checks(), steps(), choices.oneIn(2)),
+            () ->
+                new Command.Prepare(id(), 2, checks(), steps(), choices.oneIn(2), choices.oneIn(2)),
             this::decide,
             () -> new Command.Resolve(preparedId(), choices.oneIn(3) ? 0 : time()));
     List<Supplier<Command>> others =

@@ -248,23 +248,38 @@ public interface Command {
    * @param decider the group that records the decision
    * @param steps the steps to execute if the transaction commits
    * @param isTimed whether success returns {@link Result.Prepared}, which includes the time
+   * @param isExact whether entries that the steps rewrite also expire as of the prepare, and a
+   *     split waits if it would leave the steps no room. Implies {@code isTimed}, and needs {@link
+   *     Feature#EXACT_PREPARES}
    */
   record Prepare(
       TransactionId id,
       long decider,
       List<Precondition> checks,
       List<Operation> steps,
-      boolean isTimed)
+      boolean isTimed,
+      boolean isExact)
       implements TwoPhase {
     public Prepare {
       checks = List.copyOf(checks);
       steps = List.copyOf(steps);
+      isTimed |= isExact;
+    }
+
+    /** Creates a prepare that is not exact. */
+    public Prepare(
+        TransactionId id,
+        long decider,
+        List<Precondition> checks,
+        List<Operation> steps,
+        boolean isTimed) {
+      this(id, decider, checks, steps, isTimed, false);
     }
 
     @Override
     public void encode(BinaryWriter out) {
-      TransactionCodec.id(
-              id, out.octet(isTimed ? CommandCodec.PREPARE_TIMED : CommandCodec.PREPARE))
+      int inexact = isTimed ? CommandCodec.PREPARE_TIMED : CommandCodec.PREPARE;
+      TransactionCodec.id(id, out.octet(isExact ? CommandCodec.PREPARE_EXACT : inexact))
           .number(decider);
       TransactionCodec.checks(checks, out);
       TransactionCodec.steps(steps, out);

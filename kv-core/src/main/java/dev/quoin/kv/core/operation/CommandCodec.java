@@ -47,6 +47,7 @@ public final class CommandCodec {
   static final int FILL = 28;
   static final int REMOVE_STALE = 29;
   static final int EVICT = 30;
+  static final int PREPARE_EXACT = 31;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -109,7 +110,8 @@ public final class CommandCodec {
               in.list("victims", each -> new Evictor.Victim(key(each), each.version())));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case ADVANCE -> new Command.Advance(in.number());
-      case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);
+      case PREPARE, PREPARE_TIMED, PREPARE_EXACT ->
+          TransactionCodec.prepare(in, type != PREPARE, type == PREPARE_EXACT);
       case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
       case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE - 1));
       case ABORT -> new Command.Abort(TransactionCodec.id(in));

@@ -5,6 +5,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.ValueHeader;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,16 @@ final class StagedView implements WriteView {
   private record Key(int keyspace, Bytes key) {}
 
   private final WriteView delegate;
+  private final OptionalLong asOf;
   private final Map<Key, @Nullable StoredEntry> changes = new LinkedHashMap<>();
   private @Nullable ValueHeader stamp;
   private long bytes;
 
-  StagedView(WriteView delegate) {
+  /**
+   * {@code asOf} is the hybrid time at which staged entries expire, by default that of the stamp.
+   */
+  StagedView(WriteView delegate, OptionalLong asOf) {
+    this.asOf = asOf;
     this.delegate = delegate;
   }
 
@@ -58,7 +64,9 @@ final class StagedView implements WriteView {
       return changes.containsKey(target) ? null : delegate.find(keyspace, key);
     }
     ValueHeader header = changed.header();
-    return header.lease() == 0 && header.isExpiredAt(stamp().timestamp()) ? null : changed;
+    return header.lease() == 0 && header.isExpiredAt(asOf.orElse(stamp().timestamp()))
+        ? null
+        : changed;
   }
 
   @Override

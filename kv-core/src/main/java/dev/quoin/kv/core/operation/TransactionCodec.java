@@ -13,8 +13,8 @@ final class TransactionCodec {
 
   private TransactionCodec() {}
 
-  static Command prepare(BinaryReader in, boolean isTimed) {
-    return new Command.Prepare(id(in), in.number(), checks(in), steps(in), isTimed);
+  static Command prepare(BinaryReader in, boolean isTimed, boolean isExact) {
+    return new Command.Prepare(id(in), in.number(), checks(in), steps(in), isTimed, isExact);
   }
 
   static Command decide(BinaryReader in, boolean isTimed) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Executes the checks and steps of a transaction, or of one group's part of it. */
 public final class TransactionSteps {
@@ -50,8 +51,20 @@ public final class TransactionSteps {
   }
 
   /** Executes the steps atomically. If one is rejected, returns its result and applies nothing. */
-  public static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean apply) {
-    StagedView staged = new StagedView(view);
+  static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean apply) {
+    return runStaged(failedCheck, steps, new StagedView(view, OptionalLong.empty()), apply);
+  }
+
+  /** Executes the steps of a transaction that was prepared at a hybrid time. */
+  public static Result runPrepared(
+      Command.Prepare prepare, long time, WriteView view, boolean apply) {
+    StagedView staged =
+        new StagedView(view, prepare.isExact() ? OptionalLong.of(time) : OptionalLong.empty());
+    return runStaged(Result.Transacted.ALL_HOLD, prepare.steps(), staged, apply);
+  }
+
+  private static Result runStaged(
+      int failedCheck, List<Operation> steps, StagedView staged, boolean apply) {
     List<Result> results = new ArrayList<>(steps.size());
     long read = 0;
     for (Operation step : steps) {

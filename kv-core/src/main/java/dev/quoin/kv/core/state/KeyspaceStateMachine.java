@@ -623,6 +623,11 @@ public final class KeyspaceStateMachine {
     if (!split.accepts(step) || isEarly || (seals && transactions.prepared() > 0)) {
       return OBSOLETE_STEP;
     }
+    if (!split.role().tracks()
+        && split.after(step).role().tracks()
+        && !transactions.allowsTracking(overlay)) {
+      return new Result.Locked();
+    }
     boolean wasFilling = split.role() == ShardRole.FILLING;
     if (step instanceof Command.Fill fill && fill.step() > split.step()) {
       filledIndex = executedIndex;

@@ -182,6 +182,22 @@ final class PreparedTransactions {
     return false;
   }
 
+  /** Returns whether each exact prepare could still commit if its changed keys took room too. */
+  boolean allowsTracking(Overlay overlay) {
+    boolean allFit = true;
+    overlay.trackChanges(true);
+    for (Held each : held) {
+      if (each.prepared().isExact() && !resolved.contains(each.prepared().id())) {
+        overlay.beginCommand(overlay.stamp(), each.since());
+        allFit &=
+            !(TransactionSteps.runPrepared(each.prepared(), each.since(), overlay, false)
+                instanceof Result.Refused);
+      }
+    }
+    overlay.trackChanges(false);
+    return allFit;
+  }
+
   /** Called after the last command of a log entry. */
   void endEntry() {
     if (!resolved.isEmpty()) {
@@ -322,8 +338,7 @@ final class PreparedTransactions {
       overlay.beginCommand(
           new ValueHeader(stamp.index(), stamp.ordinal(), resolve.time(), ValueHeader.NEVER),
           found.since());
-      Result result =
-          TransactionSteps.run(Result.Transacted.ALL_HOLD, found.prepared().steps(), overlay, true);
+      Result result = TransactionSteps.runPrepared(found.prepared(), found.since(), overlay, true);
       if (result instanceof Result.Refused) {
         // The steps do not fit in this log entry; a retry in a later one will.
         return new Result.Locked();

@@ -41,7 +41,9 @@ public enum Feature {
   /**
    * Shards without a survivor are recreated, and a dead voter leaves before its successor votes.
    */
-  SHARD_REPAIR(13, 0, "recreated shards");
+  SHARD_REPAIR(13, 0, "recreated shards"),
+  /** A prepared transaction commits as it was prepared, despite an expiry or a split in between. */
+  EXACT_PREPARES(14, 0, "exact prepares");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;
