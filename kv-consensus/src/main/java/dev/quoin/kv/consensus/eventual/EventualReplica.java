@@ -57,6 +57,7 @@ public final class EventualReplica implements AutoCloseable {
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
   private final boolean canReadInline;
+  private final long maxBatchBytes;
   private final SerialTask logging;
   private final SerialTask merging;
 
@@ -96,6 +97,7 @@ public final class EventualReplica implements AutoCloseable {
     this.logging = new SerialTask(parts.loop()::beforeSync, this::log);
     this.merging = new SerialTask(parts.applyExecutor(), this::merge);
     this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
+    this.maxBatchBytes = engine.limits().batchBytes();
     this.merged = log.lastIndex();
     this.synced = log.state().snapshot().index();
     this.syncedNanos = parts.platform().clock().nanos();
@@ -223,7 +225,7 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Throws TOO_LARGE unless a write fits in an engine batch and in a log entry. */
   void checkSize(List<Cell> cells) {
-    Cell.cost(cells).check();
+    Cell.cost(cells).check(maxBatchBytes);
     WriteCost.check("the log entry of the write", CellCodec.maxBytes(cells), log.maxEntryBytes());
   }
 

@@ -9,7 +9,6 @@ import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +43,7 @@ final class PendingCommand {
   }
 
   /**
-   * Validates a command, because an entry that cannot be decoded or stored would stop every
-   * replica.
+   * Validates a command, because an entry that cannot be decoded would stop every replica.
    *
    * @throws KvException INVALID_ARGUMENT or TOO_LARGE
    */
@@ -62,7 +60,7 @@ final class PendingCommand {
           "command size: %s bytes (expected: <= %s)"
               .formatted(encoded.length(), EntryCodec.MAX_COMMAND_BYTES));
     }
-    WriteCost.of(command).check();
+
     String trace = command instanceof Command.Traced traced ? traced.trace() : null;
     return new PendingCommand(
         CommandCodec.decode(encoded), encoded.length(), trace, deadlineNanos, completion);

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,18 +114,12 @@ final class Proposals {
     PendingCommand command;
     try {
       command = PendingCommand.of(submission, deadlineNanos, completion);
+      checkFits(command.submission.command());
     } catch (KvException e) {
       completion.failed(e);
       return;
     }
-    KeyspaceStateMachine machine = state.get();
-    if (machine != null && machine.lacksTableFor(command.submission.command())) {
-      completion.failed(
-          KvException.notApplied(
-              ErrorCode.OVERLOADED,
-              "the shard must delete the entries of dropped keyspaces before it stores a new keyspace; retry later"));
-      return;
-    }
+
     boolean isTooMany = count.incrementAndGet() > options.commands();
     if (bytes.addAndGet(command.bytes) > options.commandBytes() || isTooMany) {
       release(List.of(command));
@@ -147,6 +142,19 @@ final class Proposals {
       if (inFlight.get() < options.entriesInFlight() || stopped != null) {
         turns.run();
       }
+    }
+  }
+
+  private void checkFits(Command command) {
+    KeyspaceStateMachine machine = state.get();
+    if (!CombinedWrites.accepts(command)) {
+      WriteCost.of(command)
+          .check(machine == null ? EngineLimits.GUARANTEED_BATCH_BYTES : machine.maxBatchBytes());
+    }
+    if (machine != null && machine.lacksTableFor(command)) {
+      throw KvException.notApplied(
+          ErrorCode.OVERLOADED,
+          "the shard must delete the entries of dropped keyspaces before it stores a new keyspace; retry later");
     }
   }
 
@@ -228,6 +236,7 @@ final class Proposals {
     int size = 0;
     long costBytes = 0;
     long resultBytes = 0;
+    boolean mayHaveNoRoom = false;
     KeyspaceStateMachine machine = state.get();
     int maxBytes =
         machine != null && machine.isBeingCopied() ? MAX_BYTES_WHILE_COPIED : Integer.MAX_VALUE;
@@ -243,7 +252,8 @@ final class Proposals {
       resultBytes += cost.resultBytes();
       boolean isFull =
           !commands.isEmpty()
-              && (costBytes > MAX_SHARED_BYTES
+              && ((mayHaveNoRoom && !cost.removesExpired())
+                  || costBytes > MAX_SHARED_BYTES
                   || resultBytes > MAX_SHARED_RESULT_BYTES
                   || size + next.bytes > maxBytes);
       if (isFull || !EntryCodec.fits(commands.size(), size, next.bytes)) {
@@ -251,6 +261,7 @@ final class Proposals {
       }
       commands.add(waiting.remove());
       size += next.bytes;
+      mayHaveNoRoom = cost.removesExpired() && machine != null && machine.hasExpiring();
     }
     if (commands.isEmpty()) {
       return;

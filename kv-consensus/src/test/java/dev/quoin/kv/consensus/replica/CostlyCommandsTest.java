@@ -9,9 +9,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.AppendOperation;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.ReadOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
@@ -111,5 +114,19 @@ class CostlyCommandsTest {
 
     assertFailed(result, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
     assertThat(group.log).isEmpty();
+  }
+
+  @Test
+  void writeDoesNotFollowARemovalOfExpiredEntriesThatMayFillItsLogEntry() {
+    submitTogether(new PutOperation(2, utf8("k"), Bytes.EMPTY, Condition.ALWAYS, -100_000));
+
+    List<Result> results =
+        submitTogether(TestGroup.put("a", 1), new Command.Purge(2, 1), TestGroup.put("b", 1));
+
+    assertThat(results)
+        .containsExactly(
+            new Result.Written(new Version(2, 0)),
+            new Result.Deleted(1, false),
+            new Result.Written(new Version(3, 0)));
   }
 }

@@ -100,6 +100,7 @@ public interface Command {
     @Override
     public void addCostTo(WriteCost cost) {
       cost.rewrite(2L * ExpirySweep.RECORDS_PER_COMMAND * ExpirySweep.MAX_REMOVAL_BYTES);
+      cost.removeExpired();
     }
   }
 

@@ -44,6 +44,7 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit) impl
   @Override
   public void addCostTo(WriteCost cost) {
     cost.rewrite((long) limit * ExpirySweep.MAX_REMOVAL_BYTES);
+    cost.removeExpired();
   }
 
   @Override

@@ -5,7 +5,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.spi.storage.EngineLimits;
 
 /**
  * The most that a write can add to an engine batch: its entries with their headers, their records
@@ -14,8 +13,6 @@ import dev.quoin.kv.spi.storage.EngineLimits;
  * thread-safe.
  */
 public final class WriteCost {
-  /** The maximum of {@link #bytes} for one write, which must be atomic on every engine. */
-  public static final long MAX_BYTES = EngineLimits.GUARANTEED_BATCH_BYTES;
 
   /** The maximum size of the results of one log entry, which may all belong in one engine value. */
   public static final int MAX_RESULT_BYTES = 15 << 20;
@@ -26,6 +23,7 @@ public final class WriteCost {
   private long bytes;
   private long rewrittenBytes;
   private long resultBytes;
+  private boolean removesExpired;
 
   public static WriteCost of(Command command) {
     WriteCost cost = new WriteCost();
@@ -57,6 +55,20 @@ public final class WriteCost {
     rewrittenBytes += maxBytes;
   }
 
+  /**
+   * Records that the command also removes expired entries, as many as its log entry has room for.
+   */
+  void removeExpired() {
+    removesExpired = true;
+  }
+
+  /**
+   * Returns whether the command uses any room that its log entry has left, if entries have expired.
+   */
+  public boolean removesExpired() {
+    return removesExpired;
+  }
+
   /** Adds to the size of the result. Only a transaction's is large enough to count. */
   void result(long maxBytes) {
     resultBytes += maxBytes;
@@ -86,9 +98,9 @@ public final class WriteCost {
     return bytes + records * WriteView.CHANGE_BYTES + rewrittenBytes + resultBytes;
   }
 
-  /** Throws TOO_LARGE unless every engine can hold the write and its result. */
-  public void check() {
-    check("the write, with its headers and index records,", bytes, MAX_BYTES);
+  /** Throws TOO_LARGE unless an engine can hold the write and its result. */
+  public void check(long maxBatchBytes) {
+    check("the write, with its headers and index records,", bytes, maxBatchBytes);
     check("the result of the transaction", resultBytes, MAX_RESULT_BYTES);
   }
 

@@ -87,6 +87,7 @@ public final class KeyspaceStateMachine {
 
   private final StorageEngine engine;
   private final Durability durability;
+  private final long maxBatchBytes;
   private final Tables tables;
   private final ReplicaSessions sessions = new ReplicaSessions();
   private final PreparedTransactions transactions;
@@ -120,6 +121,7 @@ public final class KeyspaceStateMachine {
   private KeyspaceStateMachine(StorageEngine engine, Durability durability) {
     this.engine = engine;
     this.durability = durability;
+    this.maxBatchBytes = engine.limits().batchBytes();
     this.tables = new Tables(engine);
     StoreLayout.claim(engine, tables.meta(), StoreLayout.REPLICA, durability);
     Bytes applied = engine.get(tables.meta(), APPLIED);
@@ -527,6 +529,10 @@ public final class KeyspaceStateMachine {
   /** Returns whether a transaction is prepared here and not yet resolved. */
   public boolean isPrepared(TransactionId id) {
     return transactions.prepareOf(id) != null;
+  }
+
+  public long maxBatchBytes() {
+    return maxBatchBytes;
   }
 
   /** Returns the cost of a command, which for a commit is that of the steps prepared here. */

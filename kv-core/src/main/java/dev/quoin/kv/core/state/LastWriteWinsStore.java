@@ -12,7 +12,6 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.StaleRecords;
-import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.RecentWrites.LastWrite;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -130,8 +129,8 @@ public final class LastWriteWinsStore {
 
   /**
    * Merges writes. The cells of each element of {@code writes} become visible atomically, unless
-   * they cost more than {@link WriteCost#MAX_BYTES}. Earlier releases have logged such writes, and
-   * the log completes one that a crash interrupts.
+   * they cost more than an engine batch holds. Earlier releases have logged such writes, and the
+   * log completes one that a crash interrupts.
    *
    * @param winners receives, for each element of {@code writes}, the greatest hybrid time of a
    *     stored write that beat one of its cells, including by a tie-break
@@ -144,6 +143,7 @@ public final class LastWriteWinsStore {
     Table table = null;
     boolean isWritten = false;
     long greatest = latest;
+    long maxBatchBytes = engine.limits().batchBytes();
     try (WriteBatch batch = engine.newBatch()) {
       for (int i = 0; i < writes.size(); i++) {
         long cost = Cell.cost(writes.get(i)).bytes();
@@ -151,7 +151,7 @@ public final class LastWriteWinsStore {
           write(batch);
         }
         for (Cell cell : writes.get(i)) {
-          if (cost > WriteCost.MAX_BYTES && batch.bytes() > BATCH_BYTES) {
+          if (cost > maxBatchBytes && batch.bytes() > BATCH_BYTES) {
             write(batch);
           }
           long hash = ContentDigest.hash(cell.keyspace(), cell.key());

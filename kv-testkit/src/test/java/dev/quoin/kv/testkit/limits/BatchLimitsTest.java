@@ -97,7 +97,7 @@ final class BatchLimitsTest {
         if (count < MAX_WRITES) {
           int refused = shape.fewestRefused(setup);
           if (setup.isCluster()) {
-            // This batch also exceeds the margin between a pool's limit and its engine's.
+            // This batch also exceeds any margin that a limit leaves.
             assertRefused(
                 TOO_LARGE, () -> target.batch(shape.batch(first, refused + refused / 100)));
           }

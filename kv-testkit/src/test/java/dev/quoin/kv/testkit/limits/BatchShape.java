@@ -54,7 +54,7 @@ record BatchShape(Write write, int keyBytes) {
     int engine = (ENGINE_BYTES.get(setup.engine().name()) - fixedBytes) / storedBytes(setup);
     int request = (20 * MIB - fixedBytes) / encodedBytes(2, 11, 1);
     int command = (16 * MIB + 64 * KIB - fixedBytes) / encodedBytes(1, 8, 1);
-    int stored = 32 * MIB / storedBytes(setup);
+    int stored = ENGINE_BYTES.get(setup.engine().name()) / storedBytes(setup);
     int logged = (32 * MIB - fixedBytes) / encodedBytes(28, 36, 36);
     int changes = 24 * MIB / ((keyBytes + 64) * select(1, 2, 1));
     return switch (setup.kind()) {
