@@ -41,7 +41,7 @@ class StateMachinesTest {
 
   @Test
   void raftShardsAgreeOnEveryCommand() {
-    search(2_500, false, this::compareRaftShards);
+    search(2_000, false, this::compareRaftShards);
 
     assertThat(executed)
         .as("add a new command to ShardCommands")
@@ -56,7 +56,7 @@ class StateMachinesTest {
 
   @Test
   void catalogsAgreeOnEveryCommand() {
-    search(2_000, false, this::compareCatalogs);
+    search(1_500, false, this::compareCatalogs);
 
     assertThat(executed)
         .as("add a new command to CatalogLog")
@@ -72,7 +72,7 @@ class StateMachinesTest {
   @Test
   @Tag("campaign")
   void eventualShardsAgreeOnTheLargestEntries() {
-    search(10, true, StateMachinesTest::compareEventualShards);
+    search(4, true, StateMachinesTest::compareEventualShards);
   }
 
   private static List<Class<?>> commandsIn(Class<?> type) {

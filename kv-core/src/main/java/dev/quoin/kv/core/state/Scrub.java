@@ -1,7 +1,9 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
@@ -53,6 +55,11 @@ public final class Scrub {
             ValueHeader.decode(table.name(), cursor.key(), value);
           }
           bytes += RECORD_BYTES + value.length();
+        }
+      } catch (KvException e) {
+        // A table that was dropped meanwhile has nothing to verify.
+        if (e.code() != ErrorCode.NOT_FOUND) {
+          throw e;
         }
       }
     }

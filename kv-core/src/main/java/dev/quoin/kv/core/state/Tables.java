@@ -15,6 +15,8 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,12 +92,19 @@ final class Tables {
     for (int keyspace : released) {
       released.remove(keyspace);
       if (has(keyspace) && isEmpty(of(keyspace))) {
-        if (!isSynced) {
-          engine.sync(); // the drop must not become durable before the deletes
-          isSynced = true;
+        try {
+          if (!isSynced) {
+            engine.sync(); // the drop must not become durable before the deletes
+            isSynced = true;
+          }
+          engine.dropTable(of(keyspace));
+          forget(keyspace);
+        } catch (KvException e) {
+          if (e.code() != ErrorCode.NO_SPACE) {
+            throw e;
+          }
+          return; // the table is released again until it is gone
         }
-        engine.dropTable(of(keyspace));
-        forget(keyspace);
       }
     }
   }
@@ -126,11 +135,11 @@ final class Tables {
 
   /** Returns the tables in the order of their names, except the one that a split may drop. */
   List<Table> permanent() {
-    return engine.tableNames().stream()
-        .filter(name -> !name.equals(CHANGED))
-        .sorted()
-        .map(engine::table)
-        .toList();
+    // A lookup by name could recreate a table that is being dropped.
+    List<Table> all = new ArrayList<>(data.values());
+    all.addAll(hasTransactions() ? List.of(meta, session, transaction()) : List.of(meta, session));
+    all.sort(Comparator.comparing(Table::name));
+    return all;
   }
 
   boolean hasTransactions() {

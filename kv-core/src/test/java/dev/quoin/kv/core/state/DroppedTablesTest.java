@@ -4,16 +4,22 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EngineDecorator;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineLimits;
+import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,5 +77,30 @@ class DroppedTablesTest {
 
     replica.apply(new Command.Purge(1, 1));
     assertThat(replica.machine.lacksTableFor(put(count + 1, "b"))).isFalse();
+  }
+
+  @Test
+  void scrubSkipsATableThatIsDroppedDuringItsStep() {
+    replica.apply(put(1, "a"));
+    List<Table> tables = new Tables(replica.engine).permanent();
+    replica.apply(new Command.Purge(1, 1));
+
+    assertThat(new Scrub().step(replica.engine, tables)).isTrue();
+  }
+
+  @Test
+  void dropThatFindsTheDiskFullDoesNotFailItsLogEntry() {
+    replica =
+        new TestReplica(
+            new EngineDecorator(replica.engine) {
+              @Override
+              public void dropTable(Table table) {
+                throw KvException.notApplied(ErrorCode.NO_SPACE, "the disk is full");
+              }
+            });
+
+    assertThat(replica.apply(put(1, "a"), new Command.Purge(1, 1)))
+        .endsWith(new Result.Deleted(1, false));
+    assertThat(replica.machine.releaseTables(keyspace -> true)).containsExactly(1);
   }
 }

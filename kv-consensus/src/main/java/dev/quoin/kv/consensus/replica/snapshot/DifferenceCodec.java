@@ -8,7 +8,6 @@ import dev.quoin.kv.consensus.replica.snapshot.DifferencePage.Stored;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +86,7 @@ public final class DifferenceCodec {
     List<Stored> written = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Bytes key = in.bytes("key", CommandCodec.MAX_KEY_BYTES);
-      written.add(new Stored(key, in.bytes("value", EngineLimits.GUARANTEED_VALUE_BYTES)));
+      written.add(new Stored(key, in.bytes("value", in.remaining())));
     }
     Bytes kept = in.bytes("checksums", in.remaining());
     int keptKeys = (int) in.number();
