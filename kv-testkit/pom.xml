@@ -18,6 +18,8 @@
   <properties>
     <quoin.module.name>dev.quoin.kv.testkit</quoin.module.name>
     <quoin.test.forks>3</quoin.test.forks>
+    <!-- The long tests run every limit on every engine. -->
+    <surefire.timeout>3600</surefire.timeout>
   </properties>
 
   <dependencies>

@@ -20,6 +20,7 @@ import dev.quoin.kv.tck.internal.FakeClock;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -93,9 +94,10 @@ final class WaitingTest {
 
   @Test
   void queueTimeOfALargeRequestExcludesItsDecoding() throws Exception {
+    int writes = 30_000;
     Batch.Builder batch = Batch.builder();
     Bytes key = Bytes.utf8("k");
-    for (int i = 0; i < 200_000; i++) {
+    for (int i = 0; i < writes; i++) {
       batch.delete(key);
     }
     // One nanosecond passes per allocated byte, so decoding takes several per write.
@@ -115,8 +117,17 @@ final class WaitingTest {
             });
     try (Listener listener = listen();
         RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
-      peer.send(RawPeer.requestFrames(1, new Request.Batch("k", batch.build())));
-      assertThat(waited.poll(20, TimeUnit.SECONDS)).isLessThan(2_000_000);
+      // Two requests that arrive together differ only in that the first does not wait for itself.
+      byte[] large = RawPeer.requestFrames(1, new Request.Batch("k", batch.build()));
+      byte[] small = Arrays.copyOfRange(gets(2), gets(1).length, gets(2).length);
+      long difference = 0;
+      // The first round also allocates for loading classes.
+      for (int round = 0; round < 2; round++) {
+        peer.send(Bytes.copyOf(large).concat(Bytes.copyOf(small)).toByteArray());
+        long first = waited.poll(20, TimeUnit.SECONDS);
+        difference = waited.poll(20, TimeUnit.SECONDS) - first - SERVICE_NANOS;
+      }
+      assertThat(difference).isGreaterThan(16L * writes);
     }
   }
 }
