@@ -102,7 +102,7 @@ public final class CommandCodec {
     return switch (type) {
       case REGISTER_SESSION -> register(in);
       case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number());
-      case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
+      case REMOVE_EXPIRED -> new Command.RemoveExpired(time(in));
       case REMOVE_STALE -> new Command.RemoveStale(in.list("records", CommandCodec::key));
       case EVICT ->
           new Command.Evict(
@@ -115,7 +115,7 @@ public final class CommandCodec {
       case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
       case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE - 1));
       case ABORT -> new Command.Abort(TransactionCodec.id(in));
-      case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), in.number());
+      case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), time(in));
       case FORGET -> new Command.Forget(TransactionCodec.id(in));
       case SET_ROLE -> new Command.SetRole(in.number(), ShardRole.read(in));
       case RESUME_FILL -> new Command.ResumeFill(in.number());
@@ -132,12 +132,12 @@ public final class CommandCodec {
     return new Command.RegisterSession(session);
   }
 
-  private static long millis(BinaryReader in) {
-    long millis = in.number();
-    if (millis < 0) {
-      throw in.malformed("time: " + millis + " (expected: >= 0)");
+  private static long time(BinaryReader in) {
+    long time = in.number();
+    if (time < 0) {
+      throw in.malformed("time: " + time + " (expected: >= 0)");
     }
-    return millis;
+    return time;
   }
 
   static int keyspace(BinaryReader in) {

@@ -89,7 +89,7 @@ final class Tables {
       return;
     }
     boolean isSynced = false;
-    for (int keyspace : released) {
+    for (int keyspace : List.copyOf(released)) {
       released.remove(keyspace);
       if (has(keyspace) && isEmpty(of(keyspace))) {
         try {

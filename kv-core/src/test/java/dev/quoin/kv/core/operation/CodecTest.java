@@ -404,6 +404,7 @@ class CodecTest {
         List.of(
             misplaced,
             new Command.Decline(Integer.MAX_VALUE),
+            new Command.Resolve(new TransactionId(1, 1), -1),
             new Command.Purge(CopyPage.Position.CHANGES, 1))) {
       Bytes encoded = CommandCodec.encode(Submission.of(command));
       assertThatThrownBy(() -> CommandCodec.decode(encoded)).isInstanceOf(KvException.class);

@@ -87,12 +87,13 @@ final class BatchLimitsTest {
   private static void writeLargestBatches(Setup setup, Store store, int keyBytes) {
     Keyspace keyspace = store.create("batches");
     int written = 0;
+    int node = 0;
     for (Write write : Write.values()) {
       BatchShape shape = new BatchShape(write, keyBytes);
       int count = Math.min(shape.mostAccepted(setup), MAX_WRITES);
       // The deletes spare some plain puts, for the restart and the restore.
       int first = write == Write.DELETE ? 1_000 : written;
-      Keyspace target = store.via(write.ordinal()).keyspace(keyspace.name());
+      Keyspace target = store.via(node++).keyspace(keyspace.name());
       try (Watch watch = setup.isOrdered() ? keyspace.watch(KeyRange.all()) : null) {
         if (count < MAX_WRITES) {
           int refused = shape.fewestRefused(setup);
