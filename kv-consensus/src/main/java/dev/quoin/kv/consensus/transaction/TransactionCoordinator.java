@@ -1,15 +1,19 @@
 package dev.quoin.kv.consensus.transaction;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.ClusterData;
+import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Precondition;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
@@ -125,24 +129,28 @@ public final class TransactionCoordinator {
       this.request = request;
       this.decider = decider;
       this.failedCheck = failedCheck;
-      this.plan =
-          TransactionPlan.of(
-              routing,
-              request.checks(),
-              steps(),
-              failedCheck,
-              decider,
-              cluster.catalog().lineage().order());
+      this.plan = plan(failedCheck);
       this.id =
           new TransactionId(
               HybridLogicalClock.at(cluster.time().latestMillis() + DECISION_TIMEOUT.toMillis()),
               numbers.getAndIncrement());
-      this.results = new ArrayList<>(Collections.nCopies(steps().size(), new Result.Done()));
+      this.results =
+          new ArrayList<>(Collections.nCopies(steps(failedCheck).size(), new Result.Done()));
       this.stopCoordinating = cluster.coordinate(id);
     }
 
-    private List<Request> steps() {
-      return failedCheck == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
+    private TransactionPlan plan(int failed) {
+      return TransactionPlan.of(
+          routing,
+          request.checks(),
+          steps(failed),
+          failed,
+          decider,
+          cluster.catalog().lineage().order());
+    }
+
+    private List<Request> steps(int failed) {
+      return failed == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
     }
 
     CompletableFuture<Answer> begin() {
@@ -257,25 +265,66 @@ public final class TransactionCoordinator {
                     return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
                   resolve(0);
-                  return CompletableFuture.completedFuture(declined(done));
+                  return replay(declined(done));
                 }
                 return finishOrRetry(applied.result());
               });
     }
 
-    /** Returns the response for a failed check that the session has recorded. */
-    private Answer declined(Result.Transacted stored) {
+    /** Returns the result for a failed check that the session has recorded. */
+    private static Result.Transacted declined(Result.Transacted stored) {
       int check = stored.failedCheck();
-      return answer(
-          new Result.Transacted(
-              check < Command.Decline.OFFSET ? check : check - Command.Decline.OFFSET, List.of()));
+      return new Result.Transacted(
+          check < Command.Decline.OFFSET ? check : check - Command.Decline.OFFSET, List.of());
+    }
+
+    /**
+     * Responds with the result of an earlier attempt. The session does not record the log positions
+     * of that attempt's prepares, so the read token gets the current position of each participant.
+     */
+    private CompletableFuture<Answer> replay(Result.Transacted done) {
+      if (routing.context().readToken() == null) {
+        return CompletableFuture.completedFuture(answer(done));
+      }
+      CompletableFuture<ReadToken> token = CompletableFuture.completedFuture(seen);
+      for (long group : plan(done.failedCheck()).parts().headMap(decider).keySet()) {
+        token =
+            token.thenCombine(
+                CompletableFuture.completedFuture(group).thenCompose(this::position),
+                ReadToken::merge);
+      }
+      return token.handle(
+          (complete, failure) -> {
+            if (failure != null) {
+              throw KvException.inDoubt(
+                  ErrorCode.UNAVAILABLE,
+                  "a shard of the resent transaction is unavailable: "
+                      + Failure.of(failure).getMessage(),
+                  failure);
+            }
+            return new Answer(done.toTransactResponse(request), complete);
+          });
+    }
+
+    /** Returns a group's current position, from a read of no keys, which no lock delays. */
+    private CompletableFuture<ReadToken> position(long group) {
+      String keyspace = TransactionPlan.keyspaces(request).iterator().next();
+      Query nothing = new Query.GetAll(routing.keyspace(keyspace).number(), List.of());
+      return cluster
+          .shard(group)
+          .read(nothing, Consistency.LINEARIZABLE, 0, routing.deadlineNanos())
+          .thenApply(read -> new ReadToken(Map.of(group, read.index())));
     }
 
     /** Finishes with a decision, or retries if the attempt was aborted. */
     private CompletableFuture<Answer> finishOrRetry(Result result) {
       if (result instanceof Result.Decided decided) {
-        // If the decision belongs to an earlier attempt of the same request, abort this attempt.
-        resolve(decided.id().equals(id) ? decided.time() : 0);
+        if (!decided.id().equals(id)) {
+          // The decision belongs to an earlier attempt of the same request, so abort this one.
+          resolve(0);
+          return replay(decided.done());
+        }
+        resolve(decided.time());
         return CompletableFuture.completedFuture(answer(decided.done()));
       } else if (result instanceof Result.Aborted) {
         resolve(0);
@@ -326,14 +375,19 @@ public final class TransactionCoordinator {
                   decider,
                   routing.submission(new Command.Decline(Command.Decline.OFFSET + check)),
                   routing.deadlineNanos())
-              .thenApply(
+              .thenCompose(
                   applied -> {
+                    advanceReadToken(decider, applied);
                     if (applied.result() instanceof Result.Refused refused) {
                       throw refused.toException();
                     }
-                    return applied.result() instanceof Result.Decided decided
-                        ? answer(decided.done())
-                        : declined((Result.Transacted) applied.result());
+                    if (applied.result() instanceof Result.Decided decided) {
+                      return replay(decided.done());
+                    }
+                    Result.Transacted stored = declined((Result.Transacted) applied.result());
+                    return stored.equals(done)
+                        ? CompletableFuture.completedFuture(answer(done))
+                        : replay(stored);
                   });
     }
 
