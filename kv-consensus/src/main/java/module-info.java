@@ -2,6 +2,7 @@
  * Replication and cluster membership. Used by {@code kv-server}, which assembles a node, and by
  * tests. Applications need only {@link dev.quoin.kv.consensus.cluster.ClusterListener}.
  */
+@SuppressWarnings("module") // The simulation is compiled after this module.
 module dev.quoin.kv.consensus {
   requires transitive dev.quoin.kv.core;
   requires microraft;
@@ -12,6 +13,8 @@ module dev.quoin.kv.consensus {
   exports dev.quoin.kv.consensus.cluster;
   exports dev.quoin.kv.consensus.cluster.node;
   exports dev.quoin.kv.consensus.cluster.recovery;
+  exports dev.quoin.kv.consensus.peer to
+      dev.quoin.kv.testkit;
   exports dev.quoin.kv.consensus.placement;
   exports dev.quoin.kv.consensus.raft.codec;
   exports dev.quoin.kv.consensus.raft.loop;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("campaign")
 class SimulationMutantsTest {
-  private static final int SEEDS = 60;
+  private static final int SEEDS = 200;
   private static final Duration LENGTH = Duration.ofSeconds(5);
 
   static Iterable<String> mutants() {
@@ -22,7 +22,7 @@ class SimulationMutantsTest {
   @ParameterizedTest
   @MethodSource("mutants")
   void clusterSimulationDetectsEachDeliberatelyInjectedBug(String mutant) {
-    check(mutant, new Simulation(SimulationMutants.all().get(mutant), LENGTH));
+    check(mutant, new Simulation(SimulationMutants.all().get(mutant), LENGTH).clients(5, 0));
   }
 
   static Iterable<String> mutantsOfTransactions() {

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.raft.loop.LoopDriver;
 import dev.quoin.kv.consensus.raft.loop.LoopThreads;
+import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.internal.annotation.Internal;
@@ -11,6 +12,7 @@ import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(log, engine,
@@ -22,6 +24,7 @@ import java.util.Map;
  * @param peers the transport between nodes; the node closes it
  * @param memoryBytes the budget for the indexes of the node's replicas, or 0 to share {@link
  *     dev.quoin.kv.spi.runtime.ProcessMemory} with the other stores of the process
+ * @param executions creates an observer for each replica
  */
 @Internal
 public record ClusterParts(
@@ -33,7 +36,8 @@ public record ClusterParts(
     StorageListener storage,
     PeerTransport peers,
     ClusterListener listener,
-    long memoryBytes) {
+    long memoryBytes,
+    Supplier<ExecutionListener> executions) {
   public ClusterParts {
     engineSettings = LocatedSettings.copyOf(engineSettings);
   }
@@ -50,32 +54,65 @@ public record ClusterParts(
         StorageListener.logging(),
         peers,
         ClusterListener.NONE,
-        0);
+        0,
+        () -> ExecutionListener.NONE);
   }
 
   public ClusterParts loops(LoopDriver.Starter other) {
     return new ClusterParts(
-        platform, other, log, engine, engineSettings, storage, peers, listener, memoryBytes);
+        platform,
+        other,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        memoryBytes,
+        executions);
   }
 
   public ClusterParts platform(Platform other) {
     return new ClusterParts(
-        other, loops, log, engine, engineSettings, storage, peers, listener, memoryBytes);
+        other,
+        loops,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        memoryBytes,
+        executions);
   }
 
   /** Returns a copy with other engine settings and another storage listener. */
   public ClusterParts engine(Map<String, String> settings, StorageListener other) {
     return new ClusterParts(
-        platform, loops, log, engine, settings, other, peers, listener, memoryBytes);
+        platform, loops, log, engine, settings, other, peers, listener, memoryBytes, executions);
   }
 
   public ClusterParts listener(ClusterListener other) {
     return new ClusterParts(
-        platform, loops, log, engine, engineSettings, storage, peers, other, memoryBytes);
+        platform,
+        loops,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        other,
+        memoryBytes,
+        executions);
   }
 
   public ClusterParts memoryBytes(long other) {
     return new ClusterParts(
-        platform, loops, log, engine, engineSettings, storage, peers, listener, other);
+        platform, loops, log, engine, engineSettings, storage, peers, listener, other, executions);
+  }
+
+  public ClusterParts executions(Supplier<ExecutionListener> other) {
+    return new ClusterParts(
+        platform, loops, log, engine, engineSettings, storage, peers, listener, memoryBytes, other);
   }
 }

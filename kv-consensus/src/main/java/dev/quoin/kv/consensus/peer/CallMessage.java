@@ -23,8 +23,8 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
  * @param kind the {@link Kind} of a request, otherwise 0
  * @param payload the request, response or failure; a view of the decoded bytes
  */
-record CallMessage(int type, long id, int kind, Bytes payload) {
-  static final int REQUEST = 1;
+public record CallMessage(int type, long id, int kind, Bytes payload) {
+  public static final int REQUEST = 1;
   static final int RESPONSE = 2;
   static final int FAILURE = 3;
 
@@ -40,14 +40,14 @@ record CallMessage(int type, long id, int kind, Bytes payload) {
     return new CallMessage(type, processId, 0, Bytes.EMPTY);
   }
 
-  static CallMessage failure(long id, KvException why) {
+  public static CallMessage failure(long id, KvException why) {
     Result.Refused refused =
         new Result.Refused(why.code(), why.outcome(), String.valueOf(why.getMessage()));
     return new CallMessage(FAILURE, id, 0, ResultCodec.encode(refused));
   }
 
   /** Encodes this message, copying the possibly large payload only once. */
-  Bytes encode() {
+  public Bytes encode() {
     BinaryWriter head = new BinaryWriter().octet(FORMAT).octet(type).number(id);
     if (type == REQUEST) {
       head.number(kind);
@@ -56,7 +56,7 @@ record CallMessage(int type, long id, int kind, Bytes payload) {
   }
 
   /** Decodes a message, or throws INVALID_ARGUMENT (malformed input) or FORMAT_TOO_NEW. */
-  static CallMessage decode(Bytes bytes) {
+  public static CallMessage decode(Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "peer message");
     in.format(FORMAT);
     int type = in.octet();

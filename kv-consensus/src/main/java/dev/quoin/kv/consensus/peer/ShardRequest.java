@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * @param seen the minimum index that a SEQUENTIAL read must observe
  * @param body the encoded submission, query or snapshot location; may be empty
  */
-record ShardRequest(
+public record ShardRequest(
     long group, long remainingMicros, Consistency consistency, long seen, Bytes body) {
   private static final int FORMAT = 1;
 
@@ -51,7 +51,7 @@ record ShardRequest(
   }
 
   /** Decodes a request. Its body is a view of the input. */
-  static ShardRequest decode(Bytes input) {
+  public static ShardRequest decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "shard request");
     in.format(FORMAT);
     long group = in.number();

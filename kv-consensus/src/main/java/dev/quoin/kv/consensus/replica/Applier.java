@@ -63,6 +63,7 @@ final class Applier {
   private final Clock clock;
   private final ReplicaOptions options;
   private final ReplicaListener listener;
+  private final ExecutionListener executions;
   private final Consumer<Throwable> onFailure;
   private final ApplyQueue queue;
   private final SerialTask turns;
@@ -119,6 +120,7 @@ final class Applier {
     this.clock = parts.platform().clock();
     this.options = parts.options();
     this.listener = parts.listener();
+    this.executions = listener.newExecutionListener();
     this.traces = traces;
     this.pendingCommands = pendingCommands;
     this.onFailure = onFailure;
@@ -316,6 +318,7 @@ final class Applier {
       waiters.reached(applied);
     }
     long lag = queue.last() - applied - postponed.size();
+    executions.executed(entries, results);
     listener.applied(batch.size(), lag, clock.nanos() - began);
     return lag > 0;
   }

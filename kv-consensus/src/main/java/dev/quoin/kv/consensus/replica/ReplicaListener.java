@@ -12,6 +12,11 @@ public interface ReplicaListener {
    */
   void failed(Throwable error);
 
+  /** Returns the observer of the commands of a replica that is being opened. */
+  default ExecutionListener newExecutionListener() {
+    return ExecutionListener.NONE;
+  }
+
   /** Called when {@code commands} commands are proposed as one entry of {@code bytes} bytes. */
   default void proposed(int commands, int bytes) {}
 

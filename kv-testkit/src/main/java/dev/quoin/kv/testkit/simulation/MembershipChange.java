@@ -42,7 +42,7 @@ enum MembershipChange {
     };
   }
 
-  VirtualCluster start(SimulationOptions options, LogLimits limits, long seed) {
+  VirtualCluster start(SimulationOptions options, NodeLimits limits, long seed) {
     int nodes = options.nodes();
     return switch (this) {
       case NONE -> VirtualCluster.start(options, limits, nodes, seed);
@@ -80,15 +80,22 @@ enum MembershipChange {
       }
       case FROM_ONE -> nodes.stream().skip(1).forEach(name -> join(cluster, name, random));
       case EXCHANGE, EXCHANGE_WITH_MAINTENANCE -> {
-        join(cluster, nodes.get(nodes.size() - 1), random);
-        DrainNode drain = new DrainNode(nodes.get(random.nextInt(nodes.size() - 1)), false);
-        cluster.after(random.nextInt(MAX_START_MILLIS), () -> change(cluster, drain));
+        String drained = nodes.get(random.nextInt(nodes.size() - 1));
+        exchange(cluster, drained);
         if (this == EXCHANGE_WITH_MAINTENANCE) {
-          List<String> others = nodes.stream().filter(name -> !name.equals(drain.name())).toList();
+          List<String> others = nodes.stream().filter(name -> !name.equals(drained)).toList();
           rotateMaintenance(cluster, others, random, MAINTENANCE_ROUNDS);
         }
       }
     }
+  }
+
+  /** Lets the last node join and drains another, in either order. */
+  static void exchange(VirtualCluster cluster, String drained) {
+    SplittableRandom random = cluster.world().random().split();
+    join(cluster, cluster.nodes().get(cluster.nodes().size() - 1), random);
+    cluster.after(
+        random.nextInt(MAX_START_MILLIS), () -> change(cluster, new DrainNode(drained, false)));
   }
 
   /** Puts one node after another into maintenance, so that transfers overlap with the moves. */

@@ -5,8 +5,26 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Injects random, overlapping faults into nodes and links, and reverts each after a while. */
+/** Injects random, overlapping faults into nodes, links and requests, and reverts them. */
 final class RandomFaults {
+  enum Fault {
+    POWER_LOSS,
+    KILL,
+    PAUSE,
+    ISOLATION,
+    BAD_LINK,
+    SLOW_SYNCS,
+    FAILED_SYNCS,
+    FULL_DISK,
+    DISCONNECT,
+    TOTAL_POWER_LOSS,
+    PARTITION,
+    BIT_FLIP,
+    CUT_LINK,
+    CUT_CLIENTS,
+    CLOCK_STEP
+  }
+
   private static final int MAX_PAUSE_MILLIS = 900;
   private static final int MAX_FAULT_MILLIS = 3_000;
   private static final int SPLIT_MILLIS = 4_000;
@@ -15,6 +33,7 @@ final class RandomFaults {
   private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
+  private final Scenario scenario;
   private final World world;
   private final SplittableRandom random;
   private int faults;
@@ -23,7 +42,8 @@ final class RandomFaults {
   private boolean isClockWrong;
   private boolean over;
 
-  RandomFaults(VirtualCluster cluster) {
+  RandomFaults(VirtualCluster cluster, Scenario scenario) {
+    this.scenario = scenario;
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.random().split();
@@ -41,15 +61,23 @@ final class RandomFaults {
   }
 
   int faults() {
-    return faults;
+    return faults + world.clientFaults().injected() + world.peerFaults().injected();
+  }
+
+  void begin() {
+    world.clientFaults().follow(scenario.clientFaults());
+    world.peerFaults().follow(scenario.peerFaults());
+    if (!scenario.nodeFaults().isEmpty()) {
+      next();
+    }
   }
 
   /** Injects one fault and schedules the next. */
-  void next() {
+  private void next() {
     if (!over) {
       faults++;
       injectFault(cluster.node(pick(cluster.nodes())));
-      after(random.nextInt(1, MAX_PAUSE_MILLIS), this::next);
+      after(random.nextInt(1, scenario.faultPauseMillis()), this::next);
     }
   }
 
@@ -74,35 +102,35 @@ final class RandomFaults {
     }
     // A third of the faults are so short that they end while messages are still in flight.
     int durationMillis = random.nextInt(1, random.nextInt(3) == 0 ? 60 : MAX_FAULT_MILLIS);
-    switch (random.nextInt(19)) {
-      case 0, 1 -> {
+    switch (pick(scenario.nodeFaults())) {
+      case POWER_LOSS -> {
         cluster.losePower(node.name);
         after(durationMillis, () -> start(node));
       }
-      case 2 -> {
+      case KILL -> {
         cluster.kill(node.name);
         after(durationMillis, () -> start(node));
       }
-      case 3 -> {
+      case PAUSE -> {
         cluster.pause(node.name);
         after(durationMillis, () -> resume(node));
       }
-      case 4 -> {
+      case ISOLATION -> {
         cluster.cut(node.name);
         after(durationMillis, cluster::heal);
       }
-      case 5, 6 -> oneWay(node, durationMillis);
-      case 7 -> {
+      case BAD_LINK -> oneWay(node, durationMillis);
+      case SLOW_SYNCS -> {
         world.trace().say(node.name + " syncs slowly");
         node.slowSyncs(random.nextLong(MAX_DELAY_NANOS));
         after(durationMillis, () -> endSlowSyncs(node));
       }
-      case 8 -> {
+      case FAILED_SYNCS -> {
         world.trace().say(node.name + " fails every sync");
         node.failSyncs();
         after(durationMillis, () -> replace(node));
       }
-      case 9 -> {
+      case FULL_DISK -> {
         long left = random.nextLong(200_000);
         // With a little more space, the node keeps up but makes the leaders reject writes.
         left += left % 3 == 0 ? RESERVE_ONLY_BYTES : 0;
@@ -110,23 +138,23 @@ final class RandomFaults {
         node.fillDisk(left);
         after(durationMillis, () -> makeRoom(node));
       }
-      case 10 -> {
+      case DISCONNECT -> {
         world.trace().say("clients of " + node.name + " are disconnected");
         node.disconnect();
       }
-      case 11 -> {
+      case TOTAL_POWER_LOSS -> {
         if (random.nextInt(4) == 0) {
           world.trace().say("the simulated power loss everywhere");
           cluster.nodes().forEach(this::losePowerBriefly);
         }
       }
-      case 12 -> {
+      case PARTITION -> {
         if (cluster.nodes().size() > 3) {
           cluster.split(new TreeSet<>(List.of(node.name, pick(cluster.nodes()))));
           after(SPLIT_MILLIS, cluster::heal);
         }
       }
-      case 13 -> {
+      case BIT_FLIP -> {
         // Corrupt at most one disk per run, because a write may be on only two of three.
         if (!hasCorruptedDisk) {
           hasCorruptedDisk = true;
@@ -134,18 +162,15 @@ final class RandomFaults {
           node.rot();
         }
       }
-      case 14 -> {
+      case CUT_LINK -> {
         cluster.cutLink(node.name, pick(cluster.nodes()));
         after(durationMillis, cluster::heal);
       }
-      case 15, 16 -> {
+      case CUT_CLIENTS -> {
         cluster.cutClients(node.name, random.nextInt(4) > 0);
         after(durationMillis, cluster::heal);
       }
-      case 17 -> stepClock(node, durationMillis);
-      default -> {
-        // No fault this time.
-      }
+      case CLOCK_STEP -> stepClock(node, durationMillis);
     }
   }
 
@@ -249,6 +274,8 @@ final class RandomFaults {
   /** Stops injecting faults and reverts all of them. */
   void end() {
     over = true;
+    world.clientFaults().follow(RequestFaults.Plan.NONE);
+    world.peerFaults().follow(RequestFaults.Plan.NONE);
     cluster.heal();
     for (String name : cluster.nodes()) {
       SimulatedNode node = cluster.node(name);

@@ -8,7 +8,6 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.Upkeep;
-import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeAssembly;
 import dev.quoin.kv.server.NodeParts;
@@ -31,7 +30,6 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.PeerTransport;
-import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -84,7 +82,7 @@ final class SimulatedNode {
   final Endpoint peer;
   final Endpoint endpoint;
   private final SimulationOptions options;
-  private final LogLimits logLimits;
+  private final NodeLimits limits;
   private Duration clockErrorAtStart = Duration.ZERO;
   private final Upkeep upkeep;
   private final World world;
@@ -107,7 +105,7 @@ final class SimulatedNode {
       Endpoint peer,
       Endpoint endpoint,
       SimulationOptions options,
-      LogLimits logLimits,
+      NodeLimits limits,
       Upkeep upkeep,
       World world,
       Map<String, Endpoint> founders) {
@@ -116,7 +114,7 @@ final class SimulatedNode {
     this.peer = peer;
     this.endpoint = endpoint;
     this.options = options;
-    this.logLimits = logLimits;
+    this.limits = limits;
     this.world = world;
     this.founders = founders;
     this.random = world.random().split();
@@ -164,11 +162,12 @@ final class SimulatedNode {
     NodeAssembly.Tuning tuning =
         new NodeAssembly.Tuning(
             false,
-            logLimits.groups(),
+            limits.groups(),
             upkeep.parentRetention(),
             cluster ->
                 cluster
                     .memoryBytes(memoryBytes)
+                    .executions(world::newExecutionListener)
                     .loops((loop, maker) -> new ScheduledLoop(process, this::syncNanos, maker)));
     Node node = NodeAssembly.start(config(), parts, tuning);
     running =
@@ -192,7 +191,7 @@ final class SimulatedNode {
             peer,
             options.shards(),
             options.heartbeat(),
-            logLimits.bytes(),
+            limits.bytes(),
             null,
             ClusterOptions.DEFAULT_MAX_CLOCK_SKEW,
             upkeep.zone(),
@@ -212,7 +211,7 @@ final class SimulatedNode {
         "simulation",
         cluster,
         store,
-        SessionOptions.defaults(),
+        limits.sessions(),
         List.of(listener),
         dispatch(),
         Duration.ZERO);
@@ -338,31 +337,6 @@ final class SimulatedNode {
           new FutureResponder(result));
     }
     return result;
-  }
-
-  private record FutureResponder(CompletableFuture<Response> result) implements Responder {
-    @Override
-    public void answer(Response response, boolean last) {
-      result.complete(response);
-    }
-
-    @Override
-    public void fail(KvException failure) {
-      result.completeExceptionally(failure);
-    }
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void onReady(Runnable task) {}
-
-    @Override
-    public boolean isCancelled() {
-      return result.isDone();
-    }
   }
 
   /** Closes all client connections. */

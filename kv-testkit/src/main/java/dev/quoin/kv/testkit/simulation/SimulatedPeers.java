@@ -47,13 +47,16 @@ final class SimulatedPeers implements PeerTransport {
 
   @Override
   public Listener listen(ListenOptions options, PeerHandler handler) {
+    PeerHandler inProcess =
+        (from, group, payload) -> process.run(() -> handler.received(from, group, payload));
+    PeerHandler faulty = world.peerExchanges().before(self, inProcess);
     return delegate.listen(
         options,
         (from, group, payload) -> {
           world
               .trace()
               .mix(31 * (31 * from.hashCode() + self.hashCode() + group) + payload.hashCode());
-          process.run(() -> handler.received(from, group, payload));
+          faulty.received(from, group, payload);
         });
   }
 

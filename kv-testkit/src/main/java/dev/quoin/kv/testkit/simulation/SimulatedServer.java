@@ -49,9 +49,20 @@ final class SimulatedServer implements ServerTransportFactory, ServerTransport {
   }
 
   private Listener open(ListenOptions options, RequestHandler node) {
-    Listener listener = world.network().server().listen(options, this::handle);
+    Listener listener = world.network().server().listen(options, this::receive);
     listening = new Listening(options, node, listener);
     return listener;
+  }
+
+  private void receive(RequestContext context, Request request, Responder responder) {
+    if (!world.clientFaults().isActive()) {
+      handle(context, request, responder);
+      return;
+    }
+    long timeoutNanos = context.remainingNanos(world.time().nanos());
+    world
+        .clientFaults()
+        .pass(new ClientExchange(world, this::handle, context, timeoutNanos, request, responder));
   }
 
   /** Passes a request to the node. */

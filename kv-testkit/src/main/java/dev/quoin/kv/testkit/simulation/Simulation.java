@@ -6,20 +6,20 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.tck.history.History;
 import dev.quoin.kv.tck.history.Operation;
 import dev.quoin.kv.tck.history.TransactionHistory;
 import dev.quoin.kv.testkit.RandomCalls;
 import dev.quoin.kv.testkit.RandomTransactions;
+import dev.quoin.kv.testkit.simulation.Scenario.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,16 +30,16 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
- * and links fail at random. Depending on the seed, nodes join, leave, enter maintenance or are
- * replaced, and a pool is split while backups are taken. The simulation then reverts all faults,
- * and checks that the clients' results are consistent and that all replicas are equal. Some seeds
- * also check, on a second cluster, that the loss of one shard fails no call to another, that one
- * sick replica fails no call, or that a cluster fills up without failing.
+ * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks,
+ * links and requests fail at random. Each seed chooses its faults, workloads and limits. Depending
+ * on the seed, nodes join, leave, enter maintenance or are replaced, and a pool is split while
+ * backups are taken. The simulation then reverts all faults, and checks that the clients' results
+ * are consistent and that all replicas are equal. Some seeds also check, on a second cluster, that
+ * the loss of one shard fails no call to another, that one sick replica fails no call, or that a
+ * cluster fills up without failing.
  */
 public final class Simulation {
-  private static final int CLIENTS = 5;
-  private static final int TRANSACTING = 2;
+
   private static final int KEYS = 8;
   private static final String LISTS = "list-";
   private static final int LOCKING = 2;
@@ -49,8 +49,12 @@ public final class Simulation {
 
   private final SimulationOptions options;
   private final Duration length;
-  private final int clients;
-  private final int transacting;
+  private final int maxShards;
+
+  /** Replaces a seed's choices with those that the caller has made. */
+  private final UnaryOperator<Scenario> overrides;
+
+  private final Reach reach = new Reach();
 
   /**
    * The result of a run that found no violation.
@@ -63,19 +67,23 @@ public final class Simulation {
   public record Outcome(long seed, int calls, int faults, long digest) {}
 
   /**
-   * Creates a simulation with five plain clients and two transaction clients.
+   * Creates a simulation in which each seed chooses the numbers of clients.
    *
    * @param length how long faults are injected, in simulated time
    */
   public Simulation(SimulationOptions options, Duration length) {
-    this(options, length, CLIENTS, TRANSACTING);
+    this(options, length, options.shards(), UnaryOperator.identity());
   }
 
-  private Simulation(SimulationOptions options, Duration length, int clients, int transacting) {
+  private Simulation(
+      SimulationOptions options,
+      Duration length,
+      int maxShards,
+      UnaryOperator<Scenario> overrides) {
     this.options = options;
     this.length = length;
-    this.clients = clients;
-    this.transacting = transacting;
+    this.maxShards = maxShards;
+    this.overrides = overrides;
   }
 
   /**
@@ -85,7 +93,29 @@ public final class Simulation {
    * @param ofTransactions the number of clients that run transactions
    */
   public Simulation clients(int plain, int ofTransactions) {
-    return new Simulation(options, length, plain, ofTransactions);
+    return new Simulation(
+        options, length, maxShards, scenario -> scenario.withClients(plain, ofTransactions));
+  }
+
+  /**
+   * Returns a copy in which each seed chooses the number of shards, from {@code min} to {@code
+   * max}.
+   */
+  public Simulation shards(int min, int max) {
+    if (min < 1 || max < min) {
+      throw new IllegalArgumentException(
+          "min: %s, max: %s (expected: 1 <= min <= max)".formatted(min, max));
+    }
+    return new Simulation(options.shards(min), length, max, overrides);
+  }
+
+  /**
+   * Returns the combinations of replicated command, first or repeated delivery, and result that no
+   * run of this instance has produced so far. The lines are for people, and their form may change.
+   * Thread-safe.
+   */
+  public List<String> unreached() {
+    return reach.unreached();
   }
 
   /**
@@ -94,9 +124,13 @@ public final class Simulation {
    * @throws AssertionError if the run finds a violation; the message includes the timeline
    */
   public Outcome run(long seed) {
-    MembershipChange membership = MembershipChange.of(seed);
-    VirtualCluster cluster = membership.start(options, LogLimits.of(seed), seed);
-    Outcome outcome = explained(cluster, seed, () -> run(cluster, membership, seed));
+    Scenario scenario = overrides.apply(Scenario.of(seed, options.shards(), maxShards));
+    VirtualCluster cluster =
+        scenario.membership().start(options.shards(scenario.shards()), scenario.limits(), seed);
+    cluster.world().trace().say(scenario.toString());
+    cluster.world().measure(reach);
+    Outcome outcome = explained(cluster, seed, () -> run(cluster, scenario, seed));
+    int clients = scenario.plainClients();
     // The last two checks depend on the sizes and the file format of the mmap engine.
     boolean knowsEngine = clients > 0 && options.engine() instanceof MmapEngineFactory;
     if (clients > 0 && ShardOutage.runsIn(seed)) {
@@ -134,16 +168,20 @@ public final class Simulation {
     }
   }
 
-  private Outcome run(VirtualCluster cluster, MembershipChange membership, long seed) {
+  private Outcome run(VirtualCluster cluster, Scenario scenario, long seed) {
+    int clients = scenario.plainClients();
+    int transacting = scenario.transactionClients();
+    List<ClientLoop> loops = loops(cluster, scenario);
     // A run of transactions alone must find their defects without this workload.
     RangeDeleter deleter =
         clients == 0 && transacting > 0 ? null : new RangeDeleter(cluster, clients == 0);
     AtomicLong ticks = new AtomicLong();
     History history = new History();
     List<Operation> observed = new ArrayList<>();
-    Watcher watcher = watcher(cluster, ticks);
+    Watcher watcher = scenario.has(Workload.WATCH) ? watcher(cluster, ticks) : null;
     List<RandomCalls> plain =
         plain(
+            scenario,
             cluster,
             ticks,
             operation -> {
@@ -151,41 +189,53 @@ public final class Simulation {
               observed.add(operation);
             });
     TransactionHistory transactions = new TransactionHistory();
-    List<RandomTransactions> others = transacting(cluster, ticks, transactions);
-    List<LockHolder> holders = holders(cluster);
+    List<RandomTransactions> others = transacting(transacting, cluster, ticks, transactions);
+    List<LockHolder> holders = scenario.has(Workload.LOCKS) ? holders(cluster) : List.of();
     EventualPool eventual =
-        clients == 0 ? null : new EventualPool(cluster, seen -> around(cluster, ticks, seen));
+        clients == 0 || !scenario.has(Workload.EVENTUAL_POOL)
+            ? null
+            : new EventualPool(cluster, seen -> around(scenario, cluster, ticks, seen));
     if (eventual != null) {
       eventual.begin();
     }
-    Replayer replayer = clients > 0 && Splitter.runsIn(seed) ? new Replayer(cluster) : null;
+    Replayer replayer =
+        clients > 0
+                && scenario.keepsSessions()
+                && (scenario.has(Workload.SPLITS) || scenario.has(Workload.BACKUPS))
+            ? new Replayer(cluster)
+            : null;
     if (replayer != null) {
       replayer.next();
     }
-    BackupTaker backups = replayer == null ? null : new BackupTaker(cluster);
+    BackupTaker backups =
+        replayer == null || !scenario.has(Workload.BACKUPS) ? null : new BackupTaker(cluster);
     if (backups != null) {
       cluster.thread("backups", backups);
     }
     plain.forEach(RandomCalls::next);
-    RandomFaults faults = new RandomFaults(cluster);
-    Splitter splitter = Splitter.runsIn(seed) ? new Splitter(cluster, faults) : null;
+    loops.forEach(ClientLoop::begin);
+    RandomFaults faults = new RandomFaults(cluster, scenario);
+    Splitter splitter = scenario.has(Workload.SPLITS) ? new Splitter(cluster, faults) : null;
     if (splitter != null) {
       splitter.begin();
     }
-    if (membership == MembershipChange.FROM_ONE) {
+    if (scenario.membership() == MembershipChange.FROM_ONE) {
       faults.assumeNoRedundancy();
     }
     if (deleter != null) {
       deleter.begin(length);
     }
-    faults.next();
-    membership.begin(cluster);
+    faults.begin();
+    scenario.membership().begin(cluster);
     cluster.run(length);
     faults.end();
+
     cluster.until("every shard to have a leader again", cluster::isServing);
     cluster.until("the splits to finish", () -> splitter == null || splitter.hasEnded());
+    loops.forEach(ClientLoop::end);
     cluster.until("replica placement to settle", cluster::isSettled);
     cluster.run(Duration.ofSeconds(1));
+
     // Each client must succeed again now, and often enough for the checks to be meaningful.
     for (RandomTransactions client : others) {
       int goal = Math.max(MIN_CALLS, client.calls() - client.failures());
@@ -202,7 +252,9 @@ public final class Simulation {
     }
     cluster.until("the range deletions to end", () -> deleter == null || deleter.hasEnded());
     holders.forEach(LockHolder::end);
-    watcher.end();
+    if (watcher != null) {
+      watcher.end();
+    }
     cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
     if (backups != null) { // The last write of the replayer ends within its timeout.
       cluster.run(Duration.ofSeconds(1));
@@ -213,8 +265,10 @@ public final class Simulation {
     if (!others.isEmpty()) {
       transactions.check(RandomTransactions.read(cluster.client(), LISTS));
     }
-    Map<Bytes, Bytes> contents = contents(cluster);
-    watcher.check(observed, contents);
+    Map<Bytes, Bytes> contents = cluster.contents(Kv.DEFAULT_KEYSPACE);
+    if (watcher != null) {
+      watcher.check(observed, contents);
+    }
     if (deleter != null) {
       deleter.check(contents);
     }
@@ -232,6 +286,12 @@ public final class Simulation {
       }
       eventual.check(faults.hasLostDisk());
     }
+    loops.forEach(ClientLoop::check);
+    for (String keyspace :
+        loops.stream().flatMap(loop -> loop.keyspaces().stream()).distinct().toList()) {
+      cluster.until(
+          "replicas of " + keyspace + " to be equal", () -> areReplicasEqual(cluster, keyspace));
+    }
     if (deleter != null) {
       deleter.deleteRest(contents);
     }
@@ -240,6 +300,7 @@ public final class Simulation {
         seed,
         plain.stream().mapToInt(RandomCalls::calls).sum()
             + transactions.size()
+            + loops.stream().mapToInt(ClientLoop::rounds).sum()
             + (eventual == null ? 0 : eventual.calls()),
         faults.faults(),
         cluster.digest());
@@ -265,18 +326,37 @@ public final class Simulation {
     return all;
   }
 
-  private static Map<Bytes, Bytes> contents(VirtualCluster cluster) {
-    Map<Bytes, Bytes> contents = new HashMap<>();
-    new ScanIterator(cluster.client().keyspace(Kv.DEFAULT_KEYSPACE), Scan.all())
-        .forEachRemaining(entry -> contents.put(entry.key(), entry.value()));
-    return contents;
+  /** Creates the clients that have keyspaces of their own. */
+  private static List<ClientLoop> loops(VirtualCluster cluster, Scenario scenario) {
+    List<ClientLoop> loops = new ArrayList<>();
+    if (scenario.orderTeams() > 0) {
+      OrderClient.createKeyspaces(cluster);
+      for (int i = 0; i < 2 * scenario.orderTeams(); i++) {
+        loops.add(new OrderClient("order" + i, i / 2, cluster, scenario));
+      }
+    }
+    if (scenario.plainClients() > 0) {
+      if (scenario.has(Workload.OWN_WRITES)) {
+        loops.add(new OwnWritesClient(cluster, scenario));
+      }
+      if (scenario.has(Workload.BURSTS)) {
+        loops.add(new BurstClient(cluster, scenario));
+      }
+      if (scenario.has(Workload.LEASES)) {
+        loops.add(new LeaseClient(cluster, scenario));
+      }
+      if (scenario.has(Workload.CACHE)) {
+        loops.add(new CacheClient(cluster, scenario));
+      }
+    }
+    return loops;
   }
 
   private static RandomCalls.Surroundings around(
-      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
+      Scenario scenario, VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
     World world = cluster.world();
     return new RandomCalls.Surroundings(
-        world.time(),
+        new SlowScheduler(world.time(), scenario.slowdown()),
         ticks::incrementAndGet,
         operation -> {
           world.trace().mix(31 * operation.beganNanos() + operation.key().hashCode());
@@ -285,16 +365,28 @@ public final class Simulation {
         world::defect);
   }
 
-  private List<RandomCalls> plain(
-      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
+  private record SlowScheduler(Scheduler delegate, int factor) implements Scheduler {
+    @Override
+    public void execute(Runnable task) {
+      delegate.execute(task);
+    }
+
+    @Override
+    public Cancellable schedule(Runnable task, Duration delay) {
+      return delegate.schedule(task, delay.multipliedBy(factor));
+    }
+  }
+
+  private static List<RandomCalls> plain(
+      Scenario scenario, VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
     World world = cluster.world();
-    RandomCalls.Surroundings around = around(cluster, ticks, observed);
+    RandomCalls.Surroundings around = around(scenario, cluster, ticks, observed);
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       keys.add(Bytes.utf8("key-" + i));
     }
     List<RandomCalls> all = new ArrayList<>();
-    for (int i = 0; i < clients; i++) {
+    for (int i = 0; i < scenario.plainClients(); i++) {
       AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
       all.add(new RandomCalls("c" + i, keyspace, keys, world.random().split(), around));
     }
@@ -302,8 +394,8 @@ public final class Simulation {
   }
 
   /** Starts the transaction clients. */
-  private List<RandomTransactions> transacting(
-      VirtualCluster cluster, AtomicLong ticks, TransactionHistory history) {
+  private static List<RandomTransactions> transacting(
+      int transacting, VirtualCluster cluster, AtomicLong ticks, TransactionHistory history) {
     World world = cluster.world();
     RandomTransactions.Surroundings around =
         new RandomTransactions.Surroundings(

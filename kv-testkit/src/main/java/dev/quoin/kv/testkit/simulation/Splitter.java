@@ -35,11 +35,6 @@ final class Splitter {
     this.goal = shards() * (random.nextInt(4) == 0 ? 4 : 2);
   }
 
-  /** Returns whether a seed's run has splits, which two of three have. */
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 3) != 0;
-  }
-
   void begin() {
     cluster.after(random.nextInt(MAX_START_MILLIS), this::next);
   }

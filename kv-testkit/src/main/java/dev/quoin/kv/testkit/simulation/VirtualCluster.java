@@ -1,8 +1,11 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
@@ -20,6 +23,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +78,7 @@ public final class VirtualCluster implements AutoCloseable {
 
   private VirtualCluster(
       SimulationOptions options,
-      LogLimits logLimits,
+      NodeLimits limits,
       Function<String, Upkeep> upkeep,
       int founding,
       long seed) {
@@ -96,29 +100,29 @@ public final class VirtualCluster implements AutoCloseable {
           nodes.put(
               name,
               new SimulatedNode(
-                  name, peer, endpoint, options, logLimits, upkeep.apply(name), world, founders));
+                  name, peer, endpoint, options, limits, upkeep.apply(name), world, founders));
         });
   }
 
   /** Starts a cluster and runs it until it serves the keyspace {@code default}. */
   public static VirtualCluster start(SimulationOptions options, long seed) {
-    return start(options, LogLimits.TIGHT, options.nodes(), seed);
+    return start(options, NodeLimits.TIGHT, options.nodes(), seed);
   }
 
   /** Starts only the first {@code founding} nodes. The caller starts the others later. */
   static VirtualCluster start(
-      SimulationOptions options, LogLimits logLimits, int founding, long seed) {
-    return start(options, logLimits, node -> QUICK_UPKEEP, founding, seed);
+      SimulationOptions options, NodeLimits limits, int founding, long seed) {
+    return start(options, limits, node -> QUICK_UPKEEP, founding, seed);
   }
 
   /** Starts a cluster in which {@code upkeep} gives each node its zone and delays. */
   static VirtualCluster start(
       SimulationOptions options,
-      LogLimits logLimits,
+      NodeLimits limits,
       Function<String, Upkeep> upkeep,
       int founding,
       long seed) {
-    VirtualCluster cluster = new VirtualCluster(options, logLimits, upkeep, founding, seed);
+    VirtualCluster cluster = new VirtualCluster(options, limits, upkeep, founding, seed);
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
     cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
@@ -392,6 +396,21 @@ public final class VirtualCluster implements AutoCloseable {
     List<SimulatedNode> running = all.stream().filter(SimulatedNode::isRunning).toList();
     List<SimulatedNode> choices = running.isEmpty() ? all : running;
     return choices.get(world.random().nextInt(choices.size())).call(request, CALL_TIMEOUT, context);
+  }
+
+  /** Executes an administrative request on the first node, before the faults begin. */
+  void setUp(Request request) {
+    Cluster first = Objects.requireNonNull(node("n1").cluster());
+    until("the first node to serve", () -> first.shardMap().serves(Kv.DEFAULT_KEYSPACE));
+    await(node("n1").call(request, TIMEOUT, UnaryOperator.identity()));
+  }
+
+  /** Reads all entries of a keyspace through a new client. */
+  Map<Bytes, Bytes> contents(String keyspace) {
+    Map<Bytes, Bytes> contents = new HashMap<>();
+    new ScanIterator(client().keyspace(keyspace), Scan.all())
+        .forEachRemaining(entry -> contents.put(entry.key(), entry.value()));
+    return contents;
   }
 
   /** Runs a task after this much simulated time. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -7,8 +8,11 @@ import dev.quoin.kv.tck.reference.LoopbackTransport;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** The time, randomness, network and trace that all nodes and clients of a simulation share. */
 final class World {
@@ -26,6 +30,10 @@ final class World {
   private final LoopbackTransport network;
   private final Invariants invariants;
   private final Map<Endpoint, String> names = new HashMap<>();
+  private final RequestFaults clientFaults = new RequestFaults(this);
+  private final RequestFaults peerFaults = new RequestFaults(this);
+  private final PeerExchanges peerExchanges = new PeerExchanges(peerFaults);
+  private @Nullable Reach reach;
 
   World(long seed) {
     this.random = new SplittableRandom(seed);
@@ -71,6 +79,32 @@ final class World {
 
   LoopbackTransport network() {
     return network;
+  }
+
+  RequestFaults clientFaults() {
+    return clientFaults;
+  }
+
+  RequestFaults peerFaults() {
+    return peerFaults;
+  }
+
+  PeerExchanges peerExchanges() {
+    return peerExchanges;
+  }
+
+  /** Records in {@code other} what the replicas execute from now on. */
+  void measure(Reach other) {
+    reach = other;
+  }
+
+  ExecutionListener newExecutionListener() {
+    Set<Object> executed = new HashSet<>();
+    return (entries, results) -> {
+      if (reach != null) {
+        reach.record(entries, results, executed);
+      }
+    };
   }
 
   Invariants invariants() {

@@ -30,7 +30,7 @@ final class ClusterOperations {
     VirtualCluster cluster =
         VirtualCluster.start(
             SimulationOptions.defaults().nodes(nodes).shards(shards),
-            LogLimits.TIGHT,
+            NodeLimits.TIGHT,
             node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
             nodes,
             1);

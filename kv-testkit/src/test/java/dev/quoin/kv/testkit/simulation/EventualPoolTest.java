@@ -201,7 +201,7 @@ class EventualPoolTest {
   @Test
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
@@ -228,7 +228,7 @@ class EventualPoolTest {
   @ValueSource(ints = {0, 20, 40, 60})
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
@@ -263,7 +263,7 @@ class EventualPoolTest {
   @Test
   void deletedKeysStayDeletedAfterReplicasAreReplaced() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), LogLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);

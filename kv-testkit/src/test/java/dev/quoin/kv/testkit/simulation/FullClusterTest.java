@@ -243,7 +243,7 @@ class FullClusterTest {
   void moveWaitsWithAWarningUntilItsTargetHasRoomForTheReplica() {
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            SimulationOptions.defaults().nodes(4).shards(1), LogLimits.TIGHT, 3, 1)) {
+            SimulationOptions.defaults().nodes(4).shards(1), NodeLimits.TIGHT, 3, 1)) {
       load(cluster.client().keyspace("events"), 0, 3_000);
       cluster.run(Duration.ofSeconds(1));
       long group = groups(cluster, POOL).get(0);

@@ -122,7 +122,7 @@ class RepairTest {
   void liveReplicaIsNotMovedForBalanceWhileAnotherOfItsGroupIsDown() {
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            SimulationOptions.defaults().nodes(4).shards(6), LogLimits.TIGHT, 3, 1)) {
+            SimulationOptions.defaults().nodes(4).shards(6), NodeLimits.TIGHT, 3, 1)) {
       cluster.restart("n4");
       cluster.until("n4 to register", () -> cluster.catalog().nodes().containsKey("n4"));
       cluster.kill("n3");

@@ -18,7 +18,7 @@ class RestartedLearnerTest {
   void joiningNodeBecomesAReplicaDespiteRestartingWhileItIsARaftLearner() {
     long seed = Seeds.next("a learner that is restarted");
     VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(4), LogLimits.TIGHT, 3, seed);
+        VirtualCluster.start(SimulationOptions.defaults().nodes(4), NodeLimits.TIGHT, 3, seed);
     cluster.restart(JOINING);
     cluster.until("the node to be known", () -> catalog(cluster).nodes().containsKey(JOINING));
     cluster.await(cluster.node("n1").change(new AdmitNode(JOINING), Duration.ofSeconds(10)));

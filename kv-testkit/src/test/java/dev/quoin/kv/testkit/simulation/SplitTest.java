@@ -336,7 +336,7 @@ class SplitTest {
                             .getOrDefault(directory.getName(0).toString(), none -> {})
                             .accept(bytes)));
     try (VirtualCluster cluster =
-        VirtualCluster.start(options, new LogLimits(256 << 20, GroupOptions.defaults()), 3, 1)) {
+        VirtualCluster.start(options, new NodeLimits(256 << 20, GroupOptions.defaults()), 3, 1)) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster);
       for (String node : List.of("n4", "n5", "n6")) {
@@ -361,7 +361,7 @@ class SplitTest {
     try (VirtualCluster cluster =
         VirtualCluster.start(
             SimulationOptions.defaults().shards(1),
-            new LogLimits(16 << 20, GroupOptions.defaults()),
+            new NodeLimits(16 << 20, GroupOptions.defaults()),
             3,
             1)) {
       cluster.run(Duration.ofSeconds(1));

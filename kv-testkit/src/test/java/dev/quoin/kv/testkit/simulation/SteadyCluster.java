@@ -21,7 +21,7 @@ import java.util.Map;
 public final class SteadyCluster implements AutoCloseable {
   private static final long SEED = 1;
   private static final int SHARDS = 12;
-  private static final LogLimits LOG_LIMITS = new LogLimits(256 << 20, GroupOptions.defaults());
+  private static final NodeLimits LOG_LIMITS = new NodeLimits(256 << 20, GroupOptions.defaults());
   private static final Duration TIME_TO_SETTLE = Duration.ofSeconds(20);
 
   private final Path root;

@@ -28,6 +28,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
@@ -143,7 +144,7 @@ public final class Replication implements AutoCloseable {
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),
               options.groups(),
               options.replica(),
-              replicaListener(),
+              replicaListener(given),
               SnapshotListener.NONE,
               () -> context.view().state().featureLevel());
       this.eventual =
@@ -255,8 +256,13 @@ public final class Replication implements AutoCloseable {
                     loops));
   }
 
-  private ReplicaListener replicaListener() {
+  private ReplicaListener replicaListener(ClusterParts given) {
     return new ReplicaListener() {
+      @Override
+      public ExecutionListener newExecutionListener() {
+        return given.executions().get();
+      }
+
       @Override
       public void failed(Throwable error) {
         context.failed().accept(error);

@@ -1,0 +1,116 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.client.KvClientBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A client that repeats rounds of blocking calls on its own thread, and checks their results. */
+abstract class ClientLoop {
+  static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
+
+  private static final int MAX_PAUSE_MILLIS = 60;
+
+  /** The rounds that must succeed after the faults, so that no check passes on an empty run. */
+  private static final int FINAL_ROUNDS = 3;
+
+  final VirtualCluster cluster;
+  final Scenario scenario;
+  final SplittableRandom random;
+  final SimulatedKv kv;
+  private final String name;
+  private int rounds;
+  private int roundsLeft = Integer.MAX_VALUE;
+
+  ClientLoop(String name, VirtualCluster cluster, Scenario scenario) {
+    this.name = name;
+    this.cluster = cluster;
+    this.scenario = scenario;
+    this.random = cluster.world().random().split();
+    KvClientBuilder client = cluster.builder(cluster.world().network().client());
+    // A node forwards the writes of a client that has no session in its own session.
+    client.timeout(scenario.timeout()).sessions(random.nextInt(4) > 0);
+    this.kv = new SimulatedKv(client.build(), cluster);
+  }
+
+  /** Runs one round, which a failed call may cut short. No other round has the same id. */
+  abstract void round(String id);
+
+  /** Checks the final state, once the faults have ended and all clients have stopped. */
+  abstract void check();
+
+  /** Returns the keyspaces that the client writes. */
+  abstract List<String> keyspaces();
+
+  final void begin() {
+    cluster.thread(name, this::run);
+  }
+
+  private void run() {
+    while (roundsLeft > 0) {
+      String id = name + "-" + ++rounds;
+      try {
+        round(id);
+        roundsLeft--;
+      } catch (KvException e) {
+        if (e.code() == ErrorCode.INTERNAL) {
+          throw e;
+        }
+        cluster.world().trace().say("%s fails: %s, %s".formatted(id, e.code(), e.outcome()));
+      }
+      cluster.run(Duration.ofMillis(random.nextInt(1, MAX_PAUSE_MILLIS)));
+    }
+  }
+
+  final void end() {
+    roundsLeft = FINAL_ROUNDS;
+  }
+
+  final int rounds() {
+    return rounds;
+  }
+
+  /** Returns a value of random size that starts with {@code text}. Most values are small. */
+  final Bytes value(String text) {
+    int padding = random.nextInt(8) == 0 ? random.nextInt(scenario.valueBytes() + 1) : 0;
+    return utf8(text + ".".repeat(padding));
+  }
+
+  static @Nullable Bytes valueOf(Optional<Entry> entry) {
+    return entry.map(Entry::value).orElse(null);
+  }
+
+  /** Reports a violation unless the two are equal. */
+  final void expect(String what, @Nullable Object found, @Nullable Object expected) {
+    if (!Objects.equals(found, expected)) {
+      cluster
+          .world()
+          .invariants()
+          .broken("%s: %s (expected: %s)".formatted(what, found, expected), null);
+      cluster.world().invariants().check();
+    }
+  }
+
+  /** Waits for background work to bring the contents of a keyspace into some state. */
+  final void awaitContents(String what, String keyspace, Predicate<Map<Bytes, Bytes>> condition) {
+    for (int seconds = 0; !condition.test(cluster.contents(keyspace)); seconds++) {
+      if (seconds == 60) {
+        throw new AssertionError("timed out waiting for " + what);
+      }
+      cluster.run(Duration.ofSeconds(1));
+    }
+  }
+}

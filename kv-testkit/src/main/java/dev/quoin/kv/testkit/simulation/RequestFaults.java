@@ -1,0 +1,99 @@
+package dev.quoin.kv.testkit.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Chooses faults for whole requests on one kind of hop. Faults of packets rarely make a sender
+ * repeat a request that was executed, and these do so all the time.
+ */
+final class RequestFaults {
+  /** What happens to a request. Where the sender gets a failure, a write's outcome is IN_DOUBT. */
+  enum Fault {
+    /** The request is executed, and the sender gets a failure instead of the reply. */
+    LOST_REPLY,
+    /** Later requests overtake this one, while the sender keeps waiting. */
+    DELAYED,
+    /** The sender gets a failure, and the request arrives afterwards, often after its retry. */
+    LATE,
+    /** Like {@link #LATE}, but a request that may be resent also arrives on time. */
+    TWICE
+  }
+
+  /**
+   * The faults of a run.
+   *
+   * @param percent the percentage of requests that get one of {@code faults}
+   * @param writesOnly whether reads and background calls are spared, so that more writes get
+   *     through
+   */
+  record Plan(List<Fault> faults, int percent, int maxDelayMillis, boolean writesOnly) {
+    static final Plan NONE = new Plan(List.of(), 0, 1, false);
+  }
+
+  /** One request that has reached its receiver. */
+  interface Exchange {
+    boolean isWrite();
+
+    /** Returns whether the protocol allows a second copy. No transport makes one by itself. */
+    boolean isRepeatable();
+
+    void deliver();
+
+    /** Delivers the request, and runs {@code instead} in place of its reply. */
+    void deliverWithoutReply(Runnable instead);
+
+    void failSender();
+  }
+
+  private final World world;
+  private Plan plan = Plan.NONE;
+  private int injected;
+
+  RequestFaults(World world) {
+    this.world = world;
+  }
+
+  void follow(Plan other) {
+    plan = other;
+  }
+
+  boolean isActive() {
+    return plan.percent() > 0;
+  }
+
+  int injected() {
+    return injected;
+  }
+
+  /** Delivers a request, with or without a fault. */
+  void pass(Exchange exchange) {
+    SplittableRandom random = world.random();
+    if (!isActive()
+        || random.nextInt(100) >= plan.percent()
+        || (plan.writesOnly() && !exchange.isWrite())) {
+      exchange.deliver();
+      return;
+    }
+    injected++;
+    Fault fault = plan.faults().get(random.nextInt(plan.faults().size()));
+    switch (fault) {
+      case LOST_REPLY -> exchange.deliverWithoutReply(exchange::failSender);
+      case DELAYED -> later(exchange::deliver);
+      case LATE, TWICE -> {
+        exchange.failSender();
+        if (fault == Fault.TWICE && exchange.isRepeatable()) {
+          exchange.deliverWithoutReply(() -> {});
+        }
+        later(() -> exchange.deliverWithoutReply(() -> {}));
+      }
+    }
+  }
+
+  /** Each order of magnitude is equally likely, so a copy may race its retry or come long after. */
+  private void later(Runnable task) {
+    double millis = StrictMath.pow(plan.maxDelayMillis(), world.random().nextDouble());
+    var unused = world.time().schedule(task, Duration.ofNanos((long) (millis * 1e6)));
+  }
+}

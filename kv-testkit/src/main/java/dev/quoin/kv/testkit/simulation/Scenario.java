@@ -1,0 +1,127 @@
+package dev.quoin.kv.testkit.simulation;
+
+import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.core.session.SessionOptions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * What a seed chooses for its run. It leaves out many faults and workloads, because they suppress
+ * each other: a cluster that is mostly down resends few commits. See Groce et al., "Swarm Testing"
+ * (ISSTA 2012).
+ *
+ * @param orderTeams the number of pairs of {@link OrderClient}s
+ * @param slowdown the factor on the pauses of the plain clients, whose calls cost most of a run's
+ *     CPU time
+ * @param nodeFaults the kinds of faults of nodes, disks and links
+ * @param faultPauseMillis the maximum time between two of those faults
+ * @param timeout the timeout of the calls of a {@link ClientLoop}
+ * @param valueBytes the maximum padding of its values
+ */
+record Scenario(
+    int shards,
+    NodeLimits limits,
+    MembershipChange membership,
+    List<Workload> workloads,
+    int plainClients,
+    int transactionClients,
+    int orderTeams,
+    int slowdown,
+    List<RandomFaults.Fault> nodeFaults,
+    int faultPauseMillis,
+    RequestFaults.Plan clientFaults,
+    RequestFaults.Plan peerFaults,
+    Duration timeout,
+    int valueBytes) {
+  /** The optional activities of a run. */
+  enum Workload {
+    WATCH,
+    OWN_WRITES,
+    BURSTS,
+    LEASES,
+    CACHE,
+    LOCKS,
+    EVENTUAL_POOL,
+    SPLITS,
+    BACKUPS
+  }
+
+  static Scenario of(long seed, int minShards, int maxShards) {
+    // Inverted, because the cluster draws from the seed itself.
+    SplittableRandom random = new SplittableRandom(~seed);
+    return new Scenario(
+        minShards + random.split().nextInt(maxShards - minShards + 1),
+        limits(random),
+        MembershipChange.of(seed),
+        some(random, Workload.values(), oneOf(random, List.of(25, 50, 75))),
+        oneOf(random, List.of(0, 1, 2, 5)),
+        oneOf(random, List.of(1, 2, 3)),
+        random.nextInt(5),
+        oneOf(random, List.of(1, 4, 8, 16)),
+        some(random, RandomFaults.Fault.values(), oneOf(random, List.of(10, 20, 50, 100))),
+        oneOf(random, List.of(400, 900, 900, 2_500)),
+        requestFaults(random),
+        requestFaults(random),
+        Duration.ofMillis(oneOf(random, List.of(150, 1_000, 10_000, 30_000))),
+        oneOf(random, List.of(0, 100, 2_000, 20_000)));
+  }
+
+  private static NodeLimits limits(SplittableRandom random) {
+    // Frequent snapshots also limit a Raft request to 10 entries, instead of 250.
+    GroupOptions groups =
+        oneOf(random, List.of(GroupOptions.defaults(), NodeLimits.TIGHT.groups()));
+    SessionOptions sessions =
+        switch (random.nextInt(6)) {
+          case 0 -> SessionOptions.defaults().idle(Duration.ofMillis(random.nextInt(300, 2_000)));
+          case 1 -> SessionOptions.defaults().limit(random.nextInt(16, 32));
+          default -> SessionOptions.defaults();
+        };
+    return new NodeLimits(oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), groups, sessions);
+  }
+
+  private static RequestFaults.Plan requestFaults(SplittableRandom random) {
+    List<RequestFaults.Fault> faults = some(random, RequestFaults.Fault.values(), 60);
+    int percent = oneOf(random, List.of(0, 5, 20, 30, 40));
+    return faults.isEmpty() || percent == 0
+        ? RequestFaults.Plan.NONE
+        : new RequestFaults.Plan(
+            faults, percent, oneOf(random, List.of(20, 300, 4_000)), random.nextBoolean());
+  }
+
+  private static <T> T oneOf(SplittableRandom random, List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private static <T> List<T> some(SplittableRandom random, T[] all, int percent) {
+    return Arrays.stream(all).filter(each -> random.nextInt(100) < percent).toList();
+  }
+
+  boolean has(Workload workload) {
+    return workloads.contains(workload);
+  }
+
+  /** Returns whether no session can expire or be evicted during the run. */
+  boolean keepsSessions() {
+    return limits.sessions().equals(SessionOptions.defaults());
+  }
+
+  Scenario withClients(int plain, int transacting) {
+    return new Scenario(
+        shards,
+        limits,
+        membership,
+        workloads,
+        plain,
+        transacting,
+        transacting == 0 ? 0 : orderTeams,
+        slowdown,
+        nodeFaults,
+        faultPauseMillis,
+        clientFaults,
+        peerFaults,
+        timeout,
+        valueBytes);
+  }
+}
