@@ -37,6 +37,7 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
   private static final String ISOLATED = "quoin.torture.isolated";
 
   private static final int VIOLATED = 5;
+  private static final int MAX_SIMULATED_SHARDS = 4;
 
   @Option(
       names = "--minutes",
@@ -207,8 +208,14 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
 
   private boolean simulate() throws IOException, InterruptedException {
     Duration length = Duration.ofNanos((long) (seconds * 1e9));
-    Simulation simulation = new Simulation(SimulationOptions.defaults(), length);
-    Campaign campaign = new Campaign(simulation, seed == null ? 1 : seed, seeds, data);
+    Simulation simulation =
+        new Simulation(SimulationOptions.defaults(), length).shards(1, MAX_SIMULATED_SHARDS);
+    long first = seed == null ? 1 : seed;
+    check(
+        first <= Long.MAX_VALUE - seeds,
+        "--seed: %s (expected: <= " + (Long.MAX_VALUE - seeds) + ")",
+        first);
+    Campaign campaign = new Campaign(simulation::run, simulation::unreached, first, seeds, data);
     return campaign.run(threads, spec.commandLine().getOut(), this::progress);
   }
 
