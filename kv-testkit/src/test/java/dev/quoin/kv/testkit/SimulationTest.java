@@ -27,18 +27,20 @@ class SimulationTest {
   static final SimulationOptions WIDE = SimulationOptions.defaults().nodes(5).shards(4);
 
   @Test
+  @Tag("campaign")
   void sameSeedProducesAnIdenticalSimulationRun() {
     Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH);
-    Simulation.Outcome first = simulation.run(1);
-    assertThat(simulation.run(1)).isEqualTo(first);
-    assertThat(simulation.run(2).digest()).isNotEqualTo(first.digest());
+    long seed = Seeds.next("a repeated run");
+    Simulation.Outcome first = simulation.run(seed);
+    assertThat(simulation.run(seed)).isEqualTo(first);
+    assertThat(simulation.run(seed + 1).digest()).isNotEqualTo(first.digest());
   }
 
   @Test
   @Tag("campaign")
   void clientHistoriesStayConsistentUnderRandomFaults() {
     long seed = Seeds.next("a simulated cluster");
-    Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH);
+    Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH).shards(1, 4);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
   }
 
@@ -56,7 +58,8 @@ class SimulationTest {
                   }
                   return original.call(arguments);
                 }));
-    try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       isBroken.set(true);
 
@@ -72,7 +75,8 @@ class SimulationTest {
     SimulationOptions options =
         SimulationMutants.log(
             SimulationOptions.defaults(), Map.of("maxRecordBytes", (original, none) -> limit));
-    try (VirtualCluster cluster = VirtualCluster.start(options, 1)) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
 
       assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("v".repeat(limit))))

@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.RandomCalls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class ClusterOperations {
             NodeLimits.TIGHT,
             node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
             nodes,
-            1);
+            Seeds.next("a simulated cluster"));
     cluster.run(Duration.ofSeconds(1));
     cluster.until("placement to settle", cluster::isSettled);
     return cluster;

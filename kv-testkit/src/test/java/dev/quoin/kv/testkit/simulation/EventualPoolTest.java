@@ -33,6 +33,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ class EventualPoolTest {
   }
 
   private static VirtualCluster start(SimulationOptions options) {
-    VirtualCluster cluster = VirtualCluster.start(options, 1);
+    VirtualCluster cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     return cluster;
@@ -201,7 +202,8 @@ class EventualPoolTest {
   @Test
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(
+            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
@@ -228,7 +230,8 @@ class EventualPoolTest {
   @ValueSource(ints = {0, 20, 40, 60})
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(
+            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
@@ -263,7 +266,8 @@ class EventualPoolTest {
   @Test
   void deletedKeysStayDeletedAfterReplicasAreReplaced() {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, 2);
+        MembershipChange.EXCHANGE.start(
+            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
@@ -274,7 +278,7 @@ class EventualPoolTest {
     for (int i = 0; i < KEYS; i++) {
       keyspace.delete(utf8("k" + i), DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
     }
-    MembershipChange.EXCHANGE.begin(cluster);
+    MembershipChange.exchange(cluster, "n1");
     cluster.run(Duration.ofSeconds(15));
     assertThat(cluster.timeline()).contains("DrainNode[name=n1");
 

@@ -28,6 +28,7 @@ import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -122,7 +123,10 @@ class RepairTest {
   void liveReplicaIsNotMovedForBalanceWhileAnotherOfItsGroupIsDown() {
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            SimulationOptions.defaults().nodes(4).shards(6), NodeLimits.TIGHT, 3, 1)) {
+            SimulationOptions.defaults().nodes(4).shards(6),
+            NodeLimits.TIGHT,
+            3,
+            Seeds.next("a simulated cluster"))) {
       cluster.restart("n4");
       cluster.until("n4 to register", () -> cluster.catalog().nodes().containsKey("n4"));
       cluster.kill("n3");

@@ -16,11 +16,10 @@ import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardOutageTest {
   private static int run(long seed, UnaryOperator<ClientTransport> transport) {
@@ -35,10 +34,11 @@ class ShardOutageTest {
   }
 
   @Tag("campaign")
-  @ParameterizedTest
-  @ValueSource(longs = {4, 8, 12})
-  void simulationDetectsAClientThatCountsEveryFailedCallAgainstItsNode(long seed) {
-    assertThatThrownBy(() -> run(seed, BlamingTransport::new))
+  @Test
+  void simulationDetectsAClientThatCountsEveryFailedCallAgainstItsNode() {
+    long first = Seeds.next("a client that blames nodes");
+    assertThatThrownBy(
+            () -> LongStream.range(0, 30).forEach(i -> run(first + i, BlamingTransport::new)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("the circuit breaker of the healthy node");
   }

@@ -39,6 +39,7 @@ import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.Seeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -336,7 +337,11 @@ class SplitTest {
                             .getOrDefault(directory.getName(0).toString(), none -> {})
                             .accept(bytes)));
     try (VirtualCluster cluster =
-        VirtualCluster.start(options, new NodeLimits(256 << 20, GroupOptions.defaults()), 3, 1)) {
+        VirtualCluster.start(
+            options,
+            new NodeLimits(256 << 20, GroupOptions.defaults()),
+            3,
+            Seeds.next("a simulated cluster"))) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster);
       for (String node : List.of("n4", "n5", "n6")) {
@@ -363,7 +368,7 @@ class SplitTest {
             SimulationOptions.defaults().shards(1),
             new NodeLimits(16 << 20, GroupOptions.defaults()),
             3,
-            1)) {
+            Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(1));
       cluster
           .nodes()
@@ -439,7 +444,7 @@ class SplitTest {
     AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
     AtomicLong done = new AtomicLong();
     AtomicBoolean ending = new AtomicBoolean();
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(Seeds.next("random calls"));
     for (int i = 0; i < 200; i++) {
       repeat(
           ending,
