@@ -12,7 +12,10 @@ import java.util.Map;
 final class LeaseClient extends ClientLoop {
   private static final String KEYSPACE = "leased";
 
-  private final Duration time = Duration.ofMillis(random.nextInt(2_000, 6_000));
+  /** Each start gives a node another skew, and a store cannot detect a jump while it is stopped. */
+  private static final Duration MAX_JUMP = Duration.ofMillis(2 * SimulatedProcess.MAX_SKEW_MILLIS);
+
+  private final Duration time = MAX_JUMP.plusMillis(random.nextInt(2_000, 6_000));
 
   LeaseClient(VirtualCluster cluster, Scenario scenario) {
     super("lease", cluster, scenario);
@@ -33,7 +36,7 @@ final class LeaseClient extends ClientLoop {
       cluster.run(random.nextInt(5) == 0 ? time : Duration.ofMillis(random.nextInt(200)));
       for (Bytes key : keys) {
         Bytes found = valueOf(kv.keyspace(KEYSPACE).get(key));
-        if (lease.isValid()) {
+        if (lease.remaining().compareTo(MAX_JUMP) > 0) {
           expect(key + " under a valid lease", found, value);
         }
       }

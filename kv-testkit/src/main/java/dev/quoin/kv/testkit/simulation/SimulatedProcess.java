@@ -23,7 +23,7 @@ final class SimulatedProcess implements Clock, Scheduler {
   /** The maximum deviation of the clock rate from simulated time. */
   private static final double DRIFT = 0.02;
 
-  private static final long MAX_SKEW_MILLIS = 2_000;
+  static final long MAX_SKEW_MILLIS = 2_000;
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
   private final VirtualTime time;
