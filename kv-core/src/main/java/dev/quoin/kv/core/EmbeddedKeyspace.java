@@ -62,6 +62,7 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
 
   @Override
   public boolean sharesStoreWith(StoreMember other) {
+    store.checkOpen();
     return other instanceof EmbeddedKeyspace embedded && store.equals(embedded.store);
   }
 

@@ -15,10 +15,13 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Random calls give the same results inside a transaction as one after another outside it. */
 class OwnWritesTest {
@@ -61,6 +65,29 @@ class OwnWritesTest {
           assertThat(inside.expiry(utf8("k" + i))).isEqualTo(outside.expiry(utf8("k" + i)));
         }
       }
+    }
+  }
+
+  @Test
+  void clientWhoseClockIsAheadDoesNotChangeWhatIsCommitted(@TempDir Path directory) {
+    Instant end = Instant.parse("2200-01-01T00:00:00Z");
+    FakeClock ahead = new FakeClock();
+    ahead.setWallMillis(end.toEpochMilli() + 1);
+    Bytes key = utf8("k");
+    try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory))) {
+      new Transactions(
+              new EmbeddedTransactions(kv.store()),
+              Platform.system().withClock(ahead),
+              Duration.ofSeconds(10))
+          .run(
+              tx -> {
+                tx.put("a", key, utf8("5"), Expiry.at(end));
+                tx.increment("a", key, 1);
+                return null;
+              });
+
+      assertThat(kv.keyspace("a").get(key).orElseThrow().value()).isEqualTo(utf8("6"));
+      assertThat(kv.keyspace("a").expiry(key)).contains(end);
     }
   }
 

@@ -55,6 +55,19 @@ class OtherStoreTest {
   }
 
   @Test
+  void keyspaceJoinsTheTransactionsOfItsReopenedStore() {
+    TypedKeyspace<String, String> orders;
+    try (Kv first = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)))) {
+      orders = first.keyspace("orders").typed(Codec.utf8(), Codec.utf8());
+      orders.put("17", "an apple");
+    }
+    try (Kv second = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)))) {
+      boolean isFound = second.transact(tx -> orders.in(tx).get("17").isPresent());
+      assertThat(isFound).isTrue();
+    }
+  }
+
+  @Test
   void nodesAreToldApartButNotTheirClients(@TestKv Kv embedded) {
     try (Node shop = start("shop");
         Node archive = start("archive");

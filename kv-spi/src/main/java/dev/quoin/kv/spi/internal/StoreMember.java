@@ -5,6 +5,6 @@ public interface StoreMember {
   /** The fact by which a standalone node identifies its store until it restarts. */
   String INSTANCE_FACT = "instance";
 
-  /** May block to ask a node, and then fails as any read does. */
+  /** May block to ask a node, and fails as any read does. */
   boolean sharesStoreWith(StoreMember other);
 }

@@ -54,14 +54,22 @@ final class RunningTransaction implements Transaction {
   private record Added(long delta) implements Change {}
 
   private final TransactionalStore store;
-  private final Clock clock;
+
+  /** The local time by which the function sees its own puts expire. It never affects the commit. */
+  private final long nowMillis;
+
+  /**
+   * All steps for a key, where their sum depends on whether the store's clock has passed an expiry.
+   */
+  private final Map<EntryId, List<Request>> unmerged = new HashMap<>();
+
   private final Map<EntryId, Optional<Entry>> reads = new LinkedHashMap<>();
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
   private boolean hasEnded;
 
   RunningTransaction(TransactionalStore store, Clock clock) {
-    this.clock = clock;
+    this.nowMillis = clock.wallMillis();
     this.store = store;
   }
 
@@ -80,7 +88,8 @@ final class RunningTransaction implements Transaction {
                 new Check.Unchanged(
                     id.keyspace(), id.key(), entry.map(Entry::version).orElse(null))));
     List<Request> steps = new ArrayList<>();
-    writes.forEach((id, change) -> steps.add(step(id, change)));
+    writes.forEach(
+        (id, change) -> steps.addAll(unmerged.getOrDefault(id, List.of(step(id, change)))));
     // A single linearizable read needs no validation. A range does, as it may span shards.
     return steps.isEmpty() && ranges.isEmpty() && checks.size() < 2
         ? null
@@ -107,11 +116,22 @@ final class RunningTransaction implements Transaction {
   public void checkSameStore(Keyspace keyspace) {
     if (keyspace instanceof StoreMember given
         && store.keyspace(keyspace.name()) instanceof StoreMember own
-        && !given.sharesStoreWith(own)) {
+        && isForeign(given, own)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "keyspace %s belongs to another store than the transaction; get it from the Kv that runs the transaction"
               .formatted(keyspace.name()));
+    }
+  }
+
+  private static boolean isForeign(StoreMember given, StoreMember own) {
+    try {
+      return !given.sharesStoreWith(own);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.CLOSED) {
+        throw e;
+      }
+      return false; // the application may have reopened the same store
     }
   }
 
@@ -137,7 +157,7 @@ final class RunningTransaction implements Transaction {
   private @Nullable Change effectOf(@Nullable Change change) {
     return change instanceof Written written
             && written.expiry() instanceof Expiry.At at
-            && at.epochMillis() <= clock.wallMillis()
+            && at.epochMillis() <= nowMillis
         ? new Removed()
         : change;
   }
@@ -276,7 +296,12 @@ final class RunningTransaction implements Transaction {
   public void put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
     checkOpen();
     EntryId id = new EntryId(keyspace, key);
-    // Only the last write of a key is sent, so it carries the expiry that the earlier ones left.
+    if (expiry instanceof Expiry.Kept) {
+      followEarlierWrite(id, new Written(value, expiry));
+    } else {
+      unmerged.remove(id);
+    }
+    // A merged write carries the expiry that the earlier ones left.
     Change before = expiry instanceof Expiry.Kept ? effectOf(writes.get(id)) : null;
     Expiry effective =
         before instanceof Written written
@@ -288,19 +313,33 @@ final class RunningTransaction implements Transaction {
   @Override
   public void delete(String keyspace, Bytes key) {
     checkOpen();
-    writes.put(new EntryId(keyspace, key), new Removed());
+    EntryId id = new EntryId(keyspace, key);
+    unmerged.remove(id);
+    writes.put(id, new Removed());
   }
 
   @Override
   public void increment(String keyspace, Bytes key, long delta) {
     checkOpen();
-    writes.merge(
-        new EntryId(keyspace, key),
-        new Added(delta),
-        (before, added) -> add(key, effectOf(before), delta));
+    EntryId id = new EntryId(keyspace, key);
+    Change before = effectOf(writes.get(id));
+    Change sum = before == null ? new Added(delta) : add(key, before, delta);
+    followEarlierWrite(id, new Added(delta));
+    writes.put(id, sum);
   }
 
-  private static Change add(Bytes key, @Nullable Change before, long delta) {
+  /** Keeps a write that builds on the entry as a step of its own, if the entry may have expired. */
+  private void followEarlierWrite(EntryId id, Change next) {
+    if (writes.get(id) instanceof Written written && written.expiry() instanceof Expiry.At) {
+      unmerged.computeIfAbsent(id, first -> new ArrayList<>(List.of(step(id, written))));
+    }
+    List<Request> steps = unmerged.get(id);
+    if (steps != null) {
+      steps.add(step(id, next));
+    }
+  }
+
+  private static Change add(Bytes key, Change before, long delta) {
     if (before instanceof Written written) {
       return new Written(sum(key, written.value(), delta), written.expiry());
     } else if (before instanceof Added added) {
