@@ -107,6 +107,11 @@ final class Campaign {
       progress.accept(
           "the commands and results that never occurred in this run are listed in " + gapsFile);
     }
+    if (skipped > 0) {
+      out.printf(
+          "%s of the seeds passed in an earlier run; to repeat them, delete %s%n",
+          skipped, progressFile);
+    }
     out.println(summary(beganNanos));
     out.println(violations == 0 ? "no violation" : violations + " violations; see " + directory);
     out.flush();

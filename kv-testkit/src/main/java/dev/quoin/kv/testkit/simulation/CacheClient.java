@@ -91,6 +91,8 @@ final class CacheClient extends ClientLoop {
         "the cache to shrink to " + limit + " entries",
         KEYSPACE,
         contents -> contents.size() <= limit);
-    cluster.contents(KEYSPACE).forEach(this::checkValue);
+    Map<Bytes, Bytes> left = cluster.contents(KEYSPACE);
+    expect("the cache is empty", left.isEmpty(), false);
+    left.forEach(this::checkValue);
   }
 }

@@ -79,6 +79,11 @@ abstract class ClientLoop {
     roundsLeft = FINAL_ROUNDS;
   }
 
+  /** Returns whether only the rounds after the faults remain. */
+  final boolean hasEnded() {
+    return roundsLeft <= FINAL_ROUNDS;
+  }
+
   final int rounds() {
     return rounds;
   }

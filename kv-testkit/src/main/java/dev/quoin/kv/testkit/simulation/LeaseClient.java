@@ -28,9 +28,10 @@ final class LeaseClient extends ClientLoop {
 
   @Override
   void round(String id) {
+    List<Bytes> keys = List.of(utf8(id + "-a"), utf8(id + "-b"));
+    boolean isHealed = hasEnded();
     try (Lease lease = kv.lease(time)) {
       Bytes value = value(id);
-      List<Bytes> keys = List.of(utf8(id + "-a"), utf8(id + "-b"));
       keys.forEach(key -> lease.put(KEYSPACE, key, value));
       // Some rounds outlast the lease's time, and so depend on its renewals.
       cluster.run(random.nextInt(5) == 0 ? time : Duration.ofMillis(random.nextInt(200)));
@@ -40,6 +41,9 @@ final class LeaseClient extends ClientLoop {
           expect(key + " under a valid lease", found, value);
         }
       }
+    }
+    if (isHealed) {
+      expect("the entries of a closed lease", kv.keyspace(KEYSPACE).getAll(keys), Map.of());
     }
   }
 
