@@ -40,6 +40,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -106,6 +108,9 @@ public final class KeyspaceStateMachine {
 
   /** The role as of the last log entry that was written. */
   private volatile ShardRole visibleRole;
+
+  /** The dropped keyspaces that need no more purging, although a split keeps their tables. */
+  private final Set<Integer> purgedDuringSplit = ConcurrentHashMap.newKeySet();
 
   private final EntryChanges changeLog = new EntryChanges();
 
@@ -218,6 +223,7 @@ public final class KeyspaceStateMachine {
     List<Integer> dropped =
         tables.open().stream()
             .filter(keyspace -> keyspace != ExpiryIndex.KEYSPACE && isDropped.test(keyspace))
+            .filter(keyspace -> !purgedDuringSplit.contains(keyspace))
             .sorted(Comparator.reverseOrder())
             .toList();
     dropped.forEach(tables::release);
@@ -418,6 +424,7 @@ public final class KeyspaceStateMachine {
     changeLog.markWritten();
     // A split reads all tables of its parent.
     if (!visibleRole.tracks()) {
+      purgedDuringSplit.clear();
       tables.dropReleased();
     }
   }
@@ -609,7 +616,11 @@ public final class KeyspaceStateMachine {
     } else if (command instanceof Command.Purge purge) {
       overlay.mute();
       tables.release(purge.keyspace());
-      return execute(purge.removal(), now, overlay);
+      Result result = execute(purge.removal(), now, overlay);
+      if (split.role().tracks() && result instanceof Result.Deleted deleted && !deleted.more()) {
+        purgedDuringSplit.add(purge.keyspace());
+      }
+      return result;
     } else if (command instanceof Command.SplitStep step) {
       return execute(step, overlay);
     } else if (command instanceof Command.Prepare && split.role() == ShardRole.DRAINING) {

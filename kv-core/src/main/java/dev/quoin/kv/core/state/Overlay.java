@@ -178,7 +178,8 @@ final class Overlay implements WriteView {
 
   /** Returns whether another log entry may be added before the changes must be written. */
   boolean hasRoomFor(LogEntry entry) {
-    return allBytes + entry.payload().length() <= MAX_JOINED_BYTES;
+    return allBytes + (long) changes.size() * CHANGE_BYTES + entry.payload().length()
+        <= MAX_JOINED_BYTES;
   }
 
   /** Returns how many bytes of results the sessions may store for the current log entry. */

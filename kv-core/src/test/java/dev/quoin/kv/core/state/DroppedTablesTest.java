@@ -12,6 +12,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineLimits;
@@ -102,5 +103,18 @@ class DroppedTablesTest {
     assertThat(replica.apply(put(1, "a"), new Command.Purge(1, 1)))
         .endsWith(new Result.Deleted(1, false));
     assertThat(replica.machine.releaseTables(keyspace -> true)).containsExactly(1);
+  }
+
+  @Test
+  void shardThatIsBeingSplitPurgesEntriesButKeepsTheirTable() {
+    replica.apply(put(1, "a"), new Command.SetRole(1, ShardRole.TRACKING));
+    assertThat(replica.machine.releaseTables(keyspace -> true)).containsExactly(1);
+
+    replica.apply(new Command.Purge(1, 1));
+    assertThat(replica.machine.releaseTables(keyspace -> true)).isEmpty();
+    assertThat(replica.engine.tableNames()).contains("d1");
+
+    replica.apply(new Command.SetRole(2, ShardRole.SERVING));
+    assertThat(replica.engine.tableNames()).doesNotContain("d1");
   }
 }

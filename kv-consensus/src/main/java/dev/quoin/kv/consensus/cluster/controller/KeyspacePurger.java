@@ -47,10 +47,8 @@ final class KeyspacePurger {
           replica
               .machine()
               .releaseTables(keyspace -> !live.contains(keyspace) && state.isDropped(keyspace));
-      // A shard that is being split keeps its tables, and its children do not inherit them.
-      if (replica.member().leads()
-          && replica.machine().isServing()
-          && !replica.machine().isBeingCopied()) {
+
+      if (replica.member().leads() && replica.machine().isServing()) {
         dropped.stream()
             .limit(KEYSPACES_PER_ROUND - batches.size())
             .forEach(keyspace -> batches.add(purge(replica, keyspace, state)));
