@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe and non-blocking.
  */
 public final class Coordinator {
+  private static final long LARGE_WRITE_BYTES = 1 << 20;
+
   private final EventualCalls calls;
   private final PeerDirectory others;
   private final WriteFeed feed;
@@ -235,9 +237,30 @@ public final class Coordinator {
         node ->
             holders.stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
-                : calls
-                    .store(node, own.group(), config.epoch(), cells, deadlineNanos)
+                : orOverloaded(
+                        calls.store(node, own.group(), config.epoch(), cells, deadlineNanos), cells)
                     .thenApply(stored -> true));
+  }
+
+  /**
+   * A link to a live node that refuses a large write at once is full, which a transport cannot say.
+   */
+  private static <T> CompletableFuture<T> orOverloaded(
+      CompletableFuture<T> call, List<Cell> cells) {
+    if (!call.isCompletedExceptionally() || PendingWrites.bytes(cells) < LARGE_WRITE_BYTES) {
+      return call;
+    }
+    return call.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedFuture(
+                Futures.unwrap(failure) instanceof KvException why
+                        && why.code() == ErrorCode.UNAVAILABLE
+                    ? new KvException(
+                        ErrorCode.OVERLOADED,
+                        why.outcome(),
+                        "the link to another replica is full; retry later",
+                        why)
+                    : failure));
   }
 
   /** Executes a query on this replica (LOCAL) or on the newest version in a quorum (QUORUM). */

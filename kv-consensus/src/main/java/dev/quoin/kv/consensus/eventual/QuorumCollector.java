@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects responses from a group's replicas until they form a quorum. Thread-safe. */
@@ -101,11 +102,15 @@ final class QuorumCollector<T> {
         new KvException(
             ErrorCode.UNAVAILABLE,
             Outcome.NOT_APPLIED,
-            "no majority for group %s: its replicas are on %s, but only %s responded; see `kv status`"
+            "no majority for group %s: its replicas are on %s, but only %s responded%s; see `kv status`"
                 .formatted(
                     group,
                     members.all().stream().map(Members::name).toList(),
-                    responses.keySet().stream().map(Members::name).toList()),
+                    responses.keySet().stream().map(Members::name).toList(),
+                    rejections.values().stream()
+                        .map(why -> "; " + why.getMessage())
+                        .distinct()
+                        .collect(Collectors.joining())),
             failure));
   }
 }
