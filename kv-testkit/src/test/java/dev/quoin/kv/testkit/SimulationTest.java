@@ -39,7 +39,7 @@ class SimulationTest {
   @Test
   @Tag("campaign")
   void clientHistoriesStayConsistentUnderRandomFaults() {
-    long seed = Seeds.next("a simulated cluster");
+    long seed = ScriptSeeds.next();
     Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH).shards(1, 4);
     LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
   }
@@ -58,8 +58,7 @@ class SimulationTest {
                   }
                   return original.call(arguments);
                 }));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
+    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       isBroken.set(true);
 
@@ -75,8 +74,7 @@ class SimulationTest {
     SimulationOptions options =
         SimulationMutants.log(
             SimulationOptions.defaults(), Map.of("maxRecordBytes", (original, none) -> limit));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
+    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
 
       assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("v".repeat(limit))))
@@ -88,7 +86,7 @@ class SimulationTest {
 
   @Test
   void rangeDeletionAccuratelyReportsWhatItDeletedWhileSomeShardsAreDown() {
-    long seed = Seeds.next("range deletions");
+    long seed = ScriptSeeds.next();
     Simulation simulation = new Simulation(WIDE, LENGTH).clients(0, 0);
     LongStream.range(0, Seeds.rounds(3)).parallel().forEach(i -> simulation.run(seed + i));
   }

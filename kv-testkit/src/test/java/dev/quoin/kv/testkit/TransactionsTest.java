@@ -72,7 +72,7 @@ class TransactionsTest {
                             request instanceof Request.Transact && !meanwhile.isEmpty()
                                 ? droppingResponse(responder, meanwhile.remove())
                                 : responder));
-    Kv kv = VirtualCluster.start(options, Seeds.next("a simulated cluster")).client();
+    Kv kv = VirtualCluster.start(options, ScriptSeeds.next()).client();
     Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < 10; i++) {
       Bytes free = utf8("free" + i);

@@ -33,7 +33,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.ScriptSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,7 @@ class EventualPoolTest {
   }
 
   private static VirtualCluster start(SimulationOptions options) {
-    VirtualCluster cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
+    VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next());
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     return cluster;
@@ -203,7 +204,7 @@ class EventualPoolTest {
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(
-            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
+            SimulationOptions.defaults(), NodeLimits.TIGHT, ScriptSeeds.next());
     ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
@@ -231,7 +232,7 @@ class EventualPoolTest {
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(
-            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
+            SimulationOptions.defaults(), NodeLimits.TIGHT, ScriptSeeds.next());
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
@@ -265,9 +266,15 @@ class EventualPoolTest {
 
   @Test
   void deletedKeysStayDeletedAfterReplicasAreReplaced() {
+    long first = ScriptSeeds.next();
+    assertThat(LongStream.range(0, 20).anyMatch(i -> checksDeletesAfterReplacingN1(first + i)))
+        .isTrue();
+  }
+
+  /** Returns false if the balancer moved a replica of n3 before n1 was drained, so n1 must stay. */
+  private static boolean checksDeletesAfterReplacingN1(long seed) {
     VirtualCluster cluster =
-        MembershipChange.EXCHANGE.start(
-            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
+        MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, seed);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
@@ -281,6 +288,10 @@ class EventualPoolTest {
     MembershipChange.exchange(cluster, "n1");
     cluster.run(Duration.ofSeconds(15));
     assertThat(cluster.timeline()).contains("DrainNode[name=n1");
+    if (cluster.catalog().moves().values().stream()
+        .anyMatch(active -> "n3#1".equals(active.move().remove()))) {
+      return false;
+    }
 
     cluster.kill("n1");
     cluster.kill("n2");
@@ -296,6 +307,7 @@ class EventualPoolTest {
     for (int i = 0; i < KEYS; i++) {
       assertThat(value(keyspace, "k" + i, QUORUM)).isEmpty();
     }
+    return true;
   }
 
   @Test

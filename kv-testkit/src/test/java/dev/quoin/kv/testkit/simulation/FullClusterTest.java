@@ -28,7 +28,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.ScriptSeeds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -88,7 +88,7 @@ class FullClusterTest {
   @ParameterizedTest
   @EnumSource
   void loadStopsAtTheSmallestNodeAndResumesAfterDeletes(Overfill.Resource resource) {
-    try (VirtualCluster cluster = Overfill.start(Seeds.next("a simulated cluster"))) {
+    try (VirtualCluster cluster = Overfill.start(ScriptSeeds.next())) {
       assertThat(new Overfill(cluster, resource).run()).as("batches").isGreaterThan(100);
     }
   }
@@ -123,8 +123,7 @@ class FullClusterTest {
     SimulationOptions options =
         SimulationOptions.defaults()
             .settings(Map.of("segment-bytes", "65536", "index-memory-bytes", "200000"));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
+    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace("events");
       load(keyspace, 0, 9_000);
@@ -248,7 +247,7 @@ class FullClusterTest {
             SimulationOptions.defaults().nodes(4).shards(1),
             NodeLimits.TIGHT,
             3,
-            Seeds.next("a simulated cluster"))) {
+            ScriptSeeds.next())) {
       load(cluster.client().keyspace("events"), 0, 3_000);
       cluster.run(Duration.ofSeconds(1));
       long group = groups(cluster, POOL).get(0);

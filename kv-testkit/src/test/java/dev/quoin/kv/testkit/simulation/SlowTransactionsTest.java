@@ -15,7 +15,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
-import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.ScriptSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +35,7 @@ class SlowTransactionsTest {
   @Test
   void largeTransactionCommitsEvenWhenDiskSyncsAreSlow() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(
-            SimulationOptions.defaults().shards(16), Seeds.next("a simulated cluster"))) {
+        VirtualCluster.start(SimulationOptions.defaults().shards(16), ScriptSeeds.next())) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
       for (int i = 0; i < 100; i++) {
@@ -51,7 +50,7 @@ class SlowTransactionsTest {
   void abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator(
       boolean isCoordinated, long minMillis, long maxMillis) {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
+        VirtualCluster.start(SimulationOptions.defaults(), ScriptSeeds.next())) {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
       if (isCoordinated) {
@@ -68,8 +67,7 @@ class SlowTransactionsTest {
   @Test
   void lockOfAnAbandonedTransactionIsReleasedOnANodeThatRecoveredFromAFullDisk() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(
-            SimulationOptions.defaults().nodes(1), Seeds.next("a simulated cluster"))) {
+        VirtualCluster.start(SimulationOptions.defaults().nodes(1), ScriptSeeds.next())) {
       cluster.node("n1").fillDisk(0);
       Command large =
           new PutOperation(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
@@ -99,8 +97,7 @@ class SlowTransactionsTest {
   @Test
   void backToBackTransactionsDoNotStarveReads() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(
-            SimulationOptions.defaults().shards(3), Seeds.next("a simulated cluster"))) {
+        VirtualCluster.start(SimulationOptions.defaults().shards(3), ScriptSeeds.next())) {
       cluster.run(Duration.ofSeconds(5));
       List<Bytes> keys = IntStream.range(0, 8).mapToObj(i -> utf8("k" + i)).toList();
       TransactionRequest.Builder all = TransactionRequest.builder();

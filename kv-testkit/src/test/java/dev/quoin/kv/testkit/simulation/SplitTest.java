@@ -40,6 +40,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.ScriptSeeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -338,10 +339,7 @@ class SplitTest {
                             .accept(bytes)));
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            options,
-            new NodeLimits(256 << 20, GroupOptions.defaults()),
-            3,
-            Seeds.next("a simulated cluster"))) {
+            options, new NodeLimits(256 << 20, GroupOptions.defaults()), 3, ScriptSeeds.next())) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster);
       for (String node : List.of("n4", "n5", "n6")) {
@@ -368,7 +366,7 @@ class SplitTest {
             SimulationOptions.defaults().shards(1),
             new NodeLimits(16 << 20, GroupOptions.defaults()),
             3,
-            Seeds.next("a simulated cluster"))) {
+            ScriptSeeds.next())) {
       cluster.run(Duration.ofSeconds(1));
       cluster
           .nodes()
