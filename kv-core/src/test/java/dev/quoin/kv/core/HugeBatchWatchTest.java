@@ -11,9 +11,11 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Watch;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("campaign")
 class HugeBatchWatchTest {
   @Test
   void watchDeliversEveryChangeOfABatchWithMoreThanAMillionWrites(@TempDir Path directory) {

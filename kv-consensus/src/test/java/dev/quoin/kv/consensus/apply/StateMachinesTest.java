@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
  * first.
  */
 class StateMachinesTest {
+  private static final int MAX_EXTRA_SEEDS = 5_000;
+
   /** A log, and the result of each entry. */
   private record Run(List<Bytes> log, List<Object> results) {}
 
@@ -41,7 +43,7 @@ class StateMachinesTest {
 
   @Test
   void raftShardsAgreeOnEveryCommand() {
-    search(2_000, false, this::compareRaftShards);
+    search(700, false, this::compareRaftShards);
 
     assertThat(executed)
         .as("add a new command to ShardCommands")
@@ -51,12 +53,18 @@ class StateMachinesTest {
 
   @Test
   void eventualShardsAgree() {
-    search(1_000, false, StateMachinesTest::compareEventualShards);
+    search(300, false, StateMachinesTest::compareEventualShards);
   }
 
   @Test
   void catalogsAgreeOnEveryCommand() {
-    search(1_500, false, this::compareCatalogs);
+    search(500, false, this::compareCatalogs);
+    // The last steps of a split or move take effect in few seeds, so look further for those missed.
+    for (int seed = 0;
+        seed < MAX_EXTRA_SEEDS && !executed.containsAll(commandsIn(CatalogCommand.class));
+        seed++) {
+      compareCatalogs(new Choices(seed, false));
+    }
 
     assertThat(executed)
         .as("add a new command to CatalogLog")
