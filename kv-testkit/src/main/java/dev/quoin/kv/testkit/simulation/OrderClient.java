@@ -46,7 +46,7 @@ final class OrderClient extends ClientLoop {
    * A transaction that was sent.
    *
    * @param receipts the receipts of both branches
-   * @param allowed the sets of receipts that agree with what the client was told
+   * @param allowed the sets of receipts that agree with the reported outcome
    */
   private record Order(String id, List<Bytes> receipts, List<List<Bytes>> allowed) {}
 
