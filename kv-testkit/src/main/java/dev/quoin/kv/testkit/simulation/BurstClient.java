@@ -42,14 +42,19 @@ final class BurstClient extends ClientLoop {
 
   @Override
   void round(String id) {
-    int size = random.nextInt(1, 10) + (rounds() == largeRound ? SessionWindow.SIZE : 0);
+    boolean isLarge = rounds() == largeRound;
+    int size = random.nextInt(1, 10) + (isLarge ? SessionWindow.SIZE : 0);
+    // A client has a session for each leader, so only the calls of one shard fill a window.
+    int counters = isLarge ? 1 : COUNTERS;
     cluster.await(
         CompletableFuture.allOf(
-            Stream.generate(this::increment).limit(size).toArray(CompletableFuture[]::new)));
+            Stream.generate(() -> increment(random.nextInt(counters)))
+                .limit(size)
+                .toArray(CompletableFuture[]::new)));
   }
 
-  private CompletableFuture<Long> increment() {
-    Bytes key = utf8("counter-" + random.nextInt(COUNTERS));
+  private CompletableFuture<Long> increment(int counter) {
+    Bytes key = utf8("counter-" + counter);
     return kv.keyspace(KEYSPACE)
         .async()
         .increment(key, 1)

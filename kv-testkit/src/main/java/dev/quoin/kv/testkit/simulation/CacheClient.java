@@ -57,7 +57,7 @@ final class CacheClient extends ClientLoop {
     }
     keys.forEach(key -> acknowledged.put(key, value));
     kv.keyspace(KEYSPACE)
-        .get(keys.get(0), SEQUENTIAL)
+        .get(keys.get(0), ownWrites)
         .ifPresent(entry -> checkValue(entry.key(), entry.value()));
   }
 

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A client that repeats rounds of blocking calls on its own thread, and checks their results. */
 abstract class ClientLoop {
-  static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
-
   private static final int MAX_PAUSE_MILLIS = 60;
 
   /** The rounds that must succeed after the faults, so that no check passes on an empty run. */
@@ -31,6 +29,10 @@ abstract class ClientLoop {
   final Scenario scenario;
   final SplittableRandom random;
   final SimulatedKv kv;
+
+  /** The weakest reads that must see this client's own writes. */
+  final ReadOptions ownWrites;
+
   private final String name;
   private int rounds;
   private int roundsLeft = Integer.MAX_VALUE;
@@ -40,7 +42,11 @@ abstract class ClientLoop {
     this.cluster = cluster;
     this.scenario = scenario;
     this.random = cluster.world().random().split();
-    KvClientBuilder client = cluster.builder(cluster.world().network().client());
+    // Clients of the Redis protocol and of HTTP have no read tokens.
+    boolean sendsReadTokens = random.nextInt(5) > 0;
+    this.ownWrites =
+        ReadOptions.of(sendsReadTokens ? Consistency.SEQUENTIAL : Consistency.LINEARIZABLE);
+    KvClientBuilder client = cluster.builder(cluster.world().network().client(), sendsReadTokens);
     // A node forwards the writes of a client that has no session in its own session.
     client.timeout(scenario.timeout()).sessions(random.nextInt(4) > 0);
     this.kv = new SimulatedKv(client.build(), cluster);

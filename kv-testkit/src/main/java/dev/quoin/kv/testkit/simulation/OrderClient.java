@@ -113,7 +113,7 @@ final class OrderClient extends ClientLoop {
     for (Bytes receipt : written) {
       expect(
           "a sequential read of " + receipt + " after its commit",
-          valueOf(kv.keyspace(RECEIPTS).get(receipt, SEQUENTIAL)),
+          valueOf(kv.keyspace(RECEIPTS).get(receipt, ownWrites)),
           ONE);
     }
   }

@@ -52,7 +52,7 @@ final class OwnWritesClient extends ClientLoop {
       number = change(key, number);
       expect(
           "a sequential read of " + key,
-          keyspace.get(key, SEQUENTIAL).map(Entry::value),
+          keyspace.get(key, ownWrites).map(Entry::value),
           stored(number));
     }
     if (random.nextBoolean()) {

@@ -55,7 +55,9 @@ final class PeerExchanges {
         return;
       }
       CallMessage message = CallMessage.decode(payload);
-      Runnable delivery = () -> handler.received(from, channel, payload);
+      // A delayed call may outlive the process that it was sent to.
+      Runnable delivery =
+          () -> Objects.requireNonNull(nodes.get(node)).received(from, channel, payload);
       if (message.type() == CallMessage.REQUEST) {
         faults.pass(new Call(from, node, channel, message, delivery));
       } else {

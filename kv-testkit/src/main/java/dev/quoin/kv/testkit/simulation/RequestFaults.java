@@ -50,6 +50,7 @@ final class RequestFaults {
   private final World world;
   private Plan plan = Plan.NONE;
   private int injected;
+  private int delayed;
 
   RequestFaults(World world) {
     this.world = world;
@@ -65,6 +66,11 @@ final class RequestFaults {
 
   int injected() {
     return injected;
+  }
+
+  /** Returns whether every delayed request has arrived. */
+  boolean isDrained() {
+    return delayed == 0;
   }
 
   /** Delivers a request, with or without a fault. */
@@ -94,6 +100,12 @@ final class RequestFaults {
   /** Each order of magnitude is equally likely, so a copy may race its retry or come long after. */
   private void later(Runnable task) {
     double millis = StrictMath.pow(plan.maxDelayMillis(), world.random().nextDouble());
-    var unused = world.time().schedule(task, Duration.ofNanos((long) (millis * 1e6)));
+    delayed++;
+    Runnable arrival =
+        () -> {
+          delayed--;
+          task.run();
+        };
+    var unused = world.time().schedule(arrival, Duration.ofNanos((long) (millis * 1e6)));
   }
 }

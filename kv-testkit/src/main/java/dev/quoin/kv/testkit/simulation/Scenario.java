@@ -84,10 +84,11 @@ record Scenario(
   private static RequestFaults.Plan requestFaults(SplittableRandom random) {
     List<RequestFaults.Fault> faults = some(random, RequestFaults.Fault.values(), 60);
     int percent = oneOf(random, List.of(0, 5, 20, 30, 40));
+    // The longest delay exceeds the 10 s within which a transaction must be decided.
+    int maxDelayMillis = oneOf(random, List.of(20, 300, 4_000, 15_000));
     return faults.isEmpty() || percent == 0
         ? RequestFaults.Plan.NONE
-        : new RequestFaults.Plan(
-            faults, percent, oneOf(random, List.of(20, 300, 4_000)), random.nextBoolean());
+        : new RequestFaults.Plan(faults, percent, maxDelayMillis, random.nextBoolean());
   }
 
   private static <T> T oneOf(SplittableRandom random, List<T> choices) {

@@ -29,8 +29,10 @@ final class SimulatedClientTransport implements ClientTransport {
 
   private final ClientTransport delegate;
   private final World world;
+  private final boolean sendsReadTokens;
 
-  SimulatedClientTransport(ClientTransport delegate, World world) {
+  SimulatedClientTransport(ClientTransport delegate, World world, boolean sendsReadTokens) {
+    this.sendsReadTokens = sendsReadTokens;
     this.delegate = delegate;
     this.world = world;
   }
@@ -80,7 +82,8 @@ final class SimulatedClientTransport implements ClientTransport {
 
     @Override
     public Call call(RequestContext context, Request request, AnswerListener listener) {
-      Exchange exchange = new Exchange(context, request, listener);
+      RequestContext sent = sendsReadTokens ? context : context.withRoute(context.mapEpoch(), null);
+      Exchange exchange = new Exchange(sent, request, listener);
       exchange.send();
       return exchange;
     }

@@ -261,6 +261,7 @@ public final class Simulation {
       backups.end();
     }
     cluster.join();
+    cluster.until("the delayed calls to arrive", cluster.world().peerFaults()::isDrained);
     history.check();
     if (!others.isEmpty()) {
       transactions.check(RandomTransactions.read(cluster.client(), LISTS));

@@ -202,11 +202,15 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Returns the builder of an asynchronous client with default settings. */
   KvClientBuilder builder(ClientTransport transport) {
+    return builder(transport, true);
+  }
+
+  KvClientBuilder builder(ClientTransport transport, boolean sendsReadTokens) {
     SplittableRandom random = world.random().split();
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     return KvClient.builder()
         .endpoints(nodes.values().stream().map(it -> it.endpoint.toString()).toArray(String[]::new))
-        .transport(new SimulatedClientTransport(transport, world))
+        .transport(new SimulatedClientTransport(transport, world, sendsReadTokens))
         .platform(new Platform(world.time(), process, random::nextLong, Platform.system().files()));
   }
 
