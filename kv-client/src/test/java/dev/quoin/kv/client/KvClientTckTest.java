@@ -27,8 +27,15 @@ class KvClientTckTest {
     return KvClient.builder().transport(network.client()).endpoints(listener.endpoint().toString());
   }
 
+  abstract static class Kit extends KvTck {
+    @Override
+    protected boolean requiresEveryFeature() {
+      return true;
+    }
+  }
+
   @Nested
-  class Defaults extends KvTck {
+  class Defaults extends Kit {
     @Override
     protected Kv open() {
       return newClient().build();
@@ -36,7 +43,7 @@ class KvClientTckTest {
   }
 
   @Nested
-  class Batching extends KvTck {
+  class Batching extends Kit {
     @Override
     protected Kv open() {
       return newClient()
@@ -48,7 +55,7 @@ class KvClientTckTest {
   }
 
   @Nested
-  class WithoutSessions extends KvTck {
+  class WithoutSessions extends Kit {
     @Override
     protected Kv open() {
       return newClient()

@@ -13,6 +13,11 @@ class EmbeddedKvTckTest extends KvTck {
   @TempDir Path directory;
 
   @Override
+  protected boolean requiresEveryFeature() {
+    return true;
+  }
+
+  @Override
   protected Kv open() {
     return EmbeddedKv.open(Stores.engine(directory.resolve("e")));
   }

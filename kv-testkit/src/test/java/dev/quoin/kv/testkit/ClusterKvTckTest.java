@@ -34,6 +34,11 @@ class ClusterKvTckTest extends KvTck {
   }
 
   @Override
+  protected boolean requiresEveryFeature() {
+    return true;
+  }
+
+  @Override
   protected Kv open() {
     // Each test starts with only the default keyspace.
     KvClient client = cluster.client(cluster.nodes().get(0));

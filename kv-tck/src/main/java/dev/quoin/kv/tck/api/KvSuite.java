@@ -48,12 +48,14 @@ abstract class KvSuite {
     assumeSupported(() -> users.expire(Bytes.utf8("none"), Expiry.NEVER));
   }
 
-  /** Skips the test if the call fails with UNSUPPORTED. */
-  static void assumeSupported(Runnable call) {
+  /** Skips the test if the call fails with UNSUPPORTED, and the store may lack features. */
+  final void assumeSupported(Runnable call) {
     try {
       call.run();
     } catch (KvException e) {
-      assumeTrue(e.code() != ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage()));
+      assumeTrue(
+          subject.requiresEveryFeature() || e.code() != ErrorCode.UNSUPPORTED,
+          String.valueOf(e.getMessage()));
       throw e;
     }
   }

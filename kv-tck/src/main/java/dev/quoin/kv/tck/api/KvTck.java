@@ -37,6 +37,14 @@ public abstract class KvTck {
     return kv;
   }
 
+  /**
+   * Returns whether a test fails, instead of being skipped, if the store rejects an optional
+   * feature with UNSUPPORTED. False by default.
+   */
+  protected boolean requiresEveryFeature() {
+    return false;
+  }
+
   @Nested
   class Points extends PointSuite {
     Points() {
