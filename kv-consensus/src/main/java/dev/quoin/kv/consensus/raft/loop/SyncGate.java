@@ -5,8 +5,11 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -37,7 +40,20 @@ final class SyncGate {
     }
   }
 
-  private record Held(RaftEndpoint target, RaftMessage message) {}
+  private record Held(RaftEndpoint target, RaftMessage message) {
+    Topic topic() {
+      return new Topic(target, message.getGroupId(), message.getClass());
+    }
+  }
+
+  /** The messages of one type that a group sends to one member. */
+  private record Topic(RaftEndpoint target, Object group, Class<?> type) {}
+
+  /**
+   * The messages of a topic that a slow sync keeps. Peers keep asking while a disk hangs, and Raft
+   * tolerates the loss of the older responses.
+   */
+  private static final int MAX_HELD_PER_TOPIC = 16;
 
   /** The interval between keep-alives to leaders during a slow sync, well below their timeout. */
   private static final long KEEP_ALIVE_NANOS = 50_000_000;
@@ -144,16 +160,28 @@ final class SyncGate {
       return;
     }
     silentSince = now;
-    sendKeepAlives(round.held);
-    sendKeepAlives(held);
-  }
-
-  private void sendKeepAlives(List<Held> waiting) {
-    for (Held each : waiting) {
-      if (each.message instanceof AppendEntriesSuccessResponse response) {
-        outbox.send(each.target, EarlyAck.of(response));
+    dropOldest();
+    Map<Topic, AppendEntriesSuccessResponse> latest = new LinkedHashMap<>();
+    for (List<Held> messages : List.of(round.held, held)) {
+      for (Held each : messages) {
+        if (each.message instanceof AppendEntriesSuccessResponse response) {
+          latest.put(each.topic(), response);
+        }
       }
     }
+    latest.forEach((topic, response) -> outbox.send(topic.target, EarlyAck.of(response)));
+  }
+
+  private void dropOldest() {
+    Map<Topic, Integer> counts = new HashMap<>();
+    held.forEach(each -> counts.merge(each.topic(), 1, Integer::sum));
+    List<Held> kept = new ArrayList<>();
+    for (Held each : held) {
+      if (counts.merge(each.topic(), -1, Integer::sum) < MAX_HELD_PER_TOPIC) {
+        kept.add(each);
+      }
+    }
+    held = kept;
   }
 
   /** Returns how long the running sync has taken so far, or 0 if none is running. Thread-safe. */

@@ -123,6 +123,24 @@ class BarrierTest {
   }
 
   @Test
+  void followerWhoseSyncHangsNeitherQueuesNorSendsEverMoreResponses() {
+    IsolatedReplica node = new IsolatedReplica(new MemoryLog());
+    node.syncsHeld = true;
+    for (int heartbeat = 0; heartbeat < 200; heartbeat++) {
+      node.receive(append(B, 1, 0, 0, 0, entry(1, 1), entry(2, 1)));
+      node.advance(Duration.ofMillis(50));
+      assertThat(node.take(AppendEntriesSuccessResponse.class))
+          .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
+          .containsExactly(0L);
+    }
+    node.syncsHeld = false;
+    node.run();
+    assertThat(node.take(AppendEntriesSuccessResponse.class))
+        .hasSizeBetween(1, 20)
+        .allMatch(response -> response.getLastLogIndex() == 2);
+  }
+
+  @Test
   void heartbeatsWithoutEntriesCauseNoSync() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.receive(append(B, 1, 0, 0, 0, entry(1, 1)));
