@@ -97,9 +97,13 @@ final class RequestFaults {
     }
   }
 
-  /** Each order of magnitude is equally likely, so a copy may race its retry or come long after. */
+  /**
+   * Each order of magnitude is equally likely, so a copy may race its retry or come long after. A
+   * sixth of the delays are the maximum, at which the rarest timeouts lie.
+   */
   private void later(Runnable task) {
-    double millis = StrictMath.pow(plan.maxDelayMillis(), world.random().nextDouble());
+    double millis =
+        StrictMath.pow(plan.maxDelayMillis(), Math.min(1, world.random().nextDouble(1.2)));
     delayed++;
     Runnable arrival =
         () -> {

@@ -42,6 +42,7 @@ record Scenario(
     BURSTS,
     LEASES,
     CACHE,
+    RAW_SESSIONS,
     LOCKS,
     EVENTUAL_POOL,
     SPLITS,

@@ -346,6 +346,9 @@ public final class Simulation {
       if (scenario.has(Workload.LEASES)) {
         loops.add(new LeaseClient(cluster, scenario));
       }
+      if (scenario.has(Workload.RAW_SESSIONS)) {
+        loops.add(new RawSessionClient(cluster, scenario));
+      }
       if (scenario.has(Workload.CACHE)) {
         loops.add(new CacheClient(cluster, scenario));
       }
