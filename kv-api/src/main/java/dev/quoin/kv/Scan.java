@@ -77,7 +77,8 @@ public final class Scan {
 
   /**
    * Returns a copy of this scan with pages of about the given size, counting keys and values. A
-   * server may return smaller pages. An entry larger than the page size is still returned whole.
+   * page may be smaller, so a scan is complete only when {@link Page#next} is null. An entry larger
+   * than the page size is still returned whole.
    *
    * @throws IllegalArgumentException if {@code bytes} is not positive
    */

@@ -133,7 +133,7 @@ final class Evictions {
    */
   void keepUp(KeyspaceTable keyspace, Deadline caller) {
     Evictor evictor = keyspace.evictor();
-    if (evictor == null || !evictor.isBehind()) {
+    if (evictor == null || !evictor.isBehind() || keyspace.evictionDamage != null) {
       return;
     }
     Deadline deadline =
@@ -155,6 +155,18 @@ final class Evictions {
       Thread.currentThread().interrupt();
     } catch (KvException e) {
       LOG.log(System.Logger.Level.DEBUG, "could not evict entries; a later step will retry", e);
+    }
+  }
+
+  /** Rejects a put with DAMAGED if the engine cannot list the keys, so that none can be evicted. */
+  static void checkEvictable(KeyspaceTable keyspace) {
+    KvException damage = keyspace.evictionDamage;
+    if (damage != null) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "keyspace %s cannot stay within its capacity, because some of its keys are unreadable; drop it, remove the capacity, or run \"kv salvage\": %s"
+              .formatted(keyspace.route().name(), damage.getMessage()),
+          damage);
     }
   }
 
@@ -194,7 +206,13 @@ final class Evictions {
         int to = Math.min(victims.size(), from + VICTIMS_PER_WRITE);
         evict(keyspace, victims.subList(from, to), deadline);
       }
+      if (!evictor.isInPass()) {
+        keyspace.evictionDamage = null;
+      }
     } catch (RuntimeException | Error e) {
+      if (e instanceof KvException known && known.code() == ErrorCode.DAMAGED) {
+        keyspace.evictionDamage = known;
+      }
       evictor.forget();
       throw e;
     }

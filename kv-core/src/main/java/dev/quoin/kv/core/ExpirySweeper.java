@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,23 +120,48 @@ final class ExpirySweeper {
       return;
     }
     try (WriteBatch batch = store.engine.newBatch()) {
-      for (int next = 0; next < records.size(); ) {
-        List<Due> some = new ArrayList<>(RECORDS_PER_WRITE);
-        BitSet stripes = StripedLocks.none();
-        while (some.size() < RECORDS_PER_WRITE && next < records.size()) {
-          Bytes record = records.get(next++);
-          ExpiryIndex.Place place = Objects.requireNonNull(StaleRecords.target(record, entries));
-          some.add(new Due(record, place));
-          stripes.set(StripedLocks.stripe(place.keyspace(), place.key()));
-        }
-        batch.clear();
-        store.locks.lock(stripes, deadline);
-        try {
-          store.checkOpen();
-          write.accept(some, batch);
-        } finally {
-          store.locks.unlock(stripes);
-        }
+      for (int from = 0; from < records.size(); from += RECORDS_PER_WRITE) {
+        List<Bytes> some =
+            records.subList(from, Math.min(records.size(), from + RECORDS_PER_WRITE));
+        skippingDamage(some, intact -> inLockedBatch(intact, batch, deadline, write));
+      }
+    }
+  }
+
+  private void inLockedBatch(
+      List<Bytes> records,
+      WriteBatch batch,
+      Deadline deadline,
+      BiConsumer<List<Due>, WriteBatch> write) {
+    List<Due> due = new ArrayList<>(records.size());
+    BitSet stripes = StripedLocks.none();
+    for (Bytes record : records) {
+      ExpiryIndex.Place place = Objects.requireNonNull(StaleRecords.target(record, entries));
+      due.add(new Due(record, place));
+      stripes.set(StripedLocks.stripe(place.keyspace(), place.key()));
+    }
+    batch.clear();
+    store.locks.lock(stripes, deadline);
+    try {
+      store.checkOpen();
+      write.accept(due, batch);
+    } finally {
+      store.locks.unlock(stripes);
+    }
+  }
+
+  /** Repeats work that meets damage for each record alone, and skips the records that still do. */
+  private static void skippingDamage(List<Bytes> records, Consumer<List<Bytes>> work) {
+    try {
+      work.accept(records);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      } else if (records.size() == 1) {
+        LOG.log(
+            System.Logger.Level.WARNING, "cannot expire a damaged entry or lease; skipping it", e);
+      } else {
+        records.forEach(record -> skippingDamage(List.of(record), work));
       }
     }
   }

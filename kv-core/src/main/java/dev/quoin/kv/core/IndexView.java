@@ -91,6 +91,11 @@ final class IndexView implements WriteView {
       }
 
       @Override
+      public int valueBytes() {
+        return 0;
+      }
+
+      @Override
       public void close() {
         cursor.close();
       }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyspaceTable {
   /** Guards the steps and the replacement of the evictor. Fair, and acquired before key locks. */
   final ReentrantLock evictionLock = new ReentrantLock(true);
+
+  /** Why the last eviction pass could not read the keys, or null if it could. */
+  volatile @Nullable KvException evictionDamage;
 
   private final KeyspaceRoute route;
   private final KeyspaceReader reader;
@@ -43,6 +47,7 @@ final class KeyspaceTable {
 
   void evictor(@Nullable Evictor other) {
     evictor = other;
+    evictionDamage = null;
   }
 
   /** Marks the keyspace as dropped, so that callers that cached it look its name up again. */

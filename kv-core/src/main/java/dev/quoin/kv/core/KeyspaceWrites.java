@@ -78,6 +78,7 @@ final class KeyspaceWrites {
     KeyspaceLimits.checkEntry(keyspace.route(), key, value);
     if (keyspace.evictor() != null) {
       store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
+      Evictions.checkEvictable(keyspace);
     }
     ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
     try {
@@ -158,7 +159,7 @@ final class KeyspaceWrites {
       while (more) {
         deadline.check(Outcome.NOT_APPLIED);
         Operation next =
-            new DeleteRangeOperation(keyspace.route().number(), rest, REMOVED_PER_STEP);
+            new DeleteRangeOperation(keyspace.route().number(), rest, REMOVED_PER_STEP, true);
         Result.Deleted step = (Result.Deleted) execute(next, view, batch, null, deadline);
         removed += step.count();
         more = step.more();

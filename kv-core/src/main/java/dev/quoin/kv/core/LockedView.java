@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.LenientCursor;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.WriteView;
@@ -170,6 +171,7 @@ final class LockedView implements WriteView {
       index.put(number, key, value, header);
       return;
     }
+    Evictions.checkEvictable(keyspace);
     puts++;
     putBytes += (long) key.length() + value.length();
     Bytes head = header.encode(key, value);
@@ -225,7 +227,11 @@ final class LockedView implements WriteView {
     long now = store.expiries.now();
     boolean expires = now != KeyspaceReader.NOTHING_EXPIRES;
     ScanRange scan = ScanRange.forward(range);
-    Cursor cursor = store.engine.scan(keyspace.table(), expires ? scan : scan.withoutValues());
+    // The previous values that a watch needs must count toward the size of a step.
+    boolean readsValues = expires || store.feed.keepsPrevious();
+    LenientCursor cursor =
+        new LenientCursor(
+            store.engine, keyspace.table(), readsValues ? scan : scan.withoutValues());
     return new Keys() {
       @Override
       public boolean next() {
@@ -237,12 +243,16 @@ final class LockedView implements WriteView {
         return cursor.key();
       }
 
+      /** Returns false for a damaged entry, like {@link LockedView#has}. */
       @Override
       public boolean isExpired() {
-        return expires
-            && keyspace
-                .reader()
-                .isExpired(ValueHeader.decode(keyspace().name(), key(), cursor.value()), now);
+        ValueHeader header = expires ? cursor.intactHeader() : null;
+        return header != null && keyspace.reader().isExpired(header, now);
+      }
+
+      @Override
+      public int valueBytes() {
+        return cursor.storedBytes();
       }
 
       @Override

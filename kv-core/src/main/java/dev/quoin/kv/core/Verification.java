@@ -2,13 +2,12 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.LenientCursor;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** One run of {@link EmbeddedKv#verify}. */
 final class Verification {
@@ -39,48 +38,22 @@ final class Verification {
   }
 
   private void verify(KeyspaceTable keyspace) {
-    KeyRange rest = KeyRange.all();
-    while (rest != null) {
-      rest = verify(keyspace, rest);
-    }
-    listener.progress(keyspace.route().name(), entries, bytes);
-  }
-
-  /** Reads up to the first entry that the engine rejects. Returns the range after it, if any. */
-  private @Nullable KeyRange verify(KeyspaceTable keyspace, KeyRange range) {
     String name = keyspace.route().name();
-    Bytes last = null;
-    try (Cursor cursor = store.engine.scan(keyspace.table(), ScanRange.forward(range))) {
+    try (LenientCursor cursor =
+        new LenientCursor(store.engine, keyspace.table(), ScanRange.all())) {
       while (cursor.next()) {
-        last = cursor.key();
-        verify(name, last, cursor.value());
+        verify(name, cursor);
       }
-      return null;
-    } catch (KvException e) {
-      // A keys-only scan gets past a damaged value, and fails if the key is unreadable too.
-      Bytes key =
-          e.code() == ErrorCode.DAMAGED
-              ? keyspace.reader().first(last == null ? range : after(last))
-              : null;
-      if (key == null) {
-        throw e;
-      }
-      entries++;
-      damaged++;
-      listener.damaged(
-          name,
-          key,
-          KvException.notApplied(
-              ErrorCode.DAMAGED, "keyspace " + name + ", key " + key + ": " + e.getMessage(), e));
-      return after(key);
     }
+    listener.progress(name, entries, bytes);
   }
 
-  private void verify(String name, Bytes key, Bytes stored) {
+  private void verify(String name, LenientCursor entry) {
+    Bytes key = entry.key();
     try {
-      bytes += key.length() + ValueHeader.read(name, key, stored).value().length();
+      bytes += key.length() + ValueHeader.read(name, key, stored(name, entry)).value().length();
     } catch (KvException e) {
-      bytes += key.length() + stored.length();
+      bytes += key.length() + entry.storedBytes();
       damaged++;
       listener.damaged(name, key, e);
     }
@@ -89,7 +62,15 @@ final class Verification {
     }
   }
 
-  private static KeyRange after(Bytes key) {
-    return new KeyRange(key.concat(Bytes.copyOf(new byte[1])), null);
+  /** Adds the keyspace and the key to the engine's message, which names only a file. */
+  private static Bytes stored(String name, Cursor entry) {
+    try {
+      return entry.value();
+    } catch (KvException e) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "keyspace " + name + ", key " + entry.key() + ": " + e.getMessage(),
+          e);
+    }
   }
 }

@@ -8,6 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.core.history.PreviousValues;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
@@ -74,6 +75,10 @@ final class WriteFeed {
 
   long group() {
     return group;
+  }
+
+  boolean keepsPrevious() {
+    return history.keepsPrevious();
   }
 
   /** Starts recording a write whose keys are locked. Returns null if the feed is off. */
@@ -189,6 +194,7 @@ final class WriteFeed {
 
     private final List<StoredChange> changes = new ArrayList<>(1);
     private final List<KeyspaceTable> keyspaces = new ArrayList<>(1);
+    private final PreviousValues previousValues = new PreviousValues();
     private List<StoredChange> toPublish = changes;
     private @Nullable Throwable failure;
     private @Nullable Write next;
@@ -246,7 +252,7 @@ final class WriteFeed {
     private @Nullable Bytes previous(KeyspaceTable keyspace, Bytes key, long asOf) {
       try {
         Entry entry = history.keepsPrevious() ? keyspace.reader().get(key, asOf) : null;
-        return entry == null ? null : entry.value();
+        return entry == null ? null : previousValues.keep(entry.value());
       } catch (KvException e) {
         // Neither a damaged entry nor a failed engine read should fail the write.
         return null;

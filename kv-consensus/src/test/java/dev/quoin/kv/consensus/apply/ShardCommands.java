@@ -83,7 +83,8 @@ final class ShardCommands {
     List<Supplier<Command>> others =
         List.of(
             () ->
-                new DeleteRangeOperation(choices.keyspace(), choices.range(), 1 + choices.below(3)),
+                new DeleteRangeOperation(
+                    choices.keyspace(), choices.range(), 1 + choices.below(3), choices.oneIn(2)),
             () -> new Command.Decline(choices.oneOf(0, Command.Decline.OFFSET, Integer.MAX_VALUE)),
             () -> new Command.Abort(id()),
             () -> new Command.Forget(id()),
@@ -92,7 +93,9 @@ final class ShardCommands {
             () -> new Command.RemoveExpired(Math.max(0, choices.orEdge(0))),
             () -> new Command.RemoveStale(choices.upTo(4, this::indexRecord)),
             () -> new Command.Evict(1, choices.upTo(3, this::victim)),
-            () -> new Command.Purge(choices.keyspace(), choices.oneOf(1, Integer.MAX_VALUE)),
+            () ->
+                new Command.Purge(
+                    choices.keyspace(), choices.oneOf(1, Integer.MAX_VALUE), choices.oneIn(2)),
             () -> new Command.Advance(time()),
             () ->
                 new Command.SetRole(

@@ -50,7 +50,11 @@ public final class HistoryBudget {
 
   /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
   public static HistoryBudget defaults(Clock clock) {
-    return new HistoryBudget(HeapShare.of(SHARE_OF_HEAP, MAX_BYTES), clock);
+    return new HistoryBudget(defaultLimitBytes(), clock);
+  }
+
+  static int defaultLimitBytes() {
+    return HeapShare.of(SHARE_OF_HEAP, MAX_BYTES);
   }
 
   /** Returns the budget that the embedded stores of this process share. */

@@ -149,16 +149,24 @@ public interface Command {
   /**
    * Removes the first entries of a dropped keyspace. The removals stay out of the change history,
    * where another node's clock could order them before the drop.
+   *
+   * @param isBounded see {@link DeleteRangeOperation}
    */
-  record Purge(int keyspace, int limit) implements Command {
+  record Purge(int keyspace, int limit, boolean isBounded) implements Command {
+    public Purge(int keyspace, int limit) {
+      this(keyspace, limit, false);
+    }
+
     /** Returns the operation that removes the same entries. */
     public DeleteRangeOperation removal() {
-      return new DeleteRangeOperation(keyspace, KeyRange.all(), limit);
+      return new DeleteRangeOperation(keyspace, KeyRange.all(), limit, isBounded);
     }
 
     @Override
     public void encode(BinaryWriter out) {
-      out.octet(CommandCodec.PURGE).number(keyspace).number(limit);
+      out.octet(isBounded ? CommandCodec.PURGE_BOUNDED : CommandCodec.PURGE)
+          .number(keyspace)
+          .number(limit);
     }
 
     @Override

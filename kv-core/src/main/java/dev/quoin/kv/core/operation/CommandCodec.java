@@ -48,6 +48,7 @@ public final class CommandCodec {
   static final int REMOVE_STALE = 29;
   static final int EVICT = 30;
   static final int PREPARE_EXACT = 31;
+  static final int PURGE_BOUNDED = 33;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -108,7 +109,9 @@ public final class CommandCodec {
           new Command.Evict(
               keyspace(in),
               in.list("victims", each -> new Evictor.Victim(key(each), each.version())));
-      case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
+      case PURGE, PURGE_BOUNDED ->
+          new Command.Purge(
+              keyspace(in), in.number("limit", 1, Integer.MAX_VALUE), type == PURGE_BOUNDED);
       case ADVANCE -> new Command.Advance(in.number());
       case PREPARE, PREPARE_TIMED, PREPARE_EXACT ->
           TransactionCodec.prepare(in, type != PREPARE, type == PREPARE_EXACT);

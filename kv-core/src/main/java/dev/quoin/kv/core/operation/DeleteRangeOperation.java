@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,24 +12,39 @@ import java.util.List;
  * Deletes the first entries of a range. The result says whether more remain.
  *
  * @param limit the maximum number of entries to delete; expired ones are deleted but not counted
+ * @param isBounded whether the step also ends once it has read {@link #MAX_EXAMINED_BYTES}. Earlier
+ *     releases would delete more, so a cluster needs {@link Feature#BOUNDED_DELETIONS}
  */
-public record DeleteRangeOperation(int keyspace, KeyRange range, int limit) implements Operation {
+public record DeleteRangeOperation(int keyspace, KeyRange range, int limit, boolean isBounded)
+    implements Operation {
+  /** Bounds the time for which a step delays other writes. Replicas must agree on it. */
+  static final long MAX_EXAMINED_BYTES = 16L << 20;
+
+  /** Counted for each entry in addition to its value, which bounds the number of expired ones. */
+  static final int ENTRY_BYTES = 1 << 10;
+
   public DeleteRangeOperation {
     if (limit < 1) {
       throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
     }
   }
 
-  static DeleteRangeOperation decode(BinaryReader in) {
+  /** Creates a step that every release executes alike. */
+  public DeleteRangeOperation(int keyspace, KeyRange range, int limit) {
+    this(keyspace, range, limit, false);
+  }
+
+  static DeleteRangeOperation decode(BinaryReader in, boolean isBounded) {
     return new DeleteRangeOperation(
         CommandCodec.keyspace(in),
         CommandCodec.range(in),
-        in.number("limit", 1, CommandCodec.MAX_DELETE_LIMIT));
+        in.number("limit", 1, CommandCodec.MAX_DELETE_LIMIT),
+        isBounded);
   }
 
   @Override
   public Type type() {
-    return Type.DELETE_RANGE;
+    return isBounded ? Type.BOUNDED_DELETE_RANGE : Type.DELETE_RANGE;
   }
 
   @Override
@@ -54,6 +70,7 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit) impl
     }
     List<Bytes> deleted = new ArrayList<>();
     long bytes = 0;
+    long examined = 0;
     long count = 0;
     boolean more = false;
     try (WriteView.Keys keys = view.keys(keyspace, range)) {
@@ -61,9 +78,14 @@ public record DeleteRangeOperation(int keyspace, KeyRange range, int limit) impl
         Bytes key = keys.key();
         bytes += key.length();
         boolean counts = !keys.isExpired();
-        more = (counts && count == limit) || !view.hasRoom(deleted.size() + 1, bytes);
+        more =
+            (counts && count == limit)
+                || !view.hasRoom(deleted.size() + 1, bytes)
+                || (isBounded && examined >= MAX_EXAMINED_BYTES);
         if (!more) {
-          deleted.add(key);
+          // The cursor's key may be a view of an array that also holds values.
+          deleted.add(Bytes.copyOf(key.asByteBuffer()));
+          examined += ENTRY_BYTES + keys.valueBytes();
           count += counts ? 1 : 0;
         }
       }

@@ -10,7 +10,6 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.transport.Identity;
 import java.time.Duration;
@@ -211,17 +210,19 @@ public final class Evictor {
     boolean scan(KeyspaceReader keyspace, long now, List<Victim> victims) {
       long done = 0;
       Bytes next = null;
-      try (Cursor cursor = keyspace.engine().scan(keyspace.table(), ScanRange.forward(rest))) {
+      try (LenientCursor cursor =
+          new LenientCursor(keyspace.engine(), keyspace.table(), ScanRange.forward(rest))) {
         while (next == null && (oldest == null || isAboveCapacity()) && cursor.next()) {
           Bytes key = cursor.key();
           if (done >= STEP_WORK) {
             next = key;
           } else {
-            Bytes stored = cursor.value();
-            done += work(1, (long) key.length() + stored.length());
-            ValueHeader header = intactHeader(keyspace, key, stored);
+            long size = (long) key.length() + cursor.storedBytes();
+            done += work(1, size);
+            // A damaged entry is left for reads and verification to report.
+            ValueHeader header = cursor.intactHeader();
             if (header != null && header.lease() == 0 && !header.isExpiredAt(now)) {
-              visit(key, header, (long) key.length() + stored.length() - header.bytes(), victims);
+              visit(key, header, size - header.bytes(), victims);
             }
           }
         }
@@ -253,19 +254,6 @@ public final class Evictor {
         entries--;
         bytes -= size;
       }
-    }
-  }
-
-  /** Returns null for a damaged entry, which is left for reads and verification to report. */
-  private static @Nullable ValueHeader intactHeader(
-      KeyspaceReader keyspace, Bytes key, Bytes stored) {
-    try {
-      return ValueHeader.decode(keyspace.name(), key, stored);
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.DAMAGED) {
-        throw e;
-      }
-      return null;
     }
   }
 }

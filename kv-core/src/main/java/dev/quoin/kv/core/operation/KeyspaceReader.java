@@ -42,6 +42,15 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   /** The maximum size of the keys and values in a page that is sent to a client. */
   public static final int MAX_PAGE_BYTES = 2 << 20;
 
+  /** A page has one entry at most for this many of its bytes, because each costs heap objects. */
+  private static final int PAGE_BYTES_PER_ENTRY = 64;
+
+  /** The number of entries that even the smallest page may have. */
+  private static final int SMALL_PAGE_ENTRIES = 256;
+
+  /** A page ends after reading this multiple of its size, or of {@link #MAX_PAGE_BYTES}. */
+  private static final int EXAMINED_PER_PAGE_BYTE = 8;
+
   /** The number of entries between two deadline checks. */
   private static final int DEADLINE_CHECK_INTERVAL = 256;
 
@@ -108,28 +117,39 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
 
   /**
    * Returns the first page of a scan. Even a keys-only scan reads the stored values, because their
-   * headers hold the versions.
+   * headers hold the versions. Only the last page may be empty, because clients continue after the
+   * last key, so a page skips any number of expired entries before its first.
    */
   public Page page(Scan scan, long now, Runnable checkDeadline) {
     List<Entry> entries = new ArrayList<>();
     if (scan.limit() == 0 || scan.range().isEmpty()) {
       return new Page(entries, null);
     }
+    int maxEntries = Math.max(SMALL_PAGE_ENTRIES, scan.pageBytes() / PAGE_BYTES_PER_ENTRY);
+    long maxExaminedBytes =
+        (long) EXAMINED_PER_PAGE_BYTE * Math.max(scan.pageBytes(), MAX_PAGE_BYTES);
     long bytes = 0;
+    long examinedBytes = 0;
     int examined = 0;
     try (Cursor cursor = engine.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
       while (entries.size() < scan.limit() && cursor.next()) {
         check(++examined, checkDeadline);
-        Entry entry = unexpired(cursor.key(), cursor.value(), now);
-        if (entry == null) {
-          continue;
-        }
-        if (bytes >= scan.pageBytes()) {
+        Bytes key = cursor.key();
+        Bytes stored = cursor.value();
+        Entry entry = unexpired(key, stored, now);
+        boolean isFull =
+            entry != null && (bytes >= scan.pageBytes() || entries.size() == maxEntries);
+        if (isFull || (examinedBytes >= maxExaminedBytes && !entries.isEmpty())) {
           Bytes last = entries.get(entries.size() - 1).key();
           return new Page(entries, scan.after(last, entries.size()));
         }
+        examinedBytes += key.length() + stored.length();
+        if (entry == null) {
+          continue;
+        }
         if (scan.isKeysOnly()) {
-          entry = new Entry(entry.key(), Bytes.EMPTY, entry.version());
+          // The cursor's key may be a view of an array that also holds values.
+          entry = new Entry(Bytes.copyOf(key.asByteBuffer()), Bytes.EMPTY, entry.version());
         }
         entries.add(entry);
         bytes += entry.key().length() + entry.value().length();

@@ -23,7 +23,7 @@ public interface Operation extends Command {
   enum Type {
     PUT(1, PutOperation::decode),
     DELETE(2, DeleteOperation::decode),
-    DELETE_RANGE(3, DeleteRangeOperation::decode),
+    DELETE_RANGE(3, in -> DeleteRangeOperation.decode(in, false)),
     BATCH(4, BatchOperation::decode),
     INCREMENT(7, IncrementOperation::decode),
     APPEND(8, AppendOperation::decode),
@@ -31,7 +31,8 @@ public interface Operation extends Command {
     READ(11, ReadOperation::decode),
     TRANSACT(12, TransactOperation::decode),
     LEASE(22, LeaseOperation::decode),
-    EXPIRING_BATCH(25, BatchOperation::decodeExpiring);
+    EXPIRING_BATCH(25, BatchOperation::decodeExpiring),
+    BOUNDED_DELETE_RANGE(32, in -> DeleteRangeOperation.decode(in, true));
 
     private static final @Nullable Type[] BY_NUMBER = new Type[256];
 
@@ -85,7 +86,7 @@ public interface Operation extends Command {
           case BATCH -> BatchOperation.of(keyspace, (Request.Batch) write);
           case DELETE_RANGE ->
               new DeleteRangeOperation(
-                  keyspace.number(), ((Request.DeleteRange) write).range(), rangeLimit);
+                  keyspace.number(), ((Request.DeleteRange) write).range(), rangeLimit, true);
           default -> step(keyspace, write);
         };
     if (operation.type() == Type.LEASE) {

@@ -94,6 +94,9 @@ public interface WriteView {
     /** Returns whether the current entry has expired. */
     boolean isExpired();
 
+    /** Returns the length of the entry's value, or 0 if an embedded store has not read it. */
+    int valueBytes();
+
     @Override
     void close();
   }

@@ -161,12 +161,20 @@ public final class ContentPages implements AutoCloseable {
               next[0] = new Position(cell.keyspace(), cell.key());
               return false;
             }
-            cells.add(cell);
+            cells.add(detached(cell));
             bytes[0] += cell.key().length() + cell.stored().length();
           }
           return true;
         });
     return new Page(cells, next[0]);
+  }
+
+  /** Copies a cell, which may be a view of an array that also holds the entries around it. */
+  private static Cell detached(Cell cell) {
+    return new Cell(
+        cell.keyspace(),
+        Bytes.copyOf(cell.key().asByteBuffer()),
+        Bytes.copyOf(cell.stored().asByteBuffer()));
   }
 
   /** Visits a keyspace's cells from a key on. Returns true once the visitor returns false. */
@@ -263,7 +271,7 @@ public final class ContentPages implements AutoCloseable {
               next[0] = new Position(cell.keyspace(), cell.key());
               return false;
             }
-            cells.add(cell);
+            cells.add(detached(cell));
             bytes[0] += cell.key().length() + cell.stored().length();
           }
           return true;

@@ -5,6 +5,7 @@ import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.ChangeBlock;
 import dev.quoin.kv.core.history.EncodedChanges;
+import dev.quoin.kv.core.history.PreviousValues;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.PutOperation;
@@ -26,6 +27,7 @@ final class EntryChanges {
 
   private List<StoredChange> changes = new ArrayList<>();
   private final List<EncodedChanges.Puts> puts = new ArrayList<>();
+  private PreviousValues previousValues = new PreviousValues();
   private LogEntry entry = NO_ENTRY;
   private int offset;
   private boolean keepsPrevious;
@@ -69,7 +71,7 @@ final class EntryChanges {
       }
       offsets[header.ordinal()] = offset++;
     } else {
-      Bytes before = previous == null ? null : previous.value();
+      Bytes before = previous == null ? null : previousValues.keep(previous.value());
       changes.add(StoredChange.of(entry.index(), offset++, keyspace, key, value, header, before));
     }
   }
@@ -85,7 +87,7 @@ final class EntryChanges {
   /** Marks the last change as an expiry. */
   void expired(StoredEntry expired) {
     StoredChange removal = changes.remove(changes.size() - 1);
-    changes.add(removal.expired(keepsPrevious ? expired.value() : null));
+    changes.add(removal.expired(keepsPrevious ? previousValues.keep(expired.value()) : null));
   }
 
   /** Records that all changes so far are in the engine. */
@@ -102,6 +104,7 @@ final class EntryChanges {
             ? ChangeBlock.Recent.of(others)
             : new EncodedChanges(puts.subList(0, writtenPuts), others);
     changes = new ArrayList<>();
+    previousValues = new PreviousValues();
     puts.clear();
     markWritten();
     begin(NO_ENTRY, false);

@@ -513,6 +513,7 @@ final class Overlay implements WriteView {
     private boolean hasEngineKey;
     private Bytes key = Bytes.EMPTY;
     private boolean expired;
+    private int valueBytes;
     private Version version = new Version(0, 0);
 
     MergedKeys(int keyspace, Table table, Cursor engineKeys, NavigableMap<Bytes, Change> pending) {
@@ -542,10 +543,13 @@ final class Overlay implements WriteView {
         if (nextPending != null && order >= 0) {
           key = nextPending.getKey();
           header = nextPending.getValue().header();
+          valueBytes = nextPending.getValue().value().length();
           nextPending = advance();
         } else {
           key = engineKeys.key();
-          header = ValueHeader.decode(table.name(), key, engineKeys.value());
+          Bytes stored = engineKeys.value();
+          header = ValueHeader.decode(table.name(), key, stored);
+          valueBytes = stored.length() - header.bytes();
         }
         if (order <= 0) {
           hasEngineKey = engineKeys.next();
@@ -564,6 +568,11 @@ final class Overlay implements WriteView {
     @Override
     public boolean isExpired() {
       return expired;
+    }
+
+    @Override
+    public int valueBytes() {
+      return valueBytes;
     }
 
     @Override

@@ -106,6 +106,9 @@ class CodecTest {
     golden.put(
         "01001e070101610902",
         of(new Command.Evict(7, List.of(new Evictor.Victim(Bytes.utf8("a"), new Version(9, 2))))));
+    golden.put("0100210305", of(new Command.Purge(3, 5, true)));
+    golden.put(
+        "0100" + "20070000" + "01", of(new DeleteRangeOperation(7, KeyRange.all(), 1, true)));
     golden.put("0100150305", of(new Command.Purge(3, 5)));
     golden.put("01000f02", of(new Command.Decline(2)));
     golden.put("01001009ffffffffffffffffff01", of(new Command.Abort(ID)));

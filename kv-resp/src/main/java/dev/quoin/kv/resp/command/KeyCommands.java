@@ -15,13 +15,15 @@ import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.internal.range.RangeDeletion;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -268,14 +270,14 @@ final class KeyCommands {
 
   /**
    * {@code KEYS pattern}: returns all matching keys in order. The reply starts with the count, so
-   * the keys are collected in memory first, up to {@link #MAX_BYTES}.
+   * the keys are collected in memory first, in one array.
    */
   private static final class KeysCommand {
-    private static final int MAX_BYTES = 16 << 20;
-
+    private final int maxBytes = HeapShare.of(16, 16 << 20);
     private final String keyspace;
     private final Glob pattern;
-    private final List<Bytes> keys = new ArrayList<>();
+    private final BinaryWriter keys = new BinaryWriter();
+    private int count;
     private long bytes;
 
     private KeysCommand(RespSession session, Glob pattern) {
@@ -296,19 +298,25 @@ final class KeyCommands {
             List<Entry> entries = page.entries();
             for (Entry entry : entries) {
               if (pattern.matches(entry.key())) {
-                keys.add(entry.key());
+                keys.bytes(entry.key());
+                count++;
                 bytes += entry.key().length();
               }
             }
-            if (bytes > MAX_BYTES) {
-              RespWriter.error(out, "ERR the matching keys exceed 16 MiB; use SCAN");
+            if (bytes > maxBytes) {
+              RespWriter.error(
+                  out, "ERR the matching keys exceed %s MiB; use SCAN".formatted(maxBytes >> 20));
               return null;
             }
             if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
               Bytes last = entries.get(entries.size() - 1).key();
               return page(new KeyRange(KeyRange.after(last), range.to()));
             }
-            RespWriter.bulks(out, keys);
+            RespWriter.array(out, count);
+            BinaryReader found = new BinaryReader(keys.finish(), "keys");
+            while (found.remaining() > 0) {
+              RespWriter.bulk(out, found.bytes("key", found.remaining()));
+            }
             return null;
           });
     }

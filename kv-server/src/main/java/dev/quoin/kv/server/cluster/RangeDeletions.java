@@ -9,9 +9,9 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
-import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -59,7 +59,12 @@ final class RangeDeletions {
   CompletableFuture<Answer> step(RoutingContext routing, Request.DeleteRange delete) {
     KeyspaceRoute keyspace = routing.keyspace(delete.keyspace());
     List<Shard> targets = routing.map().shards(keyspace, delete.range());
-    Command command = Operation.of(keyspace, delete, REMOVED_PER_STEP);
+    Command command =
+        new DeleteRangeOperation(
+            keyspace.number(),
+            delete.range(),
+            REMOVED_PER_STEP,
+            shards.has(Feature.BOUNDED_DELETIONS));
     if (targets.size() == 1) {
       return shards.writeOne(routing, targets.get(0), delete, command);
     }

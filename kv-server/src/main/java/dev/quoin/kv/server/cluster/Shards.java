@@ -81,6 +81,11 @@ final class Shards {
     return map;
   }
 
+  /** Returns whether the cluster's feature level includes a feature. */
+  boolean has(Feature feature) {
+    return cluster.catalog().featureLevel() >= feature.level();
+  }
+
   /** Throws UNSUPPORTED if the request needs a higher feature level than the cluster has. */
   void checkFeatures(Request request) {
     int level = cluster.catalog().featureLevel();

@@ -43,7 +43,9 @@ public enum Feature {
    */
   SHARD_REPAIR(13, 0, "recreated shards"),
   /** A prepared transaction commits as it was prepared, despite an expiry or a split in between. */
-  EXACT_PREPARES(14, 0, "exact prepares");
+  EXACT_PREPARES(14, 0, "exact prepares"),
+  /** A step of a range deletion or of a purge ends after reading a fixed number of bytes. */
+  BOUNDED_DELETIONS(15, 0, "bounded deletions");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -59,7 +59,8 @@ final class KeyspacePurger {
 
   /** A batch that fails is repeated in a later round. */
   private CompletableFuture<?> purge(GroupReplica replica, int keyspace, CatalogState state) {
-    Command.Purge purge = new Command.Purge(keyspace, BATCH_ENTRIES);
+    boolean isBounded = state.featureLevel() >= Feature.BOUNDED_DELETIONS.level();
+    Command.Purge purge = new Command.Purge(keyspace, BATCH_ENTRIES, isBounded);
     Command delete =
         state.featureLevel() >= Feature.POINT_IN_TIME.level() ? purge : purge.removal();
     return replica.submit(Submission.of(delete), clock.nanos() + TIMEOUT.toNanos());
