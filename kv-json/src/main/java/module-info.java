@@ -7,6 +7,8 @@ module dev.quoin.kv.json {
   requires transitive com.fasterxml.jackson.databind;
   requires com.fasterxml.jackson.datatype.jdk8;
   requires com.fasterxml.jackson.datatype.jsr310;
+  requires java.sql;
+  requires jdk.unsupported;
 
   exports dev.quoin.kv.json;
 }

@@ -74,12 +74,29 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   /**
-   * Serializes a value to JSON.
+   * Serializes a value to JSON, and checks that it can be read back.
    *
-   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
+   *     read it back, or would read it or a part of it as a superclass that lacks some of its
+   *     fields
    */
   @Override
   public Bytes encode(T value) {
+    Bytes json = write(value);
+    try {
+      LostSubclasses.check(value, decode(json));
+    } catch (UncheckedIOException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "a value of type %s could not be read back from JSON; give its classes a @JsonCreator, or its abstract types a @JsonTypeInfo: %s"
+              .formatted(type.toCanonical(), e.getMessage()),
+          e);
+    }
+    return json;
+  }
+
+  /** Like {@link #encode}, without reading the value back. */
+  Bytes write(T value) {
     try {
       return UnsafeBytes.wrap(writer.writeValueAsBytes(value));
     } catch (JsonProcessingException e) {

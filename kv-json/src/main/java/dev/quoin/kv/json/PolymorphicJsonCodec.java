@@ -1,24 +1,19 @@
 package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.io.UncheckedIOException;
-import java.lang.annotation.Annotation;
-import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A codec that stores objects of any trusted class as JSON, for caches whose values have no single
@@ -26,19 +21,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object is written field by field, with its class and a checksum of that class's fields:
  * {@code {"@class":"com.example.Book#5d1c07a2","title":"Emma"}}. It is rejected if the fields have
- * changed by the time it is read. A class needs to be a record, or to have a constructor without
- * parameters or a {@code JsonCreator}. Jackson's annotations apply, except for {@code JsonTypeInfo}
- * and {@code JsonFormat}. Each value is read back when it is written, and is rejected if a field
- * that is not transient differs.
+ * changed by the time it is read. Each value is read back when it is written, and is rejected if a
+ * field that is not transient differs.
+ *
+ * <p>Jackson's annotations apply, except for {@code JsonTypeInfo} and {@code JsonFormat}. If a
+ * value does not come back with them, it is written in a <i>plain</i> form, inside {@code
+ * {"@plain":…}}. There only the annotations that omit a field apply, and an object that has no
+ * constructor without parameters and no transient field is created without running one.
  *
  * <p>Strings, numbers, dates, times, UUIDs, optionals and the common collections are always
  * trusted. An unmodifiable collection is read as a modifiable one with the same order.
  */
 public final class PolymorphicJsonCodec implements Codec<Object> {
-  private final JsonCodec<Object> json;
+  /** Earlier releases find no class in such a value, so they reject it. */
+  private static final Bytes PLAIN_START = Bytes.utf8("{\"@plain\":");
 
-  private PolymorphicJsonCodec(JsonCodec<Object> json) {
-    this.json = json;
+  private static final Bytes PLAIN_END = Bytes.utf8("}");
+
+  private final JsonCodec<Object> annotated;
+  private final JsonCodec<Object> plain;
+
+  private PolymorphicJsonCodec(JsonMapper annotated, JsonMapper plain) {
+    this.annotated = JsonCodec.of(Object.class, annotated);
+    this.plain = JsonCodec.of(Object.class, plain);
   }
 
   /**
@@ -52,23 +57,29 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
       ClassLoader loader, Predicate<Class<?>> trusted, String setting) {
     TrustedTypes types = new TrustedTypes(loader, trusted, setting);
     return new PolymorphicJsonCodec(
-        JsonCodec.of(
-            Object.class,
-            JsonCodec.defaults()
-                .addModule(Optionals.module())
-                .typeFactory(TypeFactory.defaultInstance().withClassLoader(loader))
-                .visibility(PropertyAccessor.GETTER, Visibility.NONE)
-                .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-                .visibility(PropertyAccessor.SETTER, Visibility.NONE)
-                .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-                .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
-                // As a string, NaN in a list of numbers would be read as one.
-                .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)
-                .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-                .addModule(types.classReaders())
-                .annotationIntrospector(new Annotations())
-                .setDefaultTyping(new TypeIds.Builder(types))
-                .build()));
+        mapper(loader, types).annotationIntrospector(new Annotations(false)).build(),
+        mapper(loader, types)
+            .annotationIntrospector(new Annotations(true))
+            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+            .addModule(new Allocation())
+            .addModule(new PlainValues())
+            .build());
+  }
+
+  private static JsonMapper.Builder mapper(ClassLoader loader, TrustedTypes types) {
+    return JsonCodec.defaults()
+        .addModule(Optionals.module())
+        .typeFactory(TypeFactory.defaultInstance().withClassLoader(loader))
+        .visibility(PropertyAccessor.GETTER, Visibility.NONE)
+        .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+        .visibility(PropertyAccessor.SETTER, Visibility.NONE)
+        .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+        .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
+        // As a string, NaN in a list of numbers would be read as one.
+        .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)
+        .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+        .addModule(types.classReaders())
+        .setDefaultTyping(new TypeIds.Builder(types));
   }
 
   /**
@@ -79,7 +90,19 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
    */
   @Override
   public Bytes encode(Object value) {
-    Bytes bytes = json.encode(value);
+    try {
+      return checked(value, annotated.write(value));
+    } catch (KvException first) {
+      try {
+        return checked(value, PLAIN_START.concat(plain.write(value)).concat(PLAIN_END));
+      } catch (KvException second) {
+        first.addSuppressed(second);
+        throw first;
+      }
+    }
+  }
+
+  private Bytes checked(Object value, Bytes bytes) {
     RoundTrip.check(value, decode(bytes));
     return bytes;
   }
@@ -93,22 +116,12 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
   @Override
   public Object decode(Bytes bytes) {
     try {
-      return json.decode(bytes);
+      return bytes.startsWith(PLAIN_START) && bytes.length() > PLAIN_START.length()
+          ? plain.decode(bytes.slice(PLAIN_START.length(), bytes.length() - PLAIN_END.length()))
+          : annotated.decode(bytes);
     } catch (UncheckedIOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "cannot read the value as JSON: " + e.getMessage(), e);
-    }
-  }
-
-  /** Hides the annotations that would replace the checksum, or change a form that it cannot see. */
-  private static final class Annotations extends JacksonAnnotationIntrospector {
-    private static final long serialVersionUID = 1L;
-
-    private static final Set<Class<?>> HIDDEN = Set.of(JsonTypeInfo.class, JsonFormat.class);
-
-    @Override
-    protected <A extends Annotation> @Nullable A _findAnnotation(Annotated element, Class<A> type) {
-      return HIDDEN.contains(type) ? null : super._findAnnotation(element, type);
     }
   }
 }

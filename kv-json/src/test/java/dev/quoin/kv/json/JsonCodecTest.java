@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -99,5 +101,51 @@ class JsonCodecTest {
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessageStartingWith(
             "cannot write a value of type java.lang.Object as JSON: No serializer");
+  }
+
+  sealed interface Payment {}
+
+  record Card(String number) implements Payment {}
+
+  record Sale(Payment payment) {}
+
+  static class Parcel {
+    public String address = "Oslo";
+    @JsonIgnore public String scratch = "";
+  }
+
+  static final class Insured extends Parcel {
+    public long cents;
+  }
+
+  record Van(List<Parcel> parcels, Set<Parcel> spare, Map<String, Parcel> byName) {}
+
+  @Test
+  void valueThatCannotBeReadBackIsRefused() {
+    assertThatThrownBy(() -> JsonCodec.of(Sale.class).encode(new Sale(new Card("1"))))
+        .isInstanceOf(KvException.class)
+        .hasMessageContaining("@JsonTypeInfo");
+  }
+
+  @Test
+  void subclassWithItsOwnFieldsIsRefusedAtAnyDepth() {
+    Parcel insured = new Insured();
+    assertThatThrownBy(() -> JsonCodec.of(Parcel.class).encode(insured))
+        .hasMessageContaining("cents");
+    for (Van van :
+        List.of(
+            new Van(List.of(new Parcel(), insured), Set.of(), Map.of()),
+            new Van(List.of(), Set.of(new Parcel(), insured), Map.of()),
+            new Van(List.of(), Set.of(), Map.of("a", insured)))) {
+      assertThatThrownBy(() -> JsonCodec.of(Van.class).encode(van)).hasMessageContaining("cents");
+    }
+  }
+
+  @Test
+  void ignoredFieldsAndSubclassesWithoutFieldsAreAccepted() {
+    Parcel parcel = new Parcel() {};
+    parcel.scratch = "not stored";
+    assertThat(JsonCodec.of(Parcel.class).encode(parcel).toUtf8())
+        .isEqualTo("{\"address\":\"Oslo\"}");
   }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -36,6 +38,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -141,6 +146,44 @@ final class PolymorphicJsonCodecTest {
     final List<String> tags = new ArrayList<>(List.of("default"));
   }
 
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  record Shelf(List<Card> cards) {}
+
+  record Secret(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password) {}
+
+  static final class Immutable {
+    final String name;
+    final List<Card> cards;
+
+    Immutable(String name, List<Card> cards) {
+      this.name = name;
+      this.cards = cards;
+    }
+  }
+
+  static final class Derived {
+    final String text;
+    final transient int length;
+
+    Derived(String text) {
+      this.text = text;
+      this.length = text.length();
+    }
+  }
+
+  static final class Created {
+    final String text;
+    final int times;
+    final transient String repeated;
+
+    @JsonCreator
+    Created(String text, int times) {
+      this.text = text;
+      this.times = times;
+      this.repeated = text.repeat(times);
+    }
+  }
+
   static final class Gadget {
     static {
       HAS_GADGET_RUN.set(true);
@@ -186,6 +229,11 @@ final class PolymorphicJsonCodecTest {
             new Dated(Date.from(Instant.ofEpochMilli(1234))),
             new Dated(new Timestamp(1234)),
             new Typed(Card.class, Map.of()),
+            Map.of(card, 5),
+            List.of(Optional.of(new Account(7L))),
+            new Dated(Timestamp.from(Instant.ofEpochSecond(1, 1))),
+            List.of(OptionalInt.of(1), OptionalLong.empty(), OptionalDouble.of(0.5)),
+            new Shelf(List.of()),
             new Row(Collections.unmodifiableMap(new HashMap<>(Map.of("a", 1, "A", 2, "b", 3)))),
             new Order(
                 1,
@@ -251,12 +299,11 @@ final class PolymorphicJsonCodecTest {
     for (Object value :
         List.of(
             Map.of(1, "a", "b", "c"),
-            Map.of(new Card("1"), 5),
             page,
-            List.of(Optional.of(new Account(7L))),
+            new Secret("secret"),
+            new Derived("text"),
             new Row(Collections.unmodifiableMap(anyCase)),
             new Row(new IdentityHashMap<>()),
-            new Dated(Timestamp.from(Instant.ofEpochSecond(1, 1))),
             new TreeSet<String>(Comparator.reverseOrder()),
             EnumSet.of(Size.SMALL),
             new AtomicBoolean())) {
@@ -298,5 +345,19 @@ final class PolymorphicJsonCodecTest {
       assertThat(HAS_GADGET_RUN).as(json).isFalse();
     }
     assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void classesWithOnlyAFullConstructorComeBack() {
+    for (Object value : List.of(new Immutable("a", List.of(new Card("1"))), new Created("a", 3))) {
+      assertThat(codec.decode(codec.encode(value))).usingRecursiveComparison().isEqualTo(value);
+    }
+  }
+
+  @Test
+  void plainFormRejectsAnUntrustedClassToo() {
+    String json = "{\"@plain\":{\"@class\":\"%s#0\"}}".formatted(Gadget.class.getName());
+    assertThatThrownBy(() -> codec.decode(utf8(json))).hasMessageContaining("not trusted");
+    assertThat(HAS_GADGET_RUN).isFalse();
   }
 }

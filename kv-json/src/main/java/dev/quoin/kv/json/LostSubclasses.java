@@ -1,0 +1,116 @@
+package dev.quoin.kv.json;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds an object that was read from JSON as its superclass, and so has lost fields. Unlike {@link
+ * RoundTrip}, it accepts other differences, because the application's annotations and mapper may
+ * intend them.
+ */
+final class LostSubclasses {
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          // The compiler and proxies add fields with a dollar sign, which hold no data.
+          return TypeIds.fields(type)
+              .filter(
+                  field ->
+                      !field.getName().contains("$")
+                          && !field.isAnnotationPresent(JsonIgnore.class))
+              .toList();
+        }
+      };
+
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private LostSubclasses() {}
+
+  /** Throws INVALID_ARGUMENT, naming the class and a field, if the copy has lost a subclass. */
+  static void check(@Nullable Object value, @Nullable Object copy) {
+    new LostSubclasses().compare(value, copy);
+  }
+
+  private void compare(@Nullable Object value, @Nullable Object copy) {
+    if (value == null || copy == null) {
+      return;
+    } else if (value instanceof Optional<?> one && copy instanceof Optional<?> other) {
+      compare(one.orElse(null), other.orElse(null));
+    } else if (value instanceof Object[] one && copy instanceof Object[] other) {
+      compare(Arrays.asList(one), Arrays.asList(other));
+    } else if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
+      Map<?, ?> originals = new HashMap<>(one);
+      other.forEach((key, each) -> compare(originals.get(key), each));
+    } else if (value instanceof Collection<?> one && copy instanceof Collection<?> other) {
+      compareElements(one, other);
+    } else if (!TrustedTypes.isJdk(copy.getClass())
+        && copy.getClass().isInstance(value)
+        && visited.add(value)) {
+      compareFields(value, copy);
+    }
+  }
+
+  /** A set may have another order, so only the classes of its elements are compared. */
+  private void compareElements(Collection<?> elements, Collection<?> copies) {
+    if (elements instanceof List && copies instanceof List && elements.size() == copies.size()) {
+      Iterator<?> paired = copies.iterator();
+      elements.forEach(element -> compare(element, paired.next()));
+      return;
+    }
+    Set<Class<?>> read = classes(copies);
+    for (Class<?> type : classes(elements)) {
+      if (!read.contains(type)) {
+        read.stream()
+            .filter(other -> other.isAssignableFrom(type))
+            .forEach(other -> checkFields(type, other));
+      }
+    }
+  }
+
+  private static Set<Class<?>> classes(Collection<?> elements) {
+    return elements.stream()
+        .filter(Objects::nonNull)
+        .map(Object::getClass)
+        .collect(Collectors.toSet());
+  }
+
+  private void compareFields(Object value, Object copy) {
+    checkFields(value.getClass(), copy.getClass());
+    for (Field field : FIELDS.get(copy.getClass())) {
+      try {
+        if (field.trySetAccessible()) {
+          compare(field.get(value), field.get(copy));
+        }
+      } catch (IllegalAccessException e) {
+        throw new LinkageError("the field was made accessible", e);
+      }
+    }
+  }
+
+  private static void checkFields(Class<?> written, Class<?> read) {
+    for (Field field : FIELDS.get(written)) {
+      if (!field.getDeclaringClass().isAssignableFrom(read)) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "a %s would be read back from JSON as a %s, without its field %s; add @JsonTypeInfo to that class, or store the subclass with its own codec"
+                .formatted(written.getName(), read.getName(), field.getName()));
+      }
+    }
+  }
+}
