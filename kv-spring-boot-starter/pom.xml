@@ -56,8 +56,10 @@
       <artifactId>kv-opener</artifactId>
     </dependency>
     <dependency>
+      <!-- The jar holds a private copy of it and of Jackson 2; see JsonLoader. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-json</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -185,6 +187,45 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>json-classes</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>kv-json,jackson-core,jackson-annotations,jackson-databind,jackson-datatype-jsr310,jackson-datatype-jdk8</includeArtifactIds>
+              <includes>dev/**/*.class,com/**/*.class</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/quoin/json</outputDirectory>
+              <overWriteSnapshots>true</overWriteSnapshots>
+              <!-- Hides the copies from tools that scan jars for classes. -->
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+                  <targetExtension>classdata</targetExtension>
+                </org.codehaus.plexus.components.io.filemappers.FileExtensionMapper>
+              </fileMappers>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The notice of jackson-core includes the text of the others. -->
+            <id>json-licenses</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>jackson-core</includeArtifactIds>
+              <includes>META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/quoin/json</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -5,6 +5,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.opener.Capacities;
+import dev.quoin.kv.opener.CapacityRestorer;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,7 +62,7 @@ record BoundedCaches(@Nullable Pattern names, String keyspace, @Nullable Capacit
   }
 
   /** Creates the keyspace and sets its capacity. If the store refuses that, logs a warning. */
-  void prepare(Kv kv) {
+  void prepare(Kv kv, CapacityRestorer restorer) {
     if (names == null) {
       return;
     }
@@ -76,6 +77,7 @@ record BoundedCaches(@Nullable Pattern names, String keyspace, @Nullable Capacit
       } else if (!capacity.equals(current)) {
         kv.setCapacity(keyspace, capacity);
       }
+      restorer.start(capacity == null ? current : capacity);
     } catch (KvException e) {
       problem = e.getMessage();
     }

@@ -5,8 +5,8 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.lease.SharedLease;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,26 +41,28 @@ final class KeyLocks {
     this.lease = lease;
   }
 
-  <T extends @Nullable Object> T with(Bytes id, Supplier<T> action) {
-    KeyLock lock = lock(id);
-    try {
-      return action.get();
-    } finally {
-      unlock(id, lock);
-    }
-  }
-
-  /** Locks the keys in their order, so that two bulk operations cannot deadlock. */
-  void withAll(Collection<Bytes> ids, Runnable action) {
+  /** Locks all {@linkplain StoredEntries#ids IDs} of one key. */
+  <T extends @Nullable Object> T with(List<Bytes> ids, Supplier<T> action) {
     Map<Bytes, KeyLock> held = new HashMap<>();
     try {
+      // The order keeps two operations from deadlocking.
       for (Bytes id : new TreeSet<>(ids)) {
         held.put(id, lock(id));
       }
-      action.run();
+      return action.get();
     } finally {
       held.forEach(this::unlock);
     }
+  }
+
+  /** Like {@link #with}, for several keys. */
+  void withAll(List<List<Bytes>> keys, Runnable action) {
+    with(
+        keys.stream().flatMap(List::stream).toList(),
+        () -> {
+          action.run();
+          return true;
+        });
   }
 
   @SuppressWarnings("LockNotBeforeTry") // The caller unlocks.

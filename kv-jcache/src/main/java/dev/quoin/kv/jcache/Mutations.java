@@ -58,16 +58,16 @@ final class Mutations<K, V> {
 
   /** Runs an operation. It runs again after a conflict, unless the writer has been called. */
   <T extends @Nullable Object> T run(K key, Mode mode, Function<Mutation<K, V>, T> operation) {
-    Bytes id = entries.id(key);
+    List<Bytes> ids = entries.ids(key);
     long start = statistics.start();
     return locks.with(
-        id,
+        ids,
         () -> {
           while (true) {
-            StoredEntries.Found<V> found = entries.read(id);
+            StoredEntries.Found<V> found = entries.read(ids);
             Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
             T result = operation.apply(mutation);
-            if (commit(id, found, mutation, mode, start)) {
+            if (commit(ids, found, mutation, mode, start)) {
               return result;
             }
           }
@@ -76,11 +76,15 @@ final class Mutations<K, V> {
 
   /** Returns false if the key has changed and nothing was done. */
   private boolean commit(
-      Bytes id, StoredEntries.Found<V> found, Mutation<K, V> mutation, Mode mode, long start) {
+      List<Bytes> ids,
+      StoredEntries.Found<V> found,
+      Mutation<K, V> mutation,
+      Mode mode,
+      long start) {
     Mutation.Action action = mutation.action();
     if (action == Mutation.Action.NONE || action == Mutation.Action.ACCESS) {
       if (action == Mutation.Action.ACCESS) {
-        entries.expire(id, expiries.forAccess());
+        entries.expire(found.id(), expiries.forAccess());
       }
       count(mutation, mode, start);
       return true;
@@ -96,8 +100,8 @@ final class Mutations<K, V> {
     try {
       // An outdated value counts as none here, but a process with the earlier class still reads it.
       while ((changes(before, value, expiry) || before.isOutdated())
-          && !entries.write(id, before, key, value, expiry)) {
-        before = entries.read(id);
+          && !entries.write(before, key, value, expiry)) {
+        before = entries.read(ids);
         // A change of only the expiry is no conflict. Nor is any change after a write-through,
         // which holds the lock: the entry has at most expired or been cleared.
         if (!isWritten && !Objects.equals(before.value(), found.value())) {
@@ -107,7 +111,7 @@ final class Mutations<K, V> {
       }
     } catch (CacheException e) {
       if (isWritten) {
-        discard(id, e);
+        discard(before.id(), e);
       }
       throw e;
     }
@@ -163,7 +167,11 @@ final class Mutations<K, V> {
 
   /** Stores a value, without reading the key if nothing depends on its state. */
   void put(K key, V value, Mode mode) {
-    if (integration.writesThrough() || !listeners.isEmpty() || !expiries.isUniform()) {
+    List<Bytes> ids = entries.ids(key);
+    if (ids.size() > 1
+        || integration.writesThrough()
+        || !listeners.isEmpty()
+        || !expiries.isUniform()) {
       run(
           key,
           mode,
@@ -174,12 +182,8 @@ final class Mutations<K, V> {
       return;
     }
     long start = statistics.start();
-    entries.write(
-        entries.id(key),
-        null,
-        entries.encodeKey(key),
-        entries.encodeValue(value),
-        expiries.forCreation());
+    entries.put(
+        ids.get(0), entries.encodeKey(key), entries.encodeValue(value), expiries.forCreation());
     statistics.put(start);
   }
 
@@ -212,7 +216,7 @@ final class Mutations<K, V> {
       return;
     }
     locks.withAll(
-        items.stream().map(keyOf).map(entries::id).toList(),
+        items.stream().map(keyOf).map(entries::ids).toList(),
         () -> {
           Set<T> unwritten = new LinkedHashSet<>(items);
           List<RuntimeException> failures = new ArrayList<>();
@@ -241,7 +245,7 @@ final class Mutations<K, V> {
   Map<K, V> load(List<K> keys, boolean replaces) {
     Map<K, V> loaded = new HashMap<>();
     locks.withAll(
-        keys.stream().map(entries::id).toList(),
+        keys.stream().map(entries::ids).toList(),
         () -> {
           Map<K, V> found = integration.loadAll(keys);
           for (K key : keys) {

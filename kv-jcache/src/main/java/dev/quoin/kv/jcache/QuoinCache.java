@@ -1,6 +1,5 @@
 package dev.quoin.kv.jcache;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.jcache.Mutations.Mode;
@@ -124,21 +123,20 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public @Nullable V get(K key) {
     check(key);
     long start = statistics.start();
-    Bytes id = entries.id(key);
-    StoredEntries.Found<V> found = entries.read(id);
+    StoredEntries.Found<V> found = entries.read(entries.ids(key));
     if (found.value() == null && integration.readsThrough()) {
       return mutations.run(key, Mode.READING, Mutation::getValue);
     }
-    return accessed(id, found, start);
+    return accessed(found, start);
   }
 
   /** Counts a read, applies the expiry for access, and returns the value. */
-  private @Nullable V accessed(Bytes id, StoredEntries.Found<V> found, long start) {
+  private @Nullable V accessed(StoredEntries.Found<V> found, long start) {
     statistics.get(found.value() != null, start);
     if (found.value() == null) {
       return null;
     }
-    entries.expire(id, expiries.forAccess());
+    entries.expire(found.id(), expiries.forAccess());
     return entries.valueOf(found);
   }
 
@@ -149,10 +147,10 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     for (int from = 0; from < all.size(); from += KEYS_PER_READ) {
       long start = statistics.start();
       List<K> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_READ));
-      List<Bytes> ids = some.stream().map(entries::id).toList();
-      List<StoredEntries.Found<V>> found = entries.readAll(ids);
-      for (int i = 0; i < ids.size(); i++) {
-        V value = accessed(ids.get(i), found.get(i), start);
+      List<StoredEntries.Found<V>> found =
+          entries.readAll(some.stream().map(entries::ids).toList());
+      for (int i = 0; i < some.size(); i++) {
+        V value = accessed(found.get(i), start);
         if (value != null) {
           values.put(some.get(i), value);
         }
@@ -168,7 +166,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public boolean containsKey(K key) {
     check(key);
-    return entries.read(entries.id(key)).value() != null;
+    return entries.read(entries.ids(key)).value() != null;
   }
 
   @Override
@@ -339,7 +337,12 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     while (all.hasNext()) {
       Set<K> keys = new HashSet<>();
       while (all.hasNext() && keys.size() < KEYS_PER_REMOVAL) {
-        keys.add(all.next().key());
+        StoredEntries.Listed<K, V> listed = all.next();
+        keys.add(listed.key());
+        if (!entries.ids(listed.key()).contains(listed.found().id())) {
+          // No key leads to this entry, for example because another process had another hash code.
+          entries.delete(listed.found().id());
+        }
       }
       removeAll(keys);
     }
@@ -411,8 +414,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
         StoredEntries.Listed<K, V> listed = all.next();
         K key = listed.key();
         last = key;
-        return new QuoinCacheEntry<>(
-            key, Objects.requireNonNull(accessed(entries.id(key), listed.found(), start)));
+        return new QuoinCacheEntry<>(key, Objects.requireNonNull(accessed(listed.found(), start)));
       }
 
       @Override

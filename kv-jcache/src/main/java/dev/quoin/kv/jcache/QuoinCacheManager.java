@@ -5,6 +5,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.opener.Capacities;
+import dev.quoin.kv.opener.CapacityRestorer;
 import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -44,6 +45,7 @@ public final class QuoinCacheManager implements CacheManager {
   private final BoundedCaches bounded;
   private final Stores.Store store;
   private final SharedLease lease;
+  private final CapacityRestorer restorer;
   private final Map<String, QuoinCache<?, ?>> caches = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -56,6 +58,7 @@ public final class QuoinCacheManager implements CacheManager {
     this.bounded = BoundedCaches.of(settings);
     this.store = Stores.open(settings);
     this.lease = new SharedLease(store.kv(), LEASE_TIME);
+    this.restorer = new CapacityRestorer(store.kv(), bounded.keyspace());
     if (settings.connectsAtStartup()) {
       prepareCapacities();
     } else {
@@ -81,7 +84,7 @@ public final class QuoinCacheManager implements CacheManager {
   }
 
   private void prepareCapacities() {
-    bounded.prepare(store.kv());
+    bounded.prepare(store.kv(), restorer);
     if (Capacities.isBounded(store.kv(), settings.keyspace())) {
       Resources.LOG.log(
           System.Logger.Level.WARNING,
@@ -152,7 +155,7 @@ public final class QuoinCacheManager implements CacheManager {
         guard,
         settings.namespace(),
         name,
-        settings.codec(keyType, valueType),
+        settings.codec(keyType, valueType, !bounded.contains(name)),
         keyType,
         valueType);
   }
@@ -227,6 +230,7 @@ public final class QuoinCacheManager implements CacheManager {
     if (closed.compareAndSet(false, true)) {
       provider.forget(this);
       caches.values().forEach(Resources::closeQuietly);
+      restorer.close();
       Resources.closeQuietly(lease);
       Resources.closeQuietly((AutoCloseable) store.release()::run);
     }

@@ -49,7 +49,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
 
   /**
    * Whether a class declares a {@code serialVersionUID}, and so decides itself which of its earlier
-   * forms are valid. A cache may hold state, which a compatible change must not discard.
+   * forms are valid.
    */
   private static final ClassValue<Boolean> IS_VERSIONED =
       new ClassValue<>() {
@@ -154,8 +154,12 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     return Objects.requireNonNullElse(get("quoin.keyspace"), "jcache");
   }
 
-  /** Returns a codec that trusts the configured patterns and the packages of the cache's types. */
-  SerializationCodec codec(Class<?> keyType, Class<?> valueType) {
+  /**
+   * Returns a codec that trusts the configured patterns and the packages of the cache's types.
+   *
+   * @param mayHoldState whether a changed record must still be read, instead of counting as absent
+   */
+  SerializationCodec codec(Class<?> keyType, Class<?> valueType, boolean mayHoldState) {
     String configured = get(TRUSTED_CLASSES);
     List<String> patterns =
         new ArrayList<>(configured == null ? List.of() : List.of(configured.split("[,;]", -1)));
@@ -167,7 +171,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     }
     try {
       return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES)
-          .rejectingChangedClasses(type -> !IS_VERSIONED.get(type));
+          .rejectingChangedClasses(type -> !mayHoldState && !IS_VERSIONED.get(type));
     } catch (IllegalArgumentException e) {
       throw new CacheException(TRUSTED_CLASSES + " is malformed: " + e.getMessage(), e);
     }

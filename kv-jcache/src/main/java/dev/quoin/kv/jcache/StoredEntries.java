@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A key in the store consists of the namespace, the cache's name and the entry's key, each
  * mapped by {@link ObjectKeys}. Its value is a {@link Stored}.
+ *
+ * <p>Earlier releases mapped some keys differently, so a key has a list of IDs, with the current
+ * one first. Its entry is at the first ID that has a value, and stays there until it is removed, so
+ * that instances of that release keep seeing it. A new entry gets the current ID.
  */
 final class StoredEntries<K, V> {
   private static final int FORMAT = 1;
@@ -90,13 +94,20 @@ final class StoredEntries<K, V> {
   /**
    * The state of a key when it was read.
    *
+   * @param id where its entry is, or would be created
+   * @param hidden the later IDs that also have a value, which must not reappear
    * @param version the version of its entry or tombstone, or null if it has neither
    * @param value the serialized value, or null if the cache has no such key
    * @param decoded the same value, or null if there is none or it cannot be deserialized
    * @param isOutdated whether the key has a value of a class that has changed, which counts as none
    */
   record Found<V>(
-      @Nullable Version version, @Nullable Bytes value, @Nullable V decoded, boolean isOutdated) {}
+      Bytes id,
+      List<Bytes> hidden,
+      @Nullable Version version,
+      @Nullable Bytes value,
+      @Nullable V decoded,
+      boolean isOutdated) {}
 
   private final Keyspace keyspace;
   private final OutageGuard guard;
@@ -138,9 +149,10 @@ final class StoredEntries<K, V> {
     }
   }
 
-  /** Returns the key in the store. */
-  Bytes id(K key) {
-    return call(() -> prefix.concat(ObjectKeys.of(Objects.requireNonNull(key, "key"))));
+  /** Returns the keys in the store. Most keys have one. */
+  List<Bytes> ids(K key) {
+    Objects.requireNonNull(key, "key");
+    return call(() -> ObjectKeys.all(key).stream().map(prefix::concat).toList());
   }
 
   /** Serializes a key, or throws {@link ClassCastException} if it has the wrong type. */
@@ -169,27 +181,43 @@ final class StoredEntries<K, V> {
     return call(() -> guard.call(call));
   }
 
-  Found<V> read(Bytes id) {
-    return found(request(() -> keyspace.get(id)).orElse(null));
+  Found<V> read(List<Bytes> ids) {
+    if (ids.size() > 1) {
+      return readAll(List.of(ids)).get(0);
+    }
+    Bytes id = ids.get(0);
+    return found(id, List.of(), request(() -> keyspace.get(id)).orElse(null));
   }
 
   /** Returns the state of each key, in the same order. */
-  List<Found<V>> readAll(List<Bytes> ids) {
-    Map<Bytes, Entry> entries = request(() -> keyspace.getAll(ids));
-    return ids.stream().map(id -> found(entries.get(id))).toList();
+  List<Found<V>> readAll(List<List<Bytes>> keys) {
+    List<Bytes> all = keys.stream().flatMap(List::stream).toList();
+    Map<Bytes, Entry> entries = request(() -> keyspace.getAll(all));
+    return keys.stream().map(ids -> found(ids, entries)).toList();
   }
 
-  private Found<V> found(@Nullable Entry entry) {
+  private Found<V> found(List<Bytes> ids, Map<Bytes, Entry> entries) {
+    List<Bytes> used = ids.stream().filter(id -> hasValue(entries.get(id))).toList();
+    Bytes id = used.isEmpty() ? ids.get(0) : used.get(0);
+    return found(id, used.stream().skip(1).toList(), entries.get(id));
+  }
+
+  private static boolean hasValue(@Nullable Entry entry) {
+    return entry != null && Stored.decode(entry.value()).value() != null;
+  }
+
+  private Found<V> found(Bytes id, List<Bytes> hidden, @Nullable Entry entry) {
     if (entry == null) {
-      return new Found<>(null, null, null, false);
+      return new Found<>(id, hidden, null, null, null, false);
     }
     Bytes value = Stored.decode(entry.value()).value();
     try {
-      return new Found<>(entry.version(), value, value == null ? null : decodeValue(value), false);
+      V decoded = value == null ? null : decodeValue(value);
+      return new Found<>(id, hidden, entry.version(), value, decoded, false);
     } catch (CacheException | ClassCastException e) {
       // Any other failure is thrown only by an operation that needs the value.
       boolean isOutdated = isOutdated(e);
-      return new Found<>(entry.version(), isOutdated ? null : value, null, isOutdated);
+      return new Found<>(id, hidden, entry.version(), isOutdated ? null : value, null, isOutdated);
     }
   }
 
@@ -214,20 +242,23 @@ final class StoredEntries<K, V> {
     return isOutdated;
   }
 
+  /** Writes the value of a key that has only one ID. */
+  void put(Bytes id, Bytes key, Bytes value, Expiry expiry) {
+    Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
+    request(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
+  }
+
   /**
    * Writes a value, or a tombstone for null.
    *
-   * @param expected the state that the key must still have, or null to write unconditionally
+   * @param expected the state that the key must still have
    * @return false if the key has changed
    */
-  boolean write(
-      Bytes id, @Nullable Found<V> expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
+  boolean write(Found<V> expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
     Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
     Expiry effective = value == null ? TOMBSTONE_EXPIRY : expiry;
-    if (expected == null) {
-      request(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(effective)));
-      return true;
-    }
+    expected.hidden().forEach(this::delete);
+    Bytes id = expected.id();
     Version version = expected.version();
     return request(
             () ->
@@ -274,10 +305,13 @@ final class StoredEntries<K, V> {
   }
 
   private Optional<Listed<K, V>> listed(Entry entry, Consumer<Bytes> onOutdated) {
-    Found<V> found = found(entry);
+    Found<V> found = found(entry.key(), List.of(), entry);
     if (found.value() != null) {
       try {
-        return Optional.of(new Listed<>(decodeKey(Stored.decode(entry.value()).key()), found));
+        K key = decodeKey(Stored.decode(entry.value()).key());
+        List<Bytes> ids = ids(key);
+        boolean isHidden = ids.indexOf(found.id()) > 0 && read(ids).hidden().contains(found.id());
+        return isHidden ? Optional.empty() : Optional.of(new Listed<>(key, found));
       } catch (CacheException e) {
         if (!isOutdated(e)) {
           throw e;

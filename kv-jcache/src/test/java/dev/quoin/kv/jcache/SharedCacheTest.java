@@ -12,8 +12,10 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.testkit.TestKv;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -450,13 +452,23 @@ final class SharedCacheTest {
   record Costs(long euros) implements Serializable {}
 
   @Test
-  void anEntryWhoseClassHasChangedIsAbsentButCanBeReplacedAndRemoved(@TestKv Kv kv) {
+  void boundedCacheTreatsAChangedRecordAsAbsentButCanReplaceAndRemoveIt(@TestKv Kv kv) {
     Cache<String, Object> cache =
-        newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
+        newManager(
+                null,
+                Map.of(
+                    QuoinCachingProvider.KV,
+                    kv,
+                    "quoin.trusted-classes",
+                    "dev.**",
+                    "quoin.bounded-caches",
+                    "c",
+                    "quoin.max-entries",
+                    "100"))
             .createCache("c", new MutableConfiguration<>());
     Set<String> keys = Set.of("replaced", "removed", "left");
     keys.forEach(key -> cache.put(key, new Costs(1)));
-    Keyspace stored = kv.keyspace("jcache");
+    Keyspace stored = kv.keyspace("jcache-bounded");
     renameClass(stored, "Costs", "Price");
     assertThat(cache.get("left")).isNull();
     assertThat(cache.containsKey("left")).isFalse();
@@ -485,12 +497,10 @@ final class SharedCacheTest {
 
   record UsageA(int used) implements Serializable {}
 
-  record UsageB(int used, int added) implements Serializable {
-    private static final long serialVersionUID = 1;
-  }
+  record UsageB(int used, int added) implements Serializable {}
 
   @Test
-  void stateSurvivesANewFieldInAClassThatDeclaresItsVersion(@TestKv Kv kv) {
+  void stateSurvivesANewFieldInARecordOrInAClassThatDeclaresItsVersion(@TestKv Kv kv) {
     Cache<String, Object> cache =
         newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
             .createCache("c", new MutableConfiguration<>());
@@ -501,6 +511,85 @@ final class SharedCacheTest {
     assertThat(cache.putIfAbsent("class", new QuotaB())).isFalse();
     assertThat(((QuotaB) cache.get("class")).used).isEqualTo(99);
     assertThat(cache.get("record")).isEqualTo(new UsageB(99, 0));
+  }
+
+  /** Preview 4 includes the hash code in the key that it stores, and later releases do not. */
+  static final class HashedKey implements Serializable {
+    private static final long serialVersionUID = 1;
+    final TimeUnit unit = TimeUnit.DAYS;
+    final int hash = 7;
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof HashedKey;
+    }
+  }
+
+  @Test
+  void entryUnderAnEarlierKeyStaysThereAndNeverReappearsAfterARemoval(@TestKv Kv kv) {
+    Cache<Object, Object> cache =
+        newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
+            .createCache("c", new MutableConfiguration<>());
+    HashedKey key = new HashedKey();
+    cache.put(key, "first");
+    Keyspace stored = kv.keyspace("jcache");
+    Entry current = stored.scan(Scan.all()).entries().get(0);
+    List<Bytes> forms = ObjectKeys.all(key);
+    Bytes earlier =
+        current.key().slice(0, current.key().length() - forms.get(0).length()).concat(forms.get(1));
+    stored.put(earlier, current.value());
+    stored.delete(current.key());
+
+    assertThat(cache.putIfAbsent(key, "second")).isFalse();
+    cache.put(key, "third");
+    assertThat(cache.getAll(Set.of(key))).containsValue("third");
+    assertThat(stored.scan(Scan.all()).entries()).extracting(Entry::key).containsExactly(earlier);
+
+    stored.put(current.key(), current.value());
+    assertThat(cache.iterator())
+        .toIterable()
+        .extracting(Cache.Entry::getValue)
+        .containsExactly("first");
+    assertThat(cache.remove(key)).isTrue();
+    assertThat(cache.get(key)).isNull();
+  }
+
+  @Test
+  void boundedCachesGetTheirCapacityBackAfterTheirKeyspaceIsDropped(@TempDir Path directory)
+      throws Exception {
+    String settings =
+        """
+        quoin { node.name = n1, store.data = "%s", listeners.main.endpoint = "127.0.0.1:0" }
+        quoin.cluster.founders.n1 = "127.0.0.1:%s"
+        """
+            .formatted(directory, FreePorts.next(1));
+    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()));
+        KvClient client =
+            KvClient.builder()
+                .transport(NettyTransport.client())
+                .endpoints(node.endpoints().get("main").toString())
+                .build()) {
+      Cache<String, Long> cache =
+          newManager(
+                  null,
+                  Map.of(
+                      QuoinCachingProvider.KV,
+                      client,
+                      "quoin.bounded-caches",
+                      "c",
+                      "quoin.max-entries",
+                      "100"))
+              .createCache("c", counters());
+      Awaits.until(() -> !client.capacity("jcache-bounded").isUnlimited());
+      client.admin().dropKeyspace("jcache-bounded");
+      cache.put("a", 1L);
+      Awaits.until(() -> client.capacity("jcache-bounded").entries() == 100);
+    }
   }
 
   /** Makes the entries look as if an earlier form of class {@code now} had written them. */

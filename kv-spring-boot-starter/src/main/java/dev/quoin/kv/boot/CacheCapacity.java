@@ -9,7 +9,9 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.opener.Capacities;
+import dev.quoin.kv.opener.CapacityRestorer;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Gives the keyspace of the caches its capacity. If that fails, the caches work without one, and
  * one warning says why. Thread-safe.
  */
-final class CacheCapacity {
+final class CacheCapacity implements AutoCloseable {
   static final Capacity DEFAULT = new Capacity(100_000, 256L << 20);
 
   private static final System.Logger LOG = System.getLogger(CacheCapacity.class.getName());
@@ -43,12 +45,15 @@ final class CacheCapacity {
   /** Repeats itself until it succeeds, is refused, or finds the store closed. */
   private final BackgroundTask attempts;
 
+  private final CapacityRestorer restorer;
+
   /** {@code configured} is null if the application sets no limit itself. */
   CacheCapacity(Kv kv, QuoinProperties properties, @Nullable Capacity configured) {
     this.kv = kv;
     this.properties = properties;
     this.keyspace = properties.cache().keyspace();
     this.configured = configured;
+    this.restorer = new CapacityRestorer(kv, keyspace);
     this.attempts =
         new BackgroundTask(
             Platform.system().scheduler(), Duration.ZERO, this::attempt, failure -> {});
@@ -102,6 +107,7 @@ final class CacheCapacity {
       } else if (current.isUnlimited()) {
         setDefault();
       }
+      restorer.start(kv.capacity(keyspace));
     } catch (KvException e) {
       // A store that has no capacities needs none removed.
       boolean isHarmless =
@@ -119,16 +125,34 @@ final class CacheCapacity {
   private void setDefault() {
     if (isShared()) {
       warn("it also holds data that must not be evicted. Change quoin.cache.keyspace.");
-    } else if (holdsOnlyCaches()) {
+    } else if (!holdsOnlyCaches()) {
+      warn(
+          "it has entries that no cache wrote. Change quoin.cache.keyspace, or set quoin.cache.max-entries if they may be evicted.");
+    } else if (!fitsDefault()) {
+      warn(
+          "the default of %s entries or %s MiB would evict some of its entries. Set quoin.cache.max-entries and quoin.cache.max-bytes to the limits that you want, or to none."
+              .formatted(DEFAULT.entries(), DEFAULT.bytes() >> 20));
+    } else {
       kv.setCapacity(keyspace, DEFAULT);
       LOG.log(
           System.Logger.Level.INFO,
           "The keyspace %s now evicts its oldest entries above %s entries or %s MiB, so keep no other data in it."
               .formatted(keyspace, DEFAULT.entries(), DEFAULT.bytes() >> 20));
-    } else {
-      warn(
-          "it has entries that no cache wrote. Change quoin.cache.keyspace, or set quoin.cache.max-entries if they may be evicted.");
     }
+  }
+
+  /** Leaves a tenth free, because each shard gets an equal share of the capacity. */
+  private boolean fitsDefault() {
+    long entries = 0;
+    long bytes = 0;
+    for (ScanIterator all = new ScanIterator(kv.keyspace(keyspace), Scan.all()); all.hasNext(); ) {
+      Entry entry = all.next();
+      bytes += entry.key().length() + entry.value().length();
+      if (++entries > DEFAULT.entries() / 10 * 9 || bytes > DEFAULT.bytes() / 10 * 9) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Reads the first entry of each cache, and skips the others. */
@@ -157,5 +181,11 @@ final class CacheCapacity {
           "Cannot set the capacity of the keyspace %s, so the caches may grow until their entries expire: %s"
               .formatted(keyspace, reason));
     }
+  }
+
+  @Override
+  public void close() {
+    attempts.close();
+    restorer.close();
   }
 }

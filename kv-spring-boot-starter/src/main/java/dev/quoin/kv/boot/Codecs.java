@@ -1,12 +1,12 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.json.PolymorphicJsonCodec;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.serialization.ClassPatterns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
 
@@ -35,6 +35,11 @@ final class Codecs {
           "jakarta.servlet.http.Cookie",
           "java.net.URL");
 
+  private static final List<String> PAGES =
+      Stream.of("PageImpl", "SliceImpl", "PageRequest", "Unpaged", "Sort", "Sort$*")
+          .map(name -> "org.springframework.data.domain." + name)
+          .toList();
+
   private Codecs() {}
 
   static SerializationCodec serialization(ApplicationContext context, QuoinProperties properties) {
@@ -44,11 +49,13 @@ final class Codecs {
         TRUSTED_CLASSES);
   }
 
-  /** Does not trust the libraries: JSON can instantiate more than their serializable classes. */
+  /** Trusts few classes of libraries: JSON can instantiate more than the serializable ones. */
   static Codec<Object> json(ApplicationContext context, QuoinProperties properties) {
-    return PolymorphicJsonCodec.of(
+    List<String> patterns = own(context, properties);
+    patterns.addAll(PAGES);
+    return JsonLoader.codec(
         Objects.requireNonNull(context.getClassLoader()),
-        ClassPatterns.allowing(own(context, properties)),
+        ClassPatterns.allowing(patterns),
         TRUSTED_CLASSES);
   }
 

@@ -18,6 +18,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -41,8 +42,14 @@ public final class QuoinCacheAutoConfiguration {
   QuoinCacheAutoConfiguration() {}
 
   @Bean
+  CacheCapacity quoinCacheCapacity(Kv kv, QuoinProperties properties, Environment environment) {
+    return new CacheCapacity(kv, properties, CacheProperties.of(environment).capacity());
+  }
+
+  @Bean
   QuoinCacheManager cacheManager(
       Kv kv,
+      CacheCapacity capacity,
       QuoinProperties properties,
       @Qualifier("quoinCacheCodec") ObjectProvider<Codec<Object>> codec,
       ObjectProvider<StoreObserver> observer,
@@ -58,7 +65,6 @@ public final class QuoinCacheAutoConfiguration {
     OtherCacheProviders.warnIfConfigured(context);
     Keyspaces keyspaces = Keyspaces.of(kv, context.getEnvironment());
     Keyspace keyspace = keyspaces.spread("quoin.cache.keyspace", settings.keyspace());
-    CacheCapacity capacity = new CacheCapacity(kv, properties, more.capacity());
     capacity.start(keyspaces.isUsableAtStartup());
     StoreObserver metrics = observer.getIfAvailable(() -> StoreObserver.NONE);
     QuoinCacheManager manager =

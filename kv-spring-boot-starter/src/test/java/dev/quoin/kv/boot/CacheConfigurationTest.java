@@ -1,19 +1,23 @@
 package dev.quoin.kv.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.jcache.QuoinCachingProvider;
 import dev.quoin.kv.opener.StoreOpener;
+import dev.quoin.kv.tck.Awaits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -23,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -551,5 +556,84 @@ final class CacheConfigurationTest {
     try (Kv kv = opener.embed(directory, Map.of(), null).kv()) {
       assertThat(kv.keyspaces()).contains("cache");
     }
+  }
+
+  @Test
+  void defaultCapacityIsNotSetIfItWouldEvictTheEntriesThatItFinds() {
+    with("quoin.cache.max-entries=none", "quoin.cache.max-bytes=none")
+        .run(context -> IntStream.range(0, 100_001).forEach(i -> books(context).put(i, "")));
+    assertThat(warnings(CacheCapacity.class, () -> assertCapacity("cache", Capacity.UNLIMITED)))
+        .singleElement()
+        .asString()
+        .contains("quoin.cache.max-entries");
+  }
+
+  @Test
+  void capacityReturnsAfterTheKeyspaceIsDropped() {
+    with()
+        .run(
+            context -> {
+              EmbeddedKv kv = (EmbeddedKv) context.getBean(Kv.class);
+              kv.dropKeyspace("cache");
+              books(context).put("a", "Emma");
+              Awaits.until(() -> kv.capacity("cache").equals(CacheCapacity.DEFAULT));
+            });
+  }
+
+  @Test
+  void keyThatCannotBeStoredIsAMissAndFailsNoCall() {
+    with()
+        .run(
+            context -> {
+              Cache books = books(context);
+              Object key = List.of(new Object());
+              books.put(key, "Emma");
+              assertThat(books.get(key)).isNull();
+              assertThat(books.get(key, () -> "loaded")).isEqualTo("loaded");
+              assertThat(books.retrieve(key).join()).isNull();
+              assertThat(books.retrieve(key, () -> CompletableFuture.completedFuture("loaded")))
+                  .isCompletedWithValue("loaded");
+              books.evict(key);
+              assertThat(books.evictIfPresent(key)).isFalse();
+            });
+  }
+
+  @Test
+  void commitStoresAResultAsItWasWhenTheMethodReturned() {
+    with("quoin.cache.transaction-aware=true")
+        .run(
+            context -> {
+              Cache books = books(context);
+              new TransactionTemplate(new Transactions())
+                  .executeWithoutResult(
+                      status -> {
+                        List<String> result = new ArrayList<>(List.of("Emma"));
+                        books.put("put", result);
+                        books.get("loaded", () -> result);
+                        result.clear();
+                      });
+              assertThat(books.get("put").get()).isEqualTo(List.of("Emma"));
+              assertThat(books.get("loaded").get()).isEqualTo(List.of("Emma"));
+            });
+  }
+
+  @Test
+  void evictionInAScopeWithoutATransactionSurvivesAnException() {
+    TransactionTemplate supports = new TransactionTemplate(new Transactions());
+    supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+    with("quoin.cache.transaction-aware=true")
+        .run(
+            context -> {
+              books(context).put("a", "Emma");
+              assertThatThrownBy(
+                      () ->
+                          supports.executeWithoutResult(
+                              status -> {
+                                books(context).evict("a");
+                                throw new IllegalStateException("after the update");
+                              }))
+                  .hasMessage("after the update");
+              assertThat(books(context).get("a")).isNull();
+            });
   }
 }

@@ -1,15 +1,10 @@
 package dev.quoin.kv.spi.codec;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.serialization.CanonicalForm;
 import dev.quoin.kv.spi.internal.serialization.TrustedSerialization;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,35 +29,29 @@ public final class ObjectKeys {
    *     objects, records, lists, sets, maps and optionals
    */
   public static Bytes of(Object key) {
+    return all(key).get(0);
+  }
+
+  /**
+   * Returns the key of an object, followed by any others under which earlier releases stored it.
+   * Only an object that stores its hash code in a field has others. Fails like {@link #of}.
+   */
+  public static List<Bytes> all(Object key) {
     if (key instanceof String text
         && text.length() < MAX_BYTES
         && TrustedSerialization.hasNoSurrogates(text)) {
       Bytes plain = Bytes.utf8("s" + text);
       if (plain.length() <= MAX_BYTES) {
-        return plain;
+        return List.of(plain);
       }
     } else if (key instanceof Long || key instanceof Integer) {
-      return Bytes.utf8((key instanceof Long ? "l" : "i") + key);
+      return List.of(Bytes.utf8((key instanceof Long ? "l" : "i") + key));
     }
-    return Bytes.utf8("#" + digest(key));
+    return CanonicalForm.digests(key).stream().map(digest -> Bytes.utf8("#" + digest)).toList();
   }
 
   /** Returns the digest of an object as 43 characters of URL-safe Base64. */
   public static String digest(@Nullable Object key) {
-    try {
-      String form = new CanonicalForm().of(key);
-      ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * form.length());
-      chars.asCharBuffer().put(form);
-      return Base64.getUrlEncoder()
-          .withoutPadding()
-          .encodeToString(MessageDigest.getInstance("SHA-256").digest(chars.array()));
-    } catch (IOException e) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "cannot use the object as a key; use a string, a record or a serializable class: " + e,
-          e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JVM has SHA-256", e);
-    }
+    return CanonicalForm.digests(key).get(0);
   }
 }

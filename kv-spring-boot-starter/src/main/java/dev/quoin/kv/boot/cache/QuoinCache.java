@@ -5,6 +5,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.CacheEntries.Found;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import java.util.Map;
@@ -111,6 +112,16 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     return entries.flush();
   }
 
+  /** Returns the key in the store, or null if the key has none and so is never cached. */
+  private @Nullable Bytes tryId(Object key) {
+    try {
+      return id(key);
+    } catch (KvException e) {
+      failures.report("cannot use a key, so its value is not cached", e);
+      return null;
+    }
+  }
+
   private Bytes id(Object key) {
     return prefix.concat(ObjectKeys.of(key));
   }
@@ -119,7 +130,10 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     return stored instanceof NullValue ? Bytes.EMPTY : VALUE.concat(codec.encode(stored));
   }
 
-  /** Counts a put, and returns its bytes, or null if the value cannot be cached. */
+  /**
+   * Counts a put, and returns its bytes, or null if the value cannot be cached. Call it before the
+   * application can change the value, even if the write waits for a commit.
+   */
   private @Nullable Bytes tryEncode(Object stored) {
     puts.increment();
     try {
@@ -168,14 +182,19 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   protected @Nullable Object lookup(Object key) {
-    return count(decode(entries.read(id(key))));
+    Bytes id = tryId(key);
+    return count(id == null ? null : decode(entries.read(id)));
   }
 
   /** Runs the loader once per key in this process. Other processes may run theirs meanwhile. */
   @Override
   @SuppressWarnings("unchecked") // The caller knows the type of its values.
   public <T> @Nullable T get(Object key, Callable<T> loader) {
-    Bytes id = id(key);
+    Bytes id = tryId(key);
+    if (id == null) {
+      misses.increment();
+      return (T) call(key, loader);
+    }
     Object found = count(decode(entries.read(id)));
     if (found != null) {
       return (T) fromStoreValue(found);
@@ -204,29 +223,24 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     if (found != null) {
       return fromStoreValue(found);
     }
-    Object value;
-    try {
-      value = loader.call();
-    } catch (Exception e) {
-      throw new ValueRetrievalException(key, loader, e);
-    }
-    if (own.equals(loads.get(id))) {
-      Object stored = toStoreValue(value);
-      afterCommit(
-          id,
-          () -> {
-            Bytes bytes = tryEncode(stored);
-            if (bytes != null) {
-              entries.fill(id, entry, bytes);
-            }
-          },
-          () -> {});
+    Object value = call(key, loader);
+    Bytes bytes = own.equals(loads.get(id)) ? tryEncode(toStoreValue(value)) : null;
+    if (bytes != null) {
+      afterCommit(id, () -> entries.fill(id, entry, bytes), () -> {});
       if (!own.equals(loads.get(id))) {
         // The key changed just before the value began to wait.
         supersede(id);
       }
     }
     return value;
+  }
+
+  private static @Nullable Object call(Object key, Callable<?> loader) {
+    try {
+      return loader.call();
+    } catch (Exception e) {
+      throw new ValueRetrievalException(key, loader, e);
+    }
   }
 
   private @Nullable Object await(Load running, Object key, Callable<?> loader) {
@@ -245,13 +259,21 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
-    return entries.readAsync(id(key)).thenApply(entry -> toValueWrapper(count(decode(entry))));
+    Bytes id = tryId(key);
+    if (id == null) {
+      return CompletableFuture.completedFuture(toValueWrapper(count(null)));
+    }
+    return entries.readAsync(id).thenApply(entry -> toValueWrapper(count(decode(entry))));
   }
 
   @Override
   @SuppressWarnings("unchecked") // The caller knows the type of its values.
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-    Bytes id = id(key);
+    Bytes id = tryId(key);
+    if (id == null) {
+      misses.increment();
+      return loader.get();
+    }
     Load own = new Load(new CompletableFuture<>(), null);
     // Only a miss may share a result: a read that began earlier could be stale.
     return (CompletableFuture<T>)
@@ -305,9 +327,12 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   public void put(Object key, @Nullable Object value) {
-    Bytes id = id(key);
     Object stored = toStoreValue(value);
-    afterCommit(id, () -> write(id, tryEncode(stored)), () -> remove(id));
+    Bytes id = tryId(key);
+    if (id != null) {
+      Bytes bytes = tryEncode(stored);
+      afterCommit(id, () -> write(id, bytes), () -> remove(id));
+    }
   }
 
   private boolean write(Bytes id, @Nullable Bytes value) {
@@ -336,13 +361,16 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
   @Override
   public void evict(Object key) {
-    Bytes id = id(key);
-    afterCommit(id, () -> remove(id), () -> remove(id));
+    Bytes id = tryId(key);
+    if (id != null) {
+      afterCommit(id, () -> remove(id), () -> remove(id));
+    }
   }
 
   @Override
   public boolean evictIfPresent(Object key) {
-    return remove(id(key));
+    Bytes id = tryId(key);
+    return id != null && remove(id);
   }
 
   @Override

@@ -28,7 +28,9 @@ final class Transactions {
    * @param invalidation runs instead if the change is stale, or the transaction's outcome unknown
    */
   void afterCommit(Bytes id, Runnable change, Runnable invalidation) {
-    if (TransactionSynchronizationManager.isSynchronizationActive()) {
+    // A scope without a transaction, as under SUPPORTS, reports a rollback that undoes nothing.
+    if (TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.isActualTransactionActive()) {
       Pending pending = current();
       Object ticket = pending.tickets.computeIfAbsent(id, absent -> new Object());
       pending.changes.add(new Change(id, ticket, change, invalidation));

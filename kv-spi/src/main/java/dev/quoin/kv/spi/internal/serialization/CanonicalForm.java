@@ -1,5 +1,7 @@
 package dev.quoin.kv.spi.internal.serialization;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,9 +15,13 @@ import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +48,19 @@ public final class CanonicalForm {
   private static final Set<Class<?>> TEXTUAL =
       Set.of(String.class, Long.class, Integer.class, Boolean.class, UUID.class);
 
+  /** What a form does with a field in which an object stores its hash code. */
+  private enum Hashes {
+    /** Omits it where it may differ between processes. This is the current form. */
+    STABLE,
+    /** Keeps it, as preview 4 does. */
+    KEPT,
+    /** Like {@link #KEPT}, for a key that computes its hash code lazily and has not done so yet. */
+    UNSET
+  }
+
+  private final Hashes hashes;
+  private boolean hasStoredHash;
+
   /** The objects that contain the current one, outermost first. */
   private final List<Object> path = new ArrayList<>();
 
@@ -49,8 +69,51 @@ public final class CanonicalForm {
   /** How many enum constants and classes have been seen. Their hash codes differ between JVMs. */
   private int identities;
 
+  private CanonicalForm(Hashes hashes) {
+    this.hashes = hashes;
+  }
+
+  /**
+   * Returns the digest of an object's form, as 43 characters of URL-safe Base64, followed by any
+   * others that earlier releases compute for it. Only an object that stores a hash code has others.
+   *
+   * @throws KvException INVALID_ARGUMENT if the object has no form
+   */
+  public static List<String> digests(@Nullable Object key) {
+    try {
+      CanonicalForm current = new CanonicalForm(Hashes.STABLE);
+      String form = current.of(key);
+      return current.hasStoredHash
+          ? Stream.of(
+                  form,
+                  new CanonicalForm(Hashes.KEPT).of(key),
+                  new CanonicalForm(Hashes.UNSET).of(key))
+              .distinct()
+              .map(CanonicalForm::digest)
+              .toList()
+          : List.of(digest(form));
+    } catch (IOException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "cannot use the object as a key; use a string, a record or a serializable class: " + e,
+          e);
+    }
+  }
+
+  private static String digest(String form) {
+    ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * form.length());
+    chars.asCharBuffer().put(form);
+    try {
+      return Base64.getUrlEncoder()
+          .withoutPadding()
+          .encodeToString(MessageDigest.getInstance("SHA-256").digest(chars.array()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM has SHA-256", e);
+    }
+  }
+
   @SuppressWarnings("ReferenceEquality") // A cycle leads back to the same instance.
-  public String of(@Nullable Object object) throws IOException {
+  private String of(@Nullable Object object) throws IOException {
     if (object == null) {
       return "null";
     } else if (TEXTUAL.contains(object.getClass())) {
@@ -95,7 +158,8 @@ public final class CanonicalForm {
     // A stored hash code is omitted only where it may be unstable. Other keys keep the form that
     // earlier releases gave them, and a hash that identifies something still counts.
     Optional<List<@Nullable Object>> values = StoredHash.otherValues(object);
-    if (values.isPresent()) {
+    hasStoredHash |= values.isPresent();
+    if (values.isPresent() && hashes == Hashes.STABLE) {
       int before = identities;
       List<String> fields = each(values.get());
       if (identities > before) {
@@ -106,7 +170,16 @@ public final class CanonicalForm {
     try (ObjectOutputStream out = new FieldOutput(bytes)) {
       out.writeObject(object);
     }
-    return join("object", List.of(bytes.toString(StandardCharsets.ISO_8859_1)));
+    String serialized = bytes.toString(StandardCharsets.ISO_8859_1);
+    boolean unsets = hashes == Hashes.UNSET && values.isPresent() && StoredHash.mayBeLazy(object);
+    return join("object", List.of(unsets ? withZero(serialized, object.hashCode()) : serialized));
+  }
+
+  /** Replaces an int field's value by 0. Primitive fields precede the others in the stream. */
+  private static String withZero(String serialized, int value) {
+    byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
+    return serialized.replaceFirst(
+        Pattern.quote(new String(bytes, StandardCharsets.ISO_8859_1)), "\0".repeat(Integer.BYTES));
   }
 
   private List<String> each(Collection<?> elements) throws IOException {

@@ -52,6 +52,12 @@ final class StoredHash {
     return values.size() < fields.size() ? Optional.of(values) : Optional.empty();
   }
 
+  /** Returns whether the stored hash code may be 0 until its first use. */
+  static boolean mayBeLazy(Object object) {
+    return FIELDS.get(object.getClass()).stream()
+        .anyMatch(field -> mayBeHash(field) && !Modifier.isFinal(field.getModifiers()));
+  }
+
   private static boolean mayBeHash(Field field) {
     return field.getType() == int.class
         && field.getName().toLowerCase(Locale.ROOT).contains("hash");
