@@ -35,6 +35,10 @@ final class LockedView implements WriteView {
   private final @Nullable WriteBatch batch;
   private final List<Bytes> removed = new ArrayList<>(0);
   private @Nullable Bytes missing;
+
+  /** Whether this view deletes a range, and thus only keys that it has found. */
+  private boolean hasListedKeys;
+
   private @Nullable IndexView index;
   private int puts;
   private long putBytes;
@@ -179,6 +183,7 @@ final class LockedView implements WriteView {
     if (changes != null) {
       changes.put(keyspace, key, value, header);
     }
+    missing = null;
     Table table = keyspace.table();
     if (batch == null) {
       store.engine.put(table, key, head, value, durability);
@@ -187,14 +192,14 @@ final class LockedView implements WriteView {
     }
   }
 
-  /** Skips the engine write if the last lookup found this key absent. */
+  /** Skips the engine write if the last lookup found this key absent, and no put has followed. */
   @Override
   public void remove(int number, Bytes key) {
     if (key.equals(missing)) {
       return;
     }
     WriteFeed.Write changes = feedWrite();
-    if (changes != null) {
+    if (changes != null && (batch == null || hasListedKeys || exists(key, changes))) {
       changes.remove(keyspace, key);
     }
     if (batch == null) {
@@ -202,6 +207,20 @@ final class LockedView implements WriteView {
     } else {
       batch.delete(keyspace.table(), key);
       removed.add(key);
+    }
+  }
+
+  /** Returns whether a deletion has an effect, which batches and transactions do not check. */
+  private boolean exists(Bytes key, WriteFeed.Write changes) {
+    try {
+      return changes
+          .leavesEntry(keyspace, key)
+          .orElseGet(() -> store.engine.get(keyspace.table(), key) != null);
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.DAMAGED) {
+        return true;
+      }
+      throw e;
     }
   }
 
@@ -224,6 +243,7 @@ final class LockedView implements WriteView {
 
   @Override
   public Keys keys(int number, KeyRange range) {
+    hasListedKeys = true;
     long now = store.expiries.now();
     boolean expires = now != KeyspaceReader.NOTHING_EXPIRES;
     ScanRange scan = ScanRange.forward(range);

@@ -15,9 +15,13 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -34,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * it. Watches then fail with HISTORY_GONE instead of missing the change.
  */
 final class WriteFeed {
+  private static final Duration PUBLISH_POLL = Duration.ofMillis(1);
+
   /** The group number in watch tokens. Random, because positions are invalid after a reopen. */
   private final long group;
 
@@ -41,6 +47,7 @@ final class WriteFeed {
   private final StripedLocks locks;
   private final RevisionSource revisions;
   private final LongSupplier now;
+  private final Scheduler scheduler;
   private final ReentrantLock enableLock = new ReentrantLock();
   private volatile boolean isEnabled;
 
@@ -69,6 +76,7 @@ final class WriteFeed {
     this.locks = locks;
     this.revisions = revisions;
     this.now = now;
+    this.scheduler = platform.scheduler();
     this.restarts =
         new BackgroundTask(platform.scheduler(), Duration.ZERO, this::restart, WriteFeed::logGap);
   }
@@ -117,7 +125,36 @@ final class WriteFeed {
       // Not on this thread, which may hold the history's lock.
       restarts.request();
     }
-    return history.read(query);
+    return query.from() == Query.ReadChanges.NOW
+        ? readAfter(lastEnded(), query, deadline)
+        : history.read(query);
+  }
+
+  /** Returns the number of the last write that has ended but waits for an earlier one, or 0. */
+  private synchronized long lastEnded() {
+    long number = 0;
+    for (Write write = oldest; write != null; write = write.next) {
+      number = write.hasEnded ? write.number : number;
+    }
+    return number;
+  }
+
+  /**
+   * Reads the history once a write is in it, or at the deadline. A new watch would otherwise report
+   * a write that had returned before the watch began.
+   */
+  private CompletableFuture<Response.Changes.Part> readAfter(
+      long write, Query.ReadChanges query, Deadline deadline) {
+    if (isPublished(write) || deadline.remainingNanos() <= 0) {
+      return history.read(query);
+    }
+    CompletableFuture<Boolean> pause = new CompletableFuture<>();
+    var unused = scheduler.schedule(() -> pause.complete(true), PUBLISH_POLL);
+    return pause.thenCompose(over -> readAfter(write, query, deadline));
+  }
+
+  private synchronized boolean isPublished(long write) {
+    return oldest == null || oldest.number > write;
   }
 
   /** Turns the feed on and returns the last position. The caller must hold all key locks. */
@@ -203,6 +240,11 @@ final class WriteFeed {
     /** How many numbers earlier writes have taken since this one began. Guarded by the feed. */
     private long moved;
 
+    /** The first {@link #indexed} changes by keyspace and key. Only deletions need it. */
+    private @Nullable Map<List<Object>, Boolean> lastIsPut;
+
+    private int indexed;
+
     Write(long number, long timestamp) {
       this.number = number;
       this.timestamp = timestamp;
@@ -223,6 +265,17 @@ final class WriteFeed {
       Bytes before = previous(keyspace, key, KeyspaceReader.NOTHING_EXPIRES);
       add(keyspace, key, null, removal(), null);
       changes.add(changes.remove(changes.size() - 1).expired(before));
+    }
+
+    /** Returns whether this write's last change of a key is a put, or empty if it has none. */
+    Optional<Boolean> leavesEntry(KeyspaceTable keyspace, Bytes key) {
+      Map<List<Object>, Boolean> known = lastIsPut == null ? new HashMap<>() : lastIsPut;
+      lastIsPut = known;
+      for (; indexed < changes.size(); indexed++) {
+        Response.Changed changed = changes.get(indexed).changed();
+        known.put(List.of(keyspaces.get(indexed), changed.key()), changed.value() != null);
+      }
+      return Optional.ofNullable(known.get(List.of(keyspace, key)));
     }
 
     private List<StoredChange> positioned() {

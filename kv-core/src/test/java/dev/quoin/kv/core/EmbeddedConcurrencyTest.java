@@ -12,8 +12,13 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.watch.WatchToken;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,6 +181,30 @@ class EmbeddedConcurrencyTest {
       Thread.currentThread().interrupt();
       keyspace.put(utf8("a"), utf8("an interrupted thread writes"));
       assertThat(Thread.interrupted()).isTrue();
+    }
+  }
+
+  @Test
+  void newWatchOmitsAWriteThatReturnedWhileAnEarlierOneWasInFlight() throws Exception {
+    BlockingEngine engine = new BlockingEngine(Stores.engine(directory.resolve("e")));
+    try (EmbeddedKv kv = EmbeddedKv.open(engine)) {
+      Keyspace watched = kv.keyspace("watched");
+      watched.watch(KeyRange.all()).close();
+      Future<Version> slow = threads.submit(() -> kv.keyspace("k").put(utf8("a"), utf8("1")));
+      engine.reached.await();
+      watched.put(utf8("before"), utf8("1"));
+
+      Future<Response.Changes> start =
+          new EmbeddedWatches(kv.store())
+              .ask(new Request.Watch("watched", KeyRange.all(), Bytes.EMPTY, false, 0));
+      engine.release.countDown();
+      slow.get();
+
+      WatchOptions options = WatchOptions.DEFAULT.from(WatchToken.NOW.after(start.get()).text());
+      watched.put(utf8("after"), utf8("2"));
+      try (Watch watch = watched.watch(KeyRange.all(), options)) {
+        assertThat(watch.iterator().next().key()).isEqualTo(utf8("after"));
+      }
     }
   }
 

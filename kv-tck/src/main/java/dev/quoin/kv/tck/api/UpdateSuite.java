@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
@@ -84,6 +85,12 @@ abstract class UpdateSuite extends KvSuite {
     assertThat(users.expiry(A)).isEmpty();
     users.put(B, utf8("1"), PutOptions.ALWAYS.expires(Expiry.KEPT));
     assertThat(users.expiry(B)).isEmpty();
+  }
+
+  @Test
+  void batchDeletesAKeyThatItCreatedWithAKeptExpiry() {
+    assumeSupported(() -> users.batch(Batch.builder().put(A, A, Expiry.KEPT).delete(A).build()));
+    assertThat(users.get(A)).isEmpty();
   }
 
   @Test

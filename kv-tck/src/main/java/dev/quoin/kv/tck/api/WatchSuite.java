@@ -85,6 +85,16 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
+  void aWatchOmitsTheDeletesOfABatchThatHaveNoEffect() {
+    users.put(A, utf8("1"));
+    try (Watch watch = users.watch(KeyRange.all())) {
+      users.batch(Batch.builder().delete(B).delete(A).delete(A).build());
+      users.put(B, utf8("2"));
+      assertThat(next(watch, 2)).containsExactly("a", "b=2");
+    }
+  }
+
+  @Test
   void aWatchDeliversOnlyChangesInItsRange() {
     try (Watch watch = users.watch(KeyRange.prefix(utf8("user:")))) {
       users.put(A, utf8("1"));
