@@ -10,7 +10,6 @@ import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
-import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
@@ -58,7 +57,7 @@ final class KeyspaceReads {
   private @Nullable KeyspaceReader reader(Bytes key) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
-      Arguments.checkKey(name, key);
+      EmptyKeyspace.checkKey(name, key);
       return null;
     }
     KeyspaceLimits.checkKey(keyspace.route(), key);
@@ -69,7 +68,7 @@ final class KeyspaceReads {
     KeyspaceTable keyspace = find();
     for (Bytes key : keys) {
       if (keyspace == null) {
-        Arguments.checkKey(name, key);
+        EmptyKeyspace.checkKey(name, key);
       } else {
         KeyspaceLimits.checkKey(keyspace.route(), key);
       }

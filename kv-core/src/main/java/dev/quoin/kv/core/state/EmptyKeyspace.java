@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.EngineLimits;
 
 /** The results of requests on a keyspace that does not exist. */
 public final class EmptyKeyspace {
@@ -23,8 +24,13 @@ public final class EmptyKeyspace {
 
   private static void checkKeys(Request request) {
     for (Bytes key : RequestType.keys(request)) {
-      Arguments.checkKey(String.valueOf(request.keyspace()), key);
+      checkKey(String.valueOf(request.keyspace()), key);
     }
+  }
+
+  /** Rejects a key that the keyspace would reject if a write had created it. */
+  public static void checkKey(String keyspace, Bytes key) {
+    Arguments.checkKey(keyspace, key, EngineLimits.GUARANTEED_KEY_BYTES);
   }
 
   /** Returns the result of a write that does not create the keyspace, such as a delete. */

@@ -50,6 +50,14 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
+  void oversizedKeysFailInAKeyspaceThatDoesNotExist() {
+    Bytes longKey = Bytes.copyOf(new byte[481]);
+    refused(ErrorCode.TOO_LARGE, () -> users.get(longKey));
+    refused(ErrorCode.TOO_LARGE, () -> users.getAll(List.of(longKey)));
+    refused(ErrorCode.TOO_LARGE, () -> users.delete(longKey));
+  }
+
+  @Test
   void oversizedKeysAndValuesFailWithATooLargeError() {
     Bytes longKey = Bytes.copyOf(new byte[481]);
     Bytes longValue = Bytes.copyOf(new byte[(1 << 20) + 1]);
