@@ -50,7 +50,8 @@ public interface Transaction {
 
   /**
    * Adds {@code delta} to a counter, like {@link Keyspace#increment}. This does not read the
-   * counter, so concurrent increments do not conflict unless the transaction also reads the key.
+   * counter, so concurrent increments do not conflict unless the transaction also reads the key. An
+   * increment that a later put or delete of the key replaces is not executed, and so cannot fail.
    */
   void increment(String keyspace, Bytes key, long delta);
 }

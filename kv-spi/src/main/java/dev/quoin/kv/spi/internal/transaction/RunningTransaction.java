@@ -51,7 +51,19 @@ final class RunningTransaction implements Transaction {
 
   private record Removed() implements Change {}
 
-  private record Added(long delta) implements Change {}
+  /** Increments of the stored counter. They are summed, except where the sum would overflow. */
+  private record Added(List<Long> deltas) implements Change {
+    Added plus(long delta) {
+      List<Long> all = new ArrayList<>(deltas);
+      long last = all.get(all.size() - 1);
+      if (delta > 0 ? last > Long.MAX_VALUE - delta : last < Long.MIN_VALUE - delta) {
+        all.add(delta);
+      } else {
+        all.set(all.size() - 1, last + delta);
+      }
+      return new Added(all);
+    }
+  }
 
   private final TransactionalStore store;
 
@@ -88,21 +100,24 @@ final class RunningTransaction implements Transaction {
                 new Check.Unchanged(
                     id.keyspace(), id.key(), entry.map(Entry::version).orElse(null))));
     List<Request> steps = new ArrayList<>();
-    writes.forEach(
-        (id, change) -> steps.addAll(unmerged.getOrDefault(id, List.of(step(id, change)))));
+    writes.forEach((id, change) -> steps.addAll(unmerged.getOrDefault(id, steps(id, change))));
     // A single linearizable read needs no validation. A range does, as it may span shards.
     return steps.isEmpty() && ranges.isEmpty() && checks.size() < 2
         ? null
         : new Request.Transact(checks, steps, List.of());
   }
 
-  private static Request step(EntryId id, Change change) {
+  private static List<Request> steps(EntryId id, Change change) {
     if (change instanceof Written written) {
-      return TransactionMessages.put(id.keyspace(), id.key(), written.value(), written.expiry());
+      return List.of(
+          TransactionMessages.put(id.keyspace(), id.key(), written.value(), written.expiry()));
     } else if (change instanceof Added added) {
-      return new Request.Update(id.keyspace(), id.key(), new Edit.Increment(added.delta()));
+      return added.deltas().stream()
+          .<Request>map(
+              delta -> new Request.Update(id.keyspace(), id.key(), new Edit.Increment(delta)))
+          .toList();
     }
-    return new Request.Delete(id.keyspace(), id.key(), DeleteOptions.ALWAYS);
+    return List.of(new Request.Delete(id.keyspace(), id.key(), DeleteOptions.ALWAYS));
   }
 
   private void checkOpen() {
@@ -167,13 +182,16 @@ final class RunningTransaction implements Transaction {
     if (effectOf(change) instanceof Written written) {
       return new Entry(key, written.value(), UNCOMMITTED);
     } else if (change instanceof Added added) {
-      return new Entry(
-          key, sum(key, entry == null ? null : entry.value(), added.delta()), UNCOMMITTED);
+      Bytes value = entry == null ? decimal(0) : entry.value();
+      for (long delta : added.deltas()) {
+        value = sum(key, value, delta);
+      }
+      return new Entry(key, value, UNCOMMITTED);
     }
     return null;
   }
 
-  private static Bytes sum(Bytes key, @Nullable Bytes value, long delta) {
+  private static Bytes sum(Bytes key, Bytes value, long delta) {
     return decimal(new Edit.Increment(delta).addTo(key, value));
   }
 
@@ -323,19 +341,19 @@ final class RunningTransaction implements Transaction {
     checkOpen();
     EntryId id = new EntryId(keyspace, key);
     Change before = effectOf(writes.get(id));
-    Change sum = before == null ? new Added(delta) : add(key, before, delta);
-    followEarlierWrite(id, new Added(delta));
+    Change sum = before == null ? new Added(List.of(delta)) : add(key, before, delta);
+    followEarlierWrite(id, new Added(List.of(delta)));
     writes.put(id, sum);
   }
 
   /** Keeps a write that builds on the entry as a step of its own, if the entry may have expired. */
   private void followEarlierWrite(EntryId id, Change next) {
     if (writes.get(id) instanceof Written written && written.expiry() instanceof Expiry.At) {
-      unmerged.computeIfAbsent(id, first -> new ArrayList<>(List.of(step(id, written))));
+      unmerged.computeIfAbsent(id, first -> new ArrayList<>(steps(id, written)));
     }
     List<Request> steps = unmerged.get(id);
     if (steps != null) {
-      steps.add(step(id, next));
+      steps.addAll(steps(id, next));
     }
   }
 
@@ -343,7 +361,7 @@ final class RunningTransaction implements Transaction {
     if (before instanceof Written written) {
       return new Written(sum(key, written.value(), delta), written.expiry());
     } else if (before instanceof Added added) {
-      return new Added(new Edit.Increment(delta).addTo(key, decimal(added.delta())));
+      return added.plus(delta);
     }
     return new Written(decimal(delta), Expiry.NEVER);
   }
