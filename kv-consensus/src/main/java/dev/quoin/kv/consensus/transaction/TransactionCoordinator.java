@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
@@ -34,6 +35,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates the two-phase commit of transactions that span several Raft groups. A transaction
@@ -76,6 +78,10 @@ public final class TransactionCoordinator {
   /** Commits a transaction over several groups, of which {@code decider} is the last in order. */
   public CompletableFuture<Answer> commit(
       RoutingContext routing, Request.Transact request, long decider) {
+    // An invalid key or value is rejected in either branch, as it is within one group.
+    for (Request step : request.otherwise()) {
+      var unused = Operation.step(routing.keyspace(String.valueOf(step.keyspace())), step);
+    }
     return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
   }
 
@@ -110,6 +116,13 @@ public final class TransactionCoordinator {
     private final Request.Transact request;
     private final long decider;
     private final int failedCheck;
+
+    /**
+     * Why a step of this branch has failed, if this attempt only evaluates the checks. The failure
+     * is the transaction's result only if they select this branch.
+     */
+    private final Result.@Nullable Refused failedStep;
+
     private final TransactionPlan plan;
     private final TransactionId id;
     private final List<Long> prepared = new ArrayList<>();
@@ -125,6 +138,16 @@ public final class TransactionCoordinator {
      * still fail.
      */
     Attempt(RoutingContext routing, Request.Transact request, long decider, int failedCheck) {
+      this(routing, request, decider, failedCheck, null);
+    }
+
+    private Attempt(
+        RoutingContext routing,
+        Request.Transact request,
+        long decider,
+        int failedCheck,
+        Result.@Nullable Refused failedStep) {
+      this.failedStep = failedStep;
       this.routing = routing;
       this.request = request;
       this.decider = decider;
@@ -150,6 +173,9 @@ public final class TransactionCoordinator {
     }
 
     private List<Request> steps(int failed) {
+      if (failedStep != null) {
+        return List.of();
+      }
       return failed == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
     }
 
@@ -200,8 +226,20 @@ public final class TransactionCoordinator {
                   collectResults(part, done);
                   return prepareNext(groups);
                 }
+                if (result instanceof Result.Refused refused && mayDependOnChecks(refused)) {
+                  resolve(0);
+                  return new Attempt(routing, request, decider, failedCheck, refused).begin();
+                }
                 return finishOrRetry(applied.result());
               });
+    }
+
+    /** Returns whether a step has rejected its entry, before the other groups' checks were made. */
+    private boolean mayDependOnChecks(Result.Refused refused) {
+      return failedStep == null
+          && !request.checks().isEmpty()
+          && (refused.code() == ErrorCode.CONDITION_FAILED
+              || refused.code() == ErrorCode.TOO_LARGE);
     }
 
     private void advanceReadToken(long group, Applied applied) {
@@ -256,7 +294,10 @@ public final class TransactionCoordinator {
               results,
               part.stepIndexes(),
               preparedAt);
-      return send(decider, routing.submission(decide), routing.deadlineNanos())
+      // The session must not record an attempt without steps as the transaction's success.
+      Submission submission =
+          failedStep == null ? routing.submission(decide) : Submission.of(decide);
+      return send(decider, submission, routing.deadlineNanos())
           .thenCompose(
               applied -> {
                 advanceReadToken(decider, applied);
@@ -325,6 +366,9 @@ public final class TransactionCoordinator {
           return replay(decided.done());
         }
         resolve(decided.time());
+        if (failedStep != null) {
+          throw failedStep.toException();
+        }
         return CompletableFuture.completedFuture(answer(decided.done()));
       } else if (result instanceof Result.Aborted) {
         resolve(0);
