@@ -41,6 +41,9 @@ public final class Replica implements AutoCloseable {
   /** How long a new watch waits for a postponed engine batch. */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
+  /** How long a new watch waits for prepared transactions. It then starts before their changes. */
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofMillis(200);
+
   private static final long READ_RECENTLY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Clock clock;
@@ -243,12 +246,40 @@ public final class Replica implements AutoCloseable {
 
   /** Returns changes for a watch. See {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
+    if (query.from() != Query.ReadChanges.NOW) {
+      return history.read(query);
+    }
     long acknowledged = applier.acknowledged();
     // A new watch must start after the writes that have returned.
-    return query.from() == Query.ReadChanges.NOW && acknowledged > applier.applied()
+    return acknowledged > applier.applied()
         ? sequential(acknowledged, clock.nanos() + WRITE_TIMEOUT.toNanos())
-            .thenCompose(written -> history.read(query))
-        : history.read(query);
+            .thenCompose(written -> beginWatch(query))
+        : beginWatch(query);
+  }
+
+  private CompletableFuture<Response.Changes.Part> beginWatch(Query.ReadChanges query) {
+    Query range = new Query.Count(query.keyspace(), query.range());
+    return resolved(range, applier.applied(), clock.nanos() + RESOLVE_TIMEOUT.toNanos())
+        .handle((index, timeout) -> query)
+        .thenCompose(history::read);
+  }
+
+  /**
+   * Waits for the transactions that locked a range up to a log index. A transaction returns before
+   * its participants have applied it.
+   */
+  private CompletableFuture<Long> resolved(Query range, long preparedBy, long deadlineNanos) {
+    long applied = applier.applied();
+    KeyspaceStateMachine machine = applier.machine();
+    if (machine != null && machine.lockedAt(range) <= preparedBy) {
+      return sequential(applied + 1, deadlineNanos)
+          .thenCompose(next -> resolved(range, preparedBy, deadlineNanos));
+    }
+    // A lock is released just before its changes reach the history.
+    long visible = machine == null ? applied : machine.visibleIndex();
+    return visible > applied
+        ? sequential(visible, deadlineNanos)
+        : CompletableFuture.completedFuture(applied);
   }
 
   /** Returns the current state machine, unless it is being replaced. A full disk reopens it. */

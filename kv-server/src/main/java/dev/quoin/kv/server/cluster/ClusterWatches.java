@@ -74,7 +74,13 @@ final class ClusterWatches {
   }
 
   private CompletableFuture<Answer> catchUpAndPoll(RoutingContext routing, Request.Watch request) {
-    return shards.cutovers().isBehind(WatchToken.decode(request.token()).positions())
+    WatchToken token = WatchToken.decode(request.token());
+    KeyspaceRoute known = routing.map().keyspaces().get(request.keyspace());
+    // Another node may have issued the token for a keyspace that this one does not know yet.
+    boolean lacksKeyspace =
+        token.keyspace() != WatchToken.NO_KEYSPACE
+            && (known == null || known.number() != token.keyspace());
+    return lacksKeyspace || shards.cutovers().isBehind(token.positions())
         ? barrier
             .pass(routing.deadlineNanos())
             .thenCompose(current -> poll(routing.withMap(shards.map()), request))
