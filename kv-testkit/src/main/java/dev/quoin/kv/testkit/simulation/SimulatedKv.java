@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
@@ -50,14 +51,33 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
     this.cluster = cluster;
     World world = cluster.world();
     SplittableRandom random = world.random().split();
-    this.platform =
-        new Platform(world.time(), world.time(), random::nextLong, Platform.system().files());
+    // A transaction function sees its own puts expire by this clock.
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return world.time().nanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            return SimulatedProcess.EPOCH_MILLIS + world.time().wallMillis();
+          }
+        };
+    this.platform = new Platform(clock, world.time(), random::nextLong, Platform.system().files());
     this.transactions = new Transactions(this, platform, TIMEOUT);
   }
 
   @Override
   public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
     return transactions.run(work);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
+      Function<Transaction, T> work) {
+    return CompletableFuture.supplyAsync(
+        () -> transact(work), task -> cluster.thread("transaction", task));
   }
 
   @Override

@@ -24,7 +24,9 @@ final class SimulatedProcess implements Clock, Scheduler {
   private static final double DRIFT = 0.02;
 
   static final long MAX_SKEW_MILLIS = 2_000;
-  private static final long EPOCH_MILLIS = 1_700_000_000_000L;
+
+  /** The wall time, without skew, at which a simulation starts. */
+  static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
   private final VirtualTime time;
   private final SplittableRandom random;
