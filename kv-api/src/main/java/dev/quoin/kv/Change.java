@@ -11,7 +11,10 @@ public interface Change {
   /** Returns the new value, or empty if the entry was deleted or expired. */
   Optional<Bytes> value();
 
-  /** Returns whether the entry expired. This event may follow the expiration by a few seconds. */
+  /**
+   * Returns whether the entry expired. This event may follow the expiration by a few seconds plus
+   * 1/32 of the time to live.
+   */
   boolean isExpiry();
 
   /** Returns the version of this change. For a put, it equals the new {@link Entry#version}. */

@@ -64,7 +64,10 @@ public final class TransactionRequest {
     }
   }
 
-  /** A read or write of one key. A read sees the writes of earlier operations in the list. */
+  /**
+   * A read or write of one key. A read sees the writes of earlier operations in the list, with the
+   * placeholder version 0.0.
+   */
   public sealed interface Operation {
     /** Returns the name of the keyspace. */
     String keyspace();
