@@ -51,7 +51,7 @@ final class SourceTest {
           "kv-spring-boot-starter",
           Set.of("kv-jcache"),
           "kv-testkit",
-          Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty"));
+          Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-grpc", "kv-transport-netty"));
 
   static List<Module> modules() {
     return Modules.all();

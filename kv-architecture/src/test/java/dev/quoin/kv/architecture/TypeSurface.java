@@ -66,7 +66,11 @@ final class TypeSurface {
 
   /** The subpackages of {@link #PACKAGES} that are internal as a whole. */
   private static final List<String> INTERNAL_PACKAGES =
-      List.of("dev.quoin.kv.spi.internal..", "dev.quoin.kv.tck.aging", "dev.quoin.kv.tck.internal");
+      List.of(
+          "dev.quoin.kv.spi.internal..",
+          "dev.quoin.kv.tck.aging",
+          "dev.quoin.kv.tck.internal",
+          "dev.quoin.kv.tck.search");
 
   private static final Pattern DECLARATION =
       Pattern.compile("(\\S+) is (an annotation|an interface|an enum|a record|a class|opaque)");

@@ -28,7 +28,10 @@ class EmbeddedKvTckTest extends KvTck {
     for (String keyspace : kv.keyspaces()) {
       entries += kv.keyspace(keyspace).count(KeyRange.all());
     }
-    assertThat(((EmbeddedKv) kv).verify(VerifyListener.NONE).entries()).isEqualTo(entries);
+    VerifyReport report = ((EmbeddedKv) kv).verify(VerifyListener.NONE);
+    assertThat(report.damaged()).isZero();
+    // The report also counts the expired entries that no sweep has deleted yet.
+    assertThat(report.entries()).isGreaterThanOrEqualTo(entries);
     kv.close();
     return open();
   }

@@ -141,6 +141,11 @@ final class SimulatedNode {
     corrupted = false;
   }
 
+  /** Gives a node that has not started yet a disk with its directory. */
+  void useDisk(CrashableFiles prepared) {
+    disk = prepared;
+  }
+
   private void startOnDisk() {
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     process.setClock(clockErrorAtStart);

@@ -11,6 +11,9 @@ import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -20,6 +23,9 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,6 +133,31 @@ public final class VirtualCluster implements AutoCloseable {
     cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
     return cluster;
+  }
+
+  /** Closes this cluster, and starts another from a backup. Its time continues from this one's. */
+  VirtualCluster restore(Image backup, SimulationOptions options, Upkeep upkeep) {
+    close();
+    VirtualCluster next =
+        new VirtualCluster(
+            options, NodeLimits.TIGHT, node -> upkeep, options.nodes(), world.random().nextLong());
+    next.world.time().advance(Duration.ofNanos(world.time().nanos()));
+    long seed = world.random().nextLong();
+    for (SimulatedNode node : next.nodes.values()) {
+      // With the same seed, every disk gets the same directories of all nodes.
+      CrashableFiles disk = new CrashableFiles();
+      Platform platform = new VirtualTime(seed).platform().withFiles(disk);
+      ClusterImport.run(
+          backup,
+          next.nodes(),
+          Path.of("/"),
+          new NodeStorage(platform, options.log(), options.engine(), options.settings()));
+      node.useDisk(disk);
+      node.start();
+    }
+    next.checkReplicas();
+    next.until("every shard to have a leader", next::isServing);
+    return next;
   }
 
   private void checkReplicas() {

@@ -1,0 +1,126 @@
+package dev.quoin.kv.tck.search;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Version;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** What a store should contain, and the changes that led there. A {@link Draft} modifies it. */
+final class Model {
+  /** A store may report an expiry late by 1/32 of the time to live, and programs use short ones. */
+  private static final long EXPIRY_DELAY_MILLIS = 1_000;
+
+  /** The entries that have not expired. */
+  final NavigableMap<Id, Stored> entries = new TreeMap<>();
+
+  final Map<Id, List<Event>> history = new TreeMap<>();
+  final Map<String, Capacity> capacities = new TreeMap<>();
+
+  /** The keyspaces that must exist. */
+  final Set<String> keyspaces = new TreeSet<>();
+
+  /** See {@link Stack#clockToleranceMillis}. */
+  final long toleranceMillis;
+
+  private final Map<Id, NavigableSet<Version>> versions = new HashMap<>();
+  private final Map<String, Long> ages = new HashMap<>();
+  private long nowMillis;
+  private long commits;
+
+  Model(long toleranceMillis) {
+    this.toleranceMillis = toleranceMillis;
+  }
+
+  long nowMillis() {
+    return nowMillis;
+  }
+
+  Draft begin() {
+    return new Draft(this, ++commits);
+  }
+
+  /**
+   * Returns the age of a keyspace's next write. A late transaction shares it with its successor.
+   */
+  long nextAge(String keyspace) {
+    return ages.getOrDefault(keyspace, 1L);
+  }
+
+  /** Returns the versions that the store has revealed for a key. */
+  NavigableSet<Version> versions(Id id) {
+    return versions.computeIfAbsent(id, first -> new TreeSet<>());
+  }
+
+  /** Forgets what a backup does not contain. */
+  void restore() {
+    removeAsExpired(stored -> stored.end().lease() != null);
+    capacities.clear();
+    // A restored store does not know the versions of deleted entries, and may issue lower ones.
+    versions.keySet().retainAll(entries.keySet());
+  }
+
+  /** Sets the time, and removes the entries that have expired by then. */
+  void advanceTo(long millis) {
+    nowMillis = millis;
+    removeAsExpired(stored -> stored.end().millis() <= millis);
+  }
+
+  private void removeAsExpired(Predicate<Stored> hasExpired) {
+    for (Stored stored : entries.values().stream().filter(hasExpired).toList()) {
+      entries.remove(stored.id());
+      Event expiry = new Event(commits, null, true, List.of(stored.value()));
+      expiry.dueMillis = nowMillis + EXPIRY_DELAY_MILLIS;
+      events(stored.id()).add(expiry);
+    }
+  }
+
+  /** Applies the writes of a draft. */
+  void commit(Draft draft) {
+    draft.writes().forEach((id, writes) -> apply(draft, id, writes));
+    advanceTo(nowMillis);
+  }
+
+  /** Applies one commit's writes of a key, of which the store must report only the last. */
+  private void apply(Draft draft, Id id, List<Optional<Stored>> writes) {
+    List<Event> events = events(id);
+    Stored before = entries.remove(id);
+    List<Bytes> previous = new ArrayList<>(before == null ? List.of() : List.of(before.value()));
+    if (!events.isEmpty() && events.get(events.size() - 1).isExpiry) {
+      Event expiry = events.get(events.size() - 1);
+      expiry.isOptional |= writes.stream().anyMatch(Optional::isPresent);
+      expiry.mayBeDelete |= writes.contains(Optional.empty());
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      Stored written = writes.get(i).orElse(null);
+      boolean isLast = i == writes.size() - 1;
+      if (written != null || !previous.isEmpty()) {
+        Event event = new Event(draft.commit, written, false, previous);
+        event.isOptional = !isLast || (written == null && before == null);
+        event.mayBeLate = draft.mayBeLate;
+        events.add(event);
+      }
+      if (written != null) {
+        previous.add(written.value());
+        if (isLast) {
+          entries.put(id, written);
+          keyspaces.add(id.keyspace());
+          ages.put(id.keyspace(), written.age() + (draft.mayBeLate ? 0 : 1));
+        }
+      }
+    }
+  }
+
+  List<Event> events(Id id) {
+    return history.computeIfAbsent(id, first -> new ArrayList<>());
+  }
+}

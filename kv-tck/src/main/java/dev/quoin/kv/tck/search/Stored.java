@@ -1,0 +1,27 @@
+package dev.quoin.kv.tck.search;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry of the model.
+ *
+ * @param commit the number of the commit that wrote it
+ * @param age the order in which a keyspace evicts; see {@link Model#nextAge}
+ */
+record Stored(Id id, Bytes value, End end, Stamp stamp, long commit, long age) {
+  /**
+   * What ends an entry's life.
+   *
+   * @param millis the expiration time, or {@code Long.MAX_VALUE} for none
+   * @param lease the owner, if any
+   */
+  record End(long millis, @Nullable Lease lease) {
+    static final End NEVER = new End(Long.MAX_VALUE, null);
+  }
+
+  long bytes() {
+    return (long) id.key().length() + value.length();
+  }
+}
