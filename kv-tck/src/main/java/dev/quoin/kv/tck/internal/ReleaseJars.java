@@ -3,10 +3,13 @@ package dev.quoin.kv.tck.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Finds the jars of Quoin's earlier releases, for tests that run in a module of its checkout. */
 public final class ReleaseJars {
+  private static final String SCRIPT = ".ci/release-jars";
+
   private ReleaseJars() {}
 
   /**
@@ -15,8 +18,14 @@ public final class ReleaseJars {
    * @throws IOException if they cannot be built, as in a shallow clone
    */
   public static Path of(String commit) throws IOException {
+    Path root = Path.of("").toAbsolutePath();
+    while (!Files.exists(root.resolve(SCRIPT)) && root.getParent() != null) {
+      root = root.getParent();
+    }
     Process script =
-        new ProcessBuilder("../.ci/release-jars", commit).redirectErrorStream(true).start();
+        new ProcessBuilder(root.resolve(SCRIPT).toString(), commit)
+            .redirectErrorStream(true)
+            .start();
     String output = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
     if (script.onExit().join().exitValue() != 0) {
       throw new IOException(output);
