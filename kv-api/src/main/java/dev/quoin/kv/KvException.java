@@ -60,4 +60,18 @@ public class KvException extends RuntimeException {
   public boolean isRetryable() {
     return outcome == Outcome.NOT_APPLIED && code.isRetryable();
   }
+
+  /**
+   * Returns whether the store lacks the operation, as an older release or a standalone node may.
+   * Test this before falling back to another operation: the code {@link ErrorCode#UNSUPPORTED} also
+   * reports a failed handshake, which says nothing about the store.
+   *
+   * <p>An exception whose cause has the same code gives the answer of that cause.
+   */
+  public boolean isUnsupportedOperation() {
+    return code == ErrorCode.UNSUPPORTED
+        && (!(getCause() instanceof KvException cause)
+            || cause.code != code
+            || cause.isUnsupportedOperation());
+  }
 }

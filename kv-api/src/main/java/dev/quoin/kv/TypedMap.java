@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The map view returned by {@link TypedKeyspace#asMap}. */
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private final TypedKeyspace<K, V> keyspace;
-  private volatile Expiry expiry;
+  private final Expiry expiry;
 
   TypedMap(TypedKeyspace<K, V> keyspace, Expiry expiry) {
     this.keyspace = keyspace;
@@ -70,11 +70,10 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     try {
       keyspace.put(key, value, condition.expires(expiry));
     } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED || !expiry.equals(Expiry.KEPT)) {
+      if (!e.isUnsupportedOperation() || !expiry.equals(Expiry.KEPT)) {
         throw e;
       }
-      // This store does not support Expiry.KEPT, so write without an expiry from now on.
-      expiry = Expiry.NEVER;
+      // This store does not support Expiry.KEPT, but may after an upgrade, so try it every time.
       keyspace.put(key, value, condition);
     }
   }

@@ -251,7 +251,7 @@ public final class ClusterAdmin {
       createKeyspace(name, "", RouteRule.whole());
       return true;
     } catch (KvException e) {
-      if (FirstUse.REFUSALS.contains(e.code())) {
+      if (FirstUse.isRefusal(e)) {
         return false;
       }
       throw e;

@@ -43,7 +43,7 @@ public final class Capacities {
     try {
       return !kv.capacity(keyspace).isUnlimited();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
+      if (!e.isUnsupportedOperation()) {
         System.getLogger(Capacities.class.getName())
             .log(
                 System.Logger.Level.WARNING,

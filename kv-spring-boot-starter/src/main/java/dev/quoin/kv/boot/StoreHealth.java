@@ -1,7 +1,6 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
@@ -44,7 +43,7 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
     try {
       map = client.admin().map();
     } catch (KvException e) {
-      if (e.code() == ErrorCode.UNSUPPORTED) {
+      if (e.isUnsupportedOperation()) {
         return new StoreHealth(true, Map.of("store", "standalone"));
       }
       throw e;

@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.admin;
 
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
@@ -117,7 +116,7 @@ public final class KeyspaceCommand {
       try {
         return client.admin().map().keyspaces();
       } catch (KvException e) {
-        if (e.code() != ErrorCode.UNSUPPORTED) {
+        if (!e.isUnsupportedOperation()) {
           throw e;
         }
         return null;

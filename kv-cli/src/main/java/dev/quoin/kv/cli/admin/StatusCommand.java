@@ -35,7 +35,7 @@ public final class StatusCommand extends NodeAdminCommand {
     try {
       map = admin.map();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
+      if (!e.isUnsupportedOperation()) {
         throw e;
       }
       printStandalone(client.describe());

@@ -65,7 +65,7 @@ final class ArchiveLag {
       if (e.code() == ErrorCode.FORBIDDEN) {
         // The user may restore but not inspect nodes. The command still reports where backups end.
         return false;
-      } else if (e.code() != ErrorCode.UNSUPPORTED) {
+      } else if (!e.isUnsupportedOperation()) {
         throw e;
       }
       return target.describe().keySet().stream().anyMatch(ArchiveLag::isBackupStatus);

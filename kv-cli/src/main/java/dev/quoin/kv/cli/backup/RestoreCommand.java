@@ -262,7 +262,7 @@ public final class RestoreCommand extends AdminCommand {
     try {
       map = client.admin().map();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
+      if (!e.isUnsupportedOperation()) {
         throw e;
       }
       map = null;

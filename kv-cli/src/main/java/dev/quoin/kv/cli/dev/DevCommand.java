@@ -240,7 +240,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     try {
       return ClusterStatus.of(admin.map(), admin.replicas()).isReady();
     } catch (KvException e) {
-      if (e.code() == ErrorCode.UNSUPPORTED) {
+      if (e.isUnsupportedOperation()) {
         // A standalone node has no shard map.
         return true;
       } else if (!e.code().isRetryable() && e.code() != ErrorCode.UNAUTHENTICATED) {

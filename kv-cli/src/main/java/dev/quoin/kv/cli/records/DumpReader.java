@@ -2,7 +2,6 @@ package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -67,7 +66,7 @@ final class DumpReader {
       if (!(e.getCause() instanceof KvException failure)) {
         throw e;
       }
-      if (failure.code() != ErrorCode.UNSUPPORTED) {
+      if (!failure.isUnsupportedOperation()) {
         throw failure;
       }
       // Older releases do not support expiry, so none of their entries expire.

@@ -69,7 +69,7 @@ final class LoadCheckpoint {
       }
     } catch (KvException e) {
       // A concurrent load may have created the keyspace first.
-      if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
+      if (!e.isUnsupportedOperation() && e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
     }

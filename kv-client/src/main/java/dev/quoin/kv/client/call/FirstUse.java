@@ -18,15 +18,20 @@ import org.jspecify.annotations.Nullable;
  * none depends on the deadline or the cancellation of another. Thread-safe.
  */
 public final class FirstUse implements Interceptor {
-  /** The keyspace exists, the store is not a cluster, or the user may not create keyspaces. */
-  public static final Set<ErrorCode> REFUSALS =
-      Set.of(ErrorCode.CONDITION_FAILED, ErrorCode.UNSUPPORTED, ErrorCode.FORBIDDEN);
-
   private final Interceptor next;
   private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
   public FirstUse(Interceptor next) {
     this.next = next;
+  }
+
+  /**
+   * Returns whether the keyspace exists, the store is no cluster, or the user may not create one.
+   */
+  public static boolean isRefusal(KvException failure) {
+    return failure.code() == ErrorCode.CONDITION_FAILED
+        || failure.code() == ErrorCode.FORBIDDEN
+        || failure.isUnsupportedOperation();
   }
 
   /** Registers a keyspace. */
@@ -115,7 +120,7 @@ public final class FirstUse implements Interceptor {
 
     /** Even if the keyspace was created, the caller's request has not been sent. */
     private void stepFailed(KvException failure) {
-      if (REFUSALS.contains(failure.code())) {
+      if (isRefusal(failure)) {
         proceed();
       } else {
         reply.failed(

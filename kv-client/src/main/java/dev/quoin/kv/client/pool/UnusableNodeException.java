@@ -18,6 +18,11 @@ public final class UnusableNodeException extends KvException {
     this.hasAlternative = hasAlternative;
   }
 
+  @Override
+  public boolean isUnsupportedOperation() {
+    return false;
+  }
+
   /** Returns whether a failure is of this type, and another node was worth trying at the time. */
   public static boolean hasAlternative(KvException failure) {
     return failure instanceof UnusableNodeException unusable && unusable.hasAlternative;

@@ -201,8 +201,7 @@ public final class ShardMaps {
 
           @Override
           public void failed(KvException failure) {
-            if (failure.code() == ErrorCode.UNSUPPORTED
-                && !(failure instanceof UnusableNodeException)) {
+            if (failure.isUnsupportedOperation()) {
               markStandalone();
             }
             groups.values().forEach(group -> group.waiting.recordFailure(failure));

@@ -20,11 +20,9 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,10 +51,6 @@ public final class RunningLease implements Lease {
 
   /** Limits the renewals in flight, so that they do not fill the client's bulkhead. */
   private static final int MAX_CONCURRENT_RENEWALS = 16;
-
-  /** Error codes for which retrying a renewal is pointless. */
-  private static final Set<ErrorCode> PERMANENT_ERRORS =
-      EnumSet.of(ErrorCode.FORBIDDEN, ErrorCode.NOT_FOUND, ErrorCode.UNSUPPORTED);
 
   private static final System.Logger LOG = System.getLogger(RunningLease.class.getName());
 
@@ -292,7 +286,7 @@ public final class RunningLease implements Lease {
                   }
                 } else if (failure != null
                     && Futures.unwrap(failure) instanceof KvException error
-                    && PERMANENT_ERRORS.contains(error.code())
+                    && isPermanent(error)
                     && !each.isHeld()) {
                   LOG.log(
                       System.Logger.Level.WARNING,
@@ -421,7 +415,7 @@ public final class RunningLease implements Lease {
         store.put(target, key, value);
         return;
       } catch (KvException e) {
-        if (e.code() != ErrorCode.UNSUPPORTED) {
+        if (!e.isUnsupportedOperation()) {
           throw e;
         }
       }
@@ -474,5 +468,12 @@ public final class RunningLease implements Lease {
     public Optional<Hold> tryAcquire() {
       return queue.tryAcquire("");
     }
+  }
+
+  /** Returns whether retrying a renewal is pointless. */
+  private static boolean isPermanent(KvException failure) {
+    return failure.code() == ErrorCode.FORBIDDEN
+        || failure.code() == ErrorCode.NOT_FOUND
+        || failure.isUnsupportedOperation();
   }
 }

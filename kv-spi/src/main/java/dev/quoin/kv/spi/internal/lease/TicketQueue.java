@@ -154,7 +154,7 @@ final class TicketQueue {
       try {
         return OwnedTicket.enqueue(this, store, ticket, waits);
       } catch (KvException e) {
-        if (e.code() != ErrorCode.UNSUPPORTED) {
+        if (!e.isUnsupportedOperation()) {
           throw e;
         }
       }
