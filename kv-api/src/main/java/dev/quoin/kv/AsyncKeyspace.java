@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * The asynchronous view of a {@link Keyspace}, obtained from {@link Keyspace#async}. Each operation
@@ -63,19 +62,7 @@ public interface AsyncKeyspace {
   }
 
   private CompletableFuture<Optional<Version>> putIf(Bytes key, Bytes value, PutOptions options) {
-    return put(key, value, options)
-        .handle(
-            (version, failure) -> {
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause == null) {
-                return Optional.of(version);
-              } else if (cause instanceof KvException known
-                  && known.code() == ErrorCode.CONDITION_FAILED) {
-                return Optional.empty();
-              }
-              throw new CompletionException(cause);
-            });
+    return AsyncCalls.conditional(() -> put(key, value, options));
   }
 
   /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */

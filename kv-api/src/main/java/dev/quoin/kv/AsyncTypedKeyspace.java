@@ -7,9 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous view of a {@link TypedKeyspace}. Threading, failures and cancellation are as
@@ -45,7 +42,8 @@ public final class AsyncTypedKeyspace<K, V> {
 
   /** Reads an entry with the given options; see {@link Keyspace#get(Bytes, ReadOptions)}. */
   public CompletableFuture<Optional<TypedEntry<K, V>>> get(K key, ReadOptions options) {
-    return call(() -> keyspace.get(codecs.key(key), options), value -> value.map(codecs::entry));
+    return AsyncCalls.call(
+        () -> keyspace.get(codecs.key(key), options), value -> value.map(codecs::entry));
   }
 
   /** Reads several entries; see {@link Keyspace#getAll(Collection)}. */
@@ -56,7 +54,7 @@ public final class AsyncTypedKeyspace<K, V> {
   /** Reads several entries; see {@link Keyspace#getAll(Collection, ReadOptions)}. */
   public CompletableFuture<Map<K, TypedEntry<K, V>>> getAll(
       Collection<? extends K> keys, ReadOptions options) {
-    return call(() -> keyspace.getAll(codecs.keys(keys), options), codecs::entries);
+    return AsyncCalls.call(() -> keyspace.getAll(codecs.keys(keys), options), codecs::entries);
   }
 
   /** Writes a value unconditionally; see {@link Keyspace#put(Bytes, Bytes)}. */
@@ -66,28 +64,30 @@ public final class AsyncTypedKeyspace<K, V> {
 
   /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   public CompletableFuture<Version> put(K key, V value, PutOptions options) {
-    return call(() -> keyspace.put(codecs.key(key), codecs.value(value), options));
+    return AsyncCalls.call(() -> keyspace.put(codecs.key(key), codecs.value(value), options));
   }
 
   /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   public CompletableFuture<Optional<Version>> putIfAbsent(K key, V value, Expiry expiry) {
-    return call(() -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry));
+    return AsyncCalls.call(
+        () -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry));
   }
 
   /** Writes a value if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
   public CompletableFuture<Optional<Version>> putIfAbsent(K key, V value) {
-    return call(() -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value)));
+    return AsyncCalls.call(() -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value)));
   }
 
   /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */
   public CompletableFuture<Optional<Version>> compareAndSet(K key, Version expected, V value) {
-    return call(() -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value)));
+    return AsyncCalls.call(
+        () -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value)));
   }
 
   /** Also sets the expiry; see {@link Keyspace#compareAndSet(Bytes, Version, Bytes, Expiry)}. */
   public CompletableFuture<Optional<Version>> compareAndSet(
       K key, Version expected, V value, Expiry expiry) {
-    return call(
+    return AsyncCalls.call(
         () -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value), expiry));
   }
 
@@ -98,22 +98,22 @@ public final class AsyncTypedKeyspace<K, V> {
 
   /** Deletes an entry with the given options; see {@link Keyspace#delete(Bytes, DeleteOptions)}. */
   public CompletableFuture<Boolean> delete(K key, DeleteOptions options) {
-    return call(() -> keyspace.delete(codecs.key(key), options));
+    return AsyncCalls.call(() -> keyspace.delete(codecs.key(key), options));
   }
 
   /** Reads the expiration time of an entry; see {@link Keyspace#expiry}. */
   public CompletableFuture<Optional<Instant>> expiry(K key) {
-    return call(() -> keyspace.expiry(codecs.key(key)));
+    return AsyncCalls.call(() -> keyspace.expiry(codecs.key(key)));
   }
 
   /** Sets or clears the expiration time of an entry; see {@link Keyspace#expire}. */
   public CompletableFuture<Boolean> expire(K key, Expiry expiry) {
-    return call(() -> keyspace.expire(codecs.key(key), expiry));
+    return AsyncCalls.call(() -> keyspace.expire(codecs.key(key), expiry));
   }
 
   /** Atomically adds to a counter; see {@link TypedKeyspace#increment}. */
   public CompletableFuture<Long> increment(K key, long delta) {
-    return call(() -> keyspace.increment(codecs.key(key), delta));
+    return AsyncCalls.call(() -> keyspace.increment(codecs.key(key), delta));
   }
 
   /** Deletes all entries in a range; see {@link Keyspace#deleteRange}. */
@@ -123,12 +123,12 @@ public final class AsyncTypedKeyspace<K, V> {
 
   /** Applies several writes atomically; see {@link TypedKeyspace#batch}. */
   public CompletableFuture<Version> batch(Consumer<? super TypedBatch<K, V>> writes) {
-    return call(() -> keyspace.batch(codecs.batch(writes)));
+    return AsyncCalls.call(() -> keyspace.batch(codecs.batch(writes)));
   }
 
   /** Reads the first page of a scan; see {@link TypedKeyspace#scan}. */
   public CompletableFuture<TypedPage<K, V>> scan(Scan scan) {
-    return call(() -> keyspace.scan(codecs.withValues(scan)), codecs::page);
+    return AsyncCalls.call(() -> keyspace.scan(codecs.withValues(scan)), codecs::page);
   }
 
   /** Counts the entries in a range; see {@link Keyspace#count}. */
@@ -139,44 +139,5 @@ public final class AsyncTypedKeyspace<K, V> {
   @Override
   public String toString() {
     return "AsyncTypedKeyspace[" + keyspace.name() + "]";
-  }
-
-  private static <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
-    return call(call, result -> result);
-  }
-
-  /**
-   * Starts an operation and maps its result. Unlike {@code thenApply}, this does not wrap failures
-   * in a {@code CompletionException}, and it propagates cancellation to the operation.
-   */
-  private static <A, B> CompletableFuture<B> call(
-      Supplier<CompletableFuture<A>> call, Function<? super A, ? extends B> mapper) {
-    CompletableFuture<B> result = new CompletableFuture<>();
-    try {
-      CompletableFuture<A> source = call.get();
-      var unusedCompletion =
-          source.whenComplete((value, failure) -> complete(result, value, failure, mapper));
-      var unusedCancellation = result.whenComplete((ignored, failure) -> source.cancel(false));
-    } catch (KvException e) {
-      result.completeExceptionally(e);
-    }
-    return result;
-  }
-
-  private static <A, B> void complete(
-      CompletableFuture<B> result,
-      A value,
-      @Nullable Throwable failure,
-      Function<? super A, ? extends B> mapper) {
-    if (failure != null) {
-      result.completeExceptionally(failure);
-      return;
-    }
-    try {
-      result.complete(mapper.apply(value));
-    } catch (Throwable e) {
-      // Other JVM languages throw checked exceptions without declaring them.
-      result.completeExceptionally(e);
-    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the default methods of the keyspace interfaces, and {@link ScanIterator}. */
@@ -90,5 +91,36 @@ class KeyspaceDefaultsTest {
     assertThat(iterator.next()).isEqualTo(two);
     assertThat(iterator.hasNext()).isFalse();
     assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);
+  }
+
+  private static AsyncKeyspace whosePutReturns(CompletableFuture<Version> put) {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : put;
+    return (AsyncKeyspace)
+        Proxy.newProxyInstance(
+            AsyncKeyspace.class.getClassLoader(), new Class<?>[] {AsyncKeyspace.class}, handler);
+  }
+
+  @Test
+  void conditionalWriteWithAnExpiryGivesCallbacksTheKvException() {
+    KvException failure = KvException.notApplied(ErrorCode.NO_SPACE, "full");
+    AsyncKeyspace async = whosePutReturns(CompletableFuture.failedFuture(failure));
+
+    assertThat(async.putIfAbsent(A, A, Expiry.NEVER).handle((version, thrown) -> thrown).join())
+        .isSameAs(failure);
+    assertThat(
+            async
+                .compareAndSet(A, new Version(1, 0), A, Expiry.NEVER)
+                .handle((version, thrown) -> thrown)
+                .join())
+        .isSameAs(failure);
+  }
+
+  @Test
+  void cancellingAConditionalWriteWithAnExpiryCancelsThePut() {
+    CompletableFuture<Version> put = new CompletableFuture<>();
+    whosePutReturns(put).putIfAbsent(A, A, Expiry.NEVER).cancel(false);
+    assertThat(put).isCancelled();
   }
 }
