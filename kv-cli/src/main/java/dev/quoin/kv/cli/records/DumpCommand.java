@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -95,12 +94,7 @@ public final class DumpCommand extends StoreCommand {
     Path partial = target.resolveSibling(target.getFileName() + ".partial");
     try {
       long records;
-      try (FileChannel channel =
-              FileChannel.open(
-                  partial,
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.TRUNCATE_EXISTING,
-                  StandardOpenOption.WRITE);
+      try (FileChannel channel = Replacement.create(partial, target);
           OutputStream out =
               new BufferedOutputStream(Channels.newOutputStream(channel), OUT_BUFFER_BYTES)) {
         records = copy(opened, keyspace, out, chosen, progress);

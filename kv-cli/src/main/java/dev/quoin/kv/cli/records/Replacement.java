@@ -1,0 +1,68 @@
+package dev.quoin.kv.cli.records;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Creates a file that will be renamed over another, and that no further users can read. */
+final class Replacement {
+  private static final Set<PosixFilePermission> GROUP =
+      PosixFilePermissions.fromString("---rwx---");
+
+  private Replacement() {}
+
+  /**
+   * Opens a new, empty {@code file} for writing. If {@code replaced} exists, the file gets its
+   * POSIX permissions and, as far as this user may assign them, its owner and group.
+   */
+  static FileChannel create(Path file, Path replaced) throws IOException {
+    // A leftover has permissions of its own, and may be open in another process.
+    Files.deleteIfExists(file);
+    Set<StandardOpenOption> options =
+        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    if (!Files.exists(replaced)
+        || Files.getFileAttributeView(replaced, PosixFileAttributeView.class) == null) {
+      return FileChannel.open(file, options);
+    }
+
+    PosixFileAttributes original = Files.readAttributes(replaced, PosixFileAttributes.class);
+    FileChannel channel =
+        FileChannel.open(
+            file,
+            options,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      copy(original, Files.getFileAttributeView(file, PosixFileAttributeView.class));
+      return channel;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  private static void copy(PosixFileAttributes original, PosixFileAttributeView file)
+      throws IOException {
+    Set<PosixFilePermission> permissions = new HashSet<>(original.permissions());
+    try {
+      file.setGroup(original.group());
+    } catch (FileSystemException e) {
+      // The user is not in that group, and its permissions must not pass to another.
+      permissions.removeAll(GROUP);
+    }
+    try {
+      file.setPermissions(permissions);
+      file.setOwner(original.owner());
+    } catch (FileSystemException e) {
+      // Only root may give a file away, and some file systems have fixed permissions.
+    }
+  }
+}
