@@ -14,6 +14,7 @@ import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.Timestamps;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
@@ -30,7 +31,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
@@ -302,7 +302,7 @@ public final class RestoreCommand extends AdminCommand {
     @Override
     public Instant convert(String text) {
       try {
-        return OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
+        return Timestamps.parse(text);
       } catch (DateTimeParseException e) {
         if (text.matches("[\\d.]+")) {
           throw new TypeConversionException(

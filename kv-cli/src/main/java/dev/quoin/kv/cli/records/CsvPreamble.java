@@ -9,13 +9,15 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lines above the header of a CSV file: titles, blank rows and Excel's {@code sep=} line.
  *
- * <p>A title is a row with one filled field. A row with more may be a record, so it ends the search
- * for a header, and a {@code key,value} row below it is an ordinary entry.
+ * <p>A title is a row with one filled field, or prose with a space after each comma. Any other row
+ * may be a record, so it ends the search for a header, and a {@code key,value} row below it is an
+ * ordinary entry.
  *
  * @param lines the number of lines above the header
  * @param separator the separator of the header
@@ -28,6 +30,9 @@ record CsvPreamble(int lines, int separator, List<String> warnings) {
   static final int MAX_HEAD_BYTES = 1 << 16;
   private static final int MAX_HEAD_LINES = 20;
   private static final String SEPARATORS = ",;\t";
+
+  /** Finds a separator that is not the punctuation of a sentence. */
+  private static final Pattern NOT_PROSE = Pattern.compile("\t|[,;](?! )");
 
   /** Reads the start of a file, in which {@link #of} looks for the header. */
   static byte[] readHead(InputStream in) throws IOException {
@@ -97,14 +102,22 @@ record CsvPreamble(int lines, int separator, List<String> warnings) {
         return new CsvPreamble(start, separator, List.copyOf(warnings));
       }
       List<Bytes> filled = filled(row);
-      if (filled.size() > 1 || (isAmbiguous && row.size() == 1)) {
+      boolean mayBeRecord = filled.size() > 1 || (isAmbiguous && row.size() == 1);
+      String title = mayBeRecord ? prose(line) : filled.get(0).toUtf8();
+      if (title == null || (mayBeRecord && start < i)) {
         return null;
       }
       warnings.add(
           "skipped line %s, \"%s\", as a title; if it is an entry, move it below the header"
-              .formatted(start + 1, filled.get(0).toUtf8().replaceAll("\\R", " ")));
+              .formatted(start + 1, title.replaceAll("\\R", " ")));
     }
     return null;
+  }
+
+  /** Returns a line without its empty trailing fields, or null unless it reads as prose. */
+  private static @Nullable String prose(byte[] line) {
+    String text = Bytes.copyOf(line).toUtf8().replaceFirst("[,;\\s]++$", "");
+    return NOT_PROSE.matcher(text).find() ? null : text;
   }
 
   private static List<Bytes> filled(List<Bytes> row) {

@@ -8,12 +8,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.Timestamps;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -100,10 +100,10 @@ final class JsonRecords {
   private static Expiry moment(JsonParser json, JsonToken token) throws IOException {
     expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
     try {
-      return Expiry.at(Instant.parse(json.getText()));
+      return Expiry.at(Timestamps.parse(json.getText()));
     } catch (DateTimeParseException e) {
       throw new UsageException(
-          "field %s: %s (expected: a timestamp such as 2026-01-31T12:00:00Z)"
+          "field %s: %s (expected: a timestamp with a time zone, such as 2026-01-31T12:00:00Z)"
               .formatted(json.currentName(), json.getText()));
     }
   }

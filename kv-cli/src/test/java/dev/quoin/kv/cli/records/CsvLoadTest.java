@@ -42,6 +42,10 @@ class CsvLoadTest {
         "Prices\n\"key\", \"value\"\ntea, 3\n",
         "sep=|\nPrices|\nkey|value\ntea|3\n",
         "Prices\nkey\tvalue\ntea\t3\n",
+        "Prices, March 2031\nkey,value\ntea,3\n",
+        "Prices, net, in euros,\r\n\r\nkey,value\r\ntea,3\r\n",
+        "Prices, March 2031\nkey;value\ntea;3\n",
+        "Prices; March, 2031\nkey\tvalue\ntea\t3\n",
         "Prices\t\n\t\nkey\tvalue\ntea\t3\n"
       })
   void titleAboveTheHeaderIsSkippedWithAWarning(String text) throws IOException {
@@ -89,6 +93,7 @@ class CsvLoadTest {
   @ValueSource(
       strings = {
         "a,\nb,\nc,3\n",
+        "a, 1\nb, 2\nc, 3\n",
         "a,1\nkey,value\nz,3\n",
         "a,\nb,2\nkey,value\n",
         "a\t1\nkey\tvalue\nz\t\"3\n",
