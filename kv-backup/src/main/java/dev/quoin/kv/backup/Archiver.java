@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.LayoutSupplement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -34,6 +35,10 @@ final class Archiver {
   private final Duration interval;
   private @Nullable ChangeCapture capture;
   private @Nullable Manifest last;
+
+  /** Whether quotas, capacities or numbers of replicas may have changed during {@link #last}. */
+  private boolean lastRedefines;
+
   private boolean hasGap;
   private long dueNanos;
   private long sealedNanos;
@@ -140,8 +145,14 @@ final class Archiver {
 
   /** Writes a segment's manifest. Consecutive empty segments are merged into one file. */
   private void commit(Manifest ended) {
+    LayoutSupplement before =
+        last == null ? LayoutSupplement.NONE : LayoutSupplement.of(last.layout());
+    boolean redefines = !before.equals(LayoutSupplement.of(ended.layout()));
+    // A restore cannot tell when a definition changed within a segment, so that one stays short.
     Manifest idle =
         last != null
+                && !redefines
+                && !lastRedefines
                 && last.changes().isEmpty()
                 && ended.changes().isEmpty()
                 && last.layout().keyspaces().equals(ended.layout().keyspaces())
@@ -157,11 +168,21 @@ final class Archiver {
                 ended.positions(),
                 List.of(),
                 List.of());
+    SupplementFile supplement = SupplementFile.ofSegment(segment.name());
+    if (last == null
+        && !redefines
+        && repository.find(SupplementFile.FOLDER, supplement.name()).isPresent()) {
+      // An attempt that failed before its manifest left this file.
+      repository.delete(SupplementFile.FOLDER, supplement.name());
+    } else if (idle == null) {
+      supplement.write(repository, segment.layout());
+    }
     repository.write(Repository.LOG, segment.name().file(), segment.encode());
     if (idle != null && !idle.name().equals(segment.name())) {
       repository.delete(Repository.LOG, idle.name().file());
     }
     last = segment;
+    lastRedefines = redefines;
     hasGap = false;
     archivedMillis = segment.layout().millis();
     capture = ChangeCapture.after(segment, source, repository);

@@ -105,7 +105,15 @@ public final class Backup {
         return BackupRun.run(frozen, backups.repository(), rate, full);
       }
     }
-    return BackupRun.run(
-        new RemoteExport(((BackupSource) kv)::export), backups.repository(), rate, full);
+    RemoteExport source = new RemoteExport(((BackupSource) kv)::export);
+    BackupInfo info = BackupRun.run(source, backups.repository(), rate, full);
+    if (source.lacksSupplement()) {
+      backups
+          .repository()
+          .warnings
+          .accept(
+              "a node runs an earlier release, so the backup may lack quotas, capacities and numbers of replicas");
+    }
+    return info;
   }
 }

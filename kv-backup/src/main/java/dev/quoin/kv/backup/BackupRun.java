@@ -56,6 +56,7 @@ final class BackupRun {
     Manifest manifest;
     try {
       manifest = run.writeParts(full);
+      SupplementFile.ofBackup(manifest.name()).write(repository, manifest.layout());
     } catch (KvException e) {
       run.capture.upload().abandon(e);
       throw e.code() != ErrorCode.HISTORY_GONE

@@ -224,7 +224,7 @@ final class ChangeCapture {
                 number,
                 (key, known) ->
                     new Layout.Lifetime(
-                        known.route(),
+                        known.definition(),
                         Math.min(millis, known.createdMillis()),
                         known.droppedMillis())));
     lastSeal =
@@ -277,7 +277,10 @@ final class ChangeCapture {
     for (Layout.Lifetime reported : layout.keyspaces()) {
       ends.put(reported.route().number(), reported.droppedMillis());
       if (reported.droppedMillis() > from) {
-        keyspaces.putIfAbsent(reported.route().number(), reported);
+        keyspaces.merge(
+            reported.route().number(),
+            reported,
+            (known, latest) -> known.with(latest.definition()));
       }
     }
     // If the node does not list a keyspace, it was dropped at some time before the node started.
@@ -286,6 +289,6 @@ final class ChangeCapture {
             known.droppedMillis() != Layout.Lifetime.NEVER
                 ? known
                 : new Layout.Lifetime(
-                    known.route(), known.createdMillis(), ends.getOrDefault(number, from)));
+                    known.definition(), known.createdMillis(), ends.getOrDefault(number, from)));
   }
 }

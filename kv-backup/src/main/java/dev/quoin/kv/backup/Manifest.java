@@ -104,7 +104,11 @@ record Manifest(
               });
         });
     write(changes, out);
-    Bytes fields = out.finish();
+    return seal(out.finish());
+  }
+
+  /** Appends a checksum. */
+  static Bytes seal(Bytes fields) {
     return fields.concat(
         Bytes.copyOf(ByteBuffer.allocate(Integer.BYTES).putInt(checksum(fields)).flip()));
   }
@@ -118,13 +122,22 @@ record Manifest(
                 .number(Integer.toUnsignedLong(part.checksum())));
   }
 
+  /** Reverses {@link #seal}, or returns null if the checksum does not match. */
+  static @Nullable Bytes unseal(Bytes content) {
+    int end = content.length() - Integer.BYTES;
+    return end < 1 || content.asByteBuffer().getInt(end) != checksum(content.slice(0, end))
+        ? null
+        : content.slice(0, end);
+  }
+
   /** Decodes a manifest, or returns null if its checksum does not match. */
   static @Nullable Manifest decode(Bytes content) {
-    int end = content.length() - Integer.BYTES;
-    if (end < 1 || content.asByteBuffer().getInt(end) != checksum(content.slice(0, end))) {
+    Bytes fields = unseal(content);
+    if (fields == null) {
       return null;
     }
-    BinaryReader in = new BinaryReader(content.slice(0, end), "backup");
+
+    BinaryReader in = new BinaryReader(fields, "backup");
     in.format(FORMAT);
     Manifest manifest =
         new Manifest(

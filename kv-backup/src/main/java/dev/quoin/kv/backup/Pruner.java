@@ -100,7 +100,32 @@ final class Pruner {
                         !keptStarts.contains(from)
                             && (removedStarts.contains(from) || from < abandoned))
                 .isPresent());
+    removeSupplements(oldBackups, oldSegments, abandoned);
+
     return new Backups.Pruned(oldBackups.stream().map(ManifestName::moment).toList(), files, bytes);
+  }
+
+  /** Also removes old files without a manifest, which the pruning of an earlier release leaves. */
+  private void removeSupplements(
+      List<ManifestName> oldBackups, Set<ManifestName> oldSegments, long abandoned) {
+    Set<SupplementFile> released = new HashSet<>();
+    oldBackups.forEach(name -> released.add(SupplementFile.ofBackup(name)));
+    oldSegments.forEach(name -> released.add(SupplementFile.ofSegment(name)));
+
+    Set<SupplementFile> needed = new HashSet<>();
+    repository.backups().stream()
+        .filter(name -> !oldBackups.contains(name))
+        .forEach(name -> needed.add(SupplementFile.ofBackup(name)));
+    repository.segments().stream()
+        .filter(name -> !oldSegments.contains(name))
+        .forEach(name -> needed.add(SupplementFile.ofSegment(name)));
+
+    remove(
+        SupplementFile.FOLDER,
+        name -> {
+          SupplementFile file = new SupplementFile(name);
+          return !needed.contains(file) && (released.contains(file) || file.isOlderThan(abandoned));
+        });
   }
 
   /** Returns a run's expired segments, and adds the base backup of the others to {@code kept}. */

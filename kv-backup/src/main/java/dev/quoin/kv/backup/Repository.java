@@ -58,7 +58,7 @@ final class Repository {
     retries.run(() -> target.delete(folder, name));
   }
 
-  private Optional<Bytes> find(String folder, String name) {
+  Optional<Bytes> find(String folder, String name) {
     return retries.call(() -> Optional.ofNullable(target.read(folder, name)));
   }
 

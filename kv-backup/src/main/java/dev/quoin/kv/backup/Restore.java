@@ -75,17 +75,11 @@ public final class Restore implements Image {
                         bases.get(0).file(),
                         "and its copy are both unreadable"));
     List<ManifestName> path = timelines.path(base.name(), moment.toEpochMilli());
-    // Ignore damage here. Replay reports it, and lets the caller skip it.
-    Optional<Manifest> last = Optional.empty();
-    for (int i = path.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      ManifestName segment = path.get(i);
-      last = Repository.unlessDamaged(() -> repository.segment(segment), problem -> {});
-    }
     return new Restore(
         repository,
         base,
         path,
-        last.orElse(base).layout().at(moment.toEpochMilli()),
+        PastLayout.at(moment.toEpochMilli(), repository, base, path),
         problem -> {
           throw KvException.notApplied(ErrorCode.DAMAGED, problem);
         });
@@ -140,8 +134,8 @@ public final class Restore implements Image {
 
   /**
    * Restores the whole store into an empty engine of any type, which can then be passed to {@code
-   * EmbeddedKv.open}. Entries keep their versions. The data is durable on return; after a failure,
-   * discard the engine's contents.
+   * EmbeddedKv.open}. Entries keep their versions, and keyspaces their capacities. The data is
+   * durable on return; after a failure, discard the engine's contents.
    *
    * @throws KvException UNSUPPORTED if the backup was taken from a cluster
    */
@@ -152,7 +146,7 @@ public final class Restore implements Image {
   /**
    * Restores the keyspace named {@code keyspace} into an empty keyspace of any store. Entries get
    * new versions. The restore is not atomic: while it runs, and after a failure, readers may see
-   * missing entries and outdated values.
+   * missing entries and outdated values. The target keeps its own route, quota and capacity.
    *
    * @throws KvException CONDITION_FAILED if {@code target} is not empty; NOT_FOUND if the keyspace
    *     did not exist at the restored moment

@@ -54,6 +54,7 @@ final class Verifier {
     if (copies.isEmpty()) {
       return;
     }
+    check(SupplementFile.ofBackup(name));
     Manifest manifest = copies.get(0);
     bytes += (long) copies.size() * manifest.encode().length();
     for (Manifest.Slice slice : manifest.slices()) {
@@ -75,6 +76,7 @@ final class Verifier {
     Instant from = Instant.ofEpochMilli(name.from());
     String content = "changes from " + from + " to " + name.moment();
     read.add(name.file());
+    check(SupplementFile.ofSegment(name));
     Repository.unlessDamaged(
             () -> repository.segment(name),
             problem -> problems.add(problem + "; it holds " + content))
@@ -109,5 +111,9 @@ final class Verifier {
                 .orElse(0);
       }
     }
+  }
+
+  private void check(SupplementFile file) {
+    Repository.unlessDamaged(() -> file.read(repository), problems::add);
   }
 }

@@ -3,8 +3,11 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.Evictor;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The record {@code capacity/NUMBER} in the table {@code meta} of an embedded store: the two limits
@@ -15,8 +18,20 @@ import java.nio.ByteBuffer;
  * the record behind when it drops the keyspace.
  */
 record CapacityRecord(Capacity capacity, Evictor.Size bound) {
+  private static final Bytes PREFIX = Bytes.utf8("capacity/");
+
   static Bytes key(int keyspace) {
-    return Bytes.utf8("capacity/" + keyspace);
+    return PREFIX.concat(Bytes.utf8(Integer.toString(keyspace)));
+  }
+
+  static boolean isKey(Bytes key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** Returns a keyspace's definition, given its record, or null if it has none. */
+  static KeyspaceDefinition define(KeyspaceRoute route, @Nullable Bytes record) {
+    return KeyspaceDefinition.of(
+        route, record == null ? Capacity.UNLIMITED : decode(route.number(), record).capacity());
   }
 
   static CapacityRecord decode(int keyspace, Bytes record) {

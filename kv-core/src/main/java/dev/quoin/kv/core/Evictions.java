@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -16,6 +17,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the capacities of an embedded store's keyspaces, and runs their {@link Evictor}s. Steps run
@@ -54,7 +56,8 @@ final class Evictions {
       if (stored != null) {
         CapacityRecord saved = CapacityRecord.decode(number, stored);
         Evictor evictor = new Evictor(saved.capacity(), saved.bound(), store.clock);
-        keyspace.evictor(evictor);
+        install(keyspace, evictor);
+        keyspace.evictionLog.loaded(saved.capacity());
         if (!closed) {
           // If this process crashes, the next one must measure the keyspace.
           save(keyspace, saved.capacity(), Evictor.Size.UNKNOWN, Durability.BUFFERED);
@@ -62,6 +65,11 @@ final class Evictions {
         }
       }
     }
+  }
+
+  List<EvictionLog.Summary> summaries() {
+    return EvictionLog.summarize(
+        store.directory.all().stream().map(keyspace -> keyspace.evictionLog));
   }
 
   Capacity capacity(String name) {
@@ -89,15 +97,21 @@ final class Evictions {
     try {
       if (capacity.isUnlimited()) {
         store.engine.delete(meta, CapacityRecord.key(keyspace.route().number()), Durability.SYNC);
-        keyspace.evictor(null);
+        install(keyspace, null);
       } else {
         save(keyspace, capacity, Evictor.Size.UNKNOWN, Durability.SYNC);
-        keyspace.evictor(new Evictor(capacity, Evictor.Size.UNKNOWN, store.clock));
+        install(keyspace, new Evictor(capacity, Evictor.Size.UNKNOWN, store.clock));
         soon.request();
       }
+      keyspace.evictionLog.capacity(capacity);
     } finally {
       keyspace.evictionLock.unlock();
     }
+  }
+
+  private void install(KeyspaceTable keyspace, @Nullable Evictor evictor) {
+    keyspace.evictor(evictor);
+    store.directory.lifetimes().defined(keyspace.definition());
   }
 
   private void save(
@@ -226,9 +240,12 @@ final class Evictions {
     try {
       LockedView view = new LockedView(store, keyspace, Durability.BUFFERED, batch);
       boolean written = false;
+      int removed = 0;
       store.locks.lock(stripes, deadline);
       try {
-        victims.forEach(victim -> victim.removeFrom(view, number));
+        for (Evictor.Victim victim : victims) {
+          removed += victim.removeFrom(view, number) ? 1 : 0;
+        }
         if (batch.count() > 0) {
           store.engine.write(batch, Durability.BUFFERED);
         }
@@ -237,6 +254,7 @@ final class Evictions {
         view.end(written);
         store.locks.unlock(stripes);
       }
+      keyspace.evictionLog.evicted(removed, store.clock.nanos());
     } finally {
       store.batches.release(batch);
     }

@@ -7,7 +7,9 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
+import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -119,7 +121,7 @@ final class KeyspaceDirectory {
 
   private void add(KeyspaceTable keyspace) {
     byNumber.put(keyspace.route().number(), keyspace);
-    lifetimes.created(keyspace.route());
+    lifetimes.defined(keyspace.definition());
     byName.put(keyspace.route().name(), keyspace);
   }
 
@@ -262,16 +264,18 @@ final class KeyspaceDirectory {
     int keyLimit = EngineLimits.GUARANTEED_KEY_BYTES;
     KeyspaceTable created =
         table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimitBytes));
-    save(engine, meta, List.of(created.route()), number);
+    save(engine, meta, List.of(created.definition()), number);
     lastNumber = number;
     return created;
   }
 
   /** Durably and atomically saves keyspaces and the last number assigned. */
-  static void save(StorageEngine engine, Table meta, Collection<KeyspaceRoute> routes, int last) {
-    routes.forEach(route -> engine.table(StoreLayout.table(route.number())));
+  static void save(
+      StorageEngine engine, Table meta, Collection<KeyspaceDefinition> keyspaces, int last) {
+    keyspaces.forEach(keyspace -> engine.table(StoreLayout.table(keyspace.route().number())));
     try (WriteBatch batch = engine.newBatch()) {
-      for (KeyspaceRoute route : routes) {
+      for (KeyspaceDefinition keyspace : keyspaces) {
+        KeyspaceRoute route = keyspace.route();
         Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
         RouteRule rule = route.rule();
         Bytes text = rule instanceof RouteRule.Single ? Bytes.EMPTY : Bytes.utf8(rule.toString());
@@ -282,6 +286,12 @@ final class KeyspaceDirectory {
                 .putInt(route.valueLimitBytes())
                 .put(text.asByteBuffer());
         batch.put(meta, key, MetaRecord.seal(key, fields));
+        if (!keyspace.capacity().isUnlimited()) {
+          batch.put(
+              meta,
+              CapacityRecord.key(route.number()),
+              new CapacityRecord(keyspace.capacity(), Evictor.Size.UNKNOWN).encode(route.number()));
+        }
       }
       batch.put(
           meta,

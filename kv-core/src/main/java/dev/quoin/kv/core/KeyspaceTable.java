@@ -1,6 +1,9 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -17,6 +20,8 @@ final class KeyspaceTable {
   /** Why the last eviction pass could not read the keys, or null if it could. */
   volatile @Nullable KvException evictionDamage;
 
+  final EvictionLog evictionLog;
+
   private final KeyspaceRoute route;
   private final KeyspaceReader reader;
   private volatile boolean dropped;
@@ -24,12 +29,18 @@ final class KeyspaceTable {
 
   KeyspaceTable(KeyspaceRoute route, StorageEngine engine, Table table) {
     this.route = route;
+    this.evictionLog = new EvictionLog(route.name());
     this.reader = new KeyspaceReader(route.name(), route.number(), engine, table);
   }
 
   /** Returns the keyspace's name, number, route rule and limits. Its pool name is empty. */
   KeyspaceRoute route() {
     return route;
+  }
+
+  KeyspaceDefinition definition() {
+    Evictor current = evictor;
+    return KeyspaceDefinition.of(route, current == null ? Capacity.UNLIMITED : current.capacity());
   }
 
   KeyspaceReader reader() {

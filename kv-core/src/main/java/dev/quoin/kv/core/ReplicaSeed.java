@@ -2,10 +2,10 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -23,7 +23,7 @@ import java.util.List;
  * @param lastKeyspace the highest keyspace number ever assigned
  */
 @Internal
-public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKeyspace) {
+public record ReplicaSeed(long index, List<KeyspaceDefinition> keyspaces, int lastKeyspace) {
   public ReplicaSeed {
     keyspaces = List.copyOf(keyspaces);
   }
@@ -49,7 +49,14 @@ public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKey
     RevisionSource revisions = new RevisionSource(copy, meta, platform);
     ReplicaSeed seed =
         new ReplicaSeed(
-            Math.max(1, revisions.ceiling()), directory.routes(), directory.lastNumber());
+            Math.max(1, revisions.ceiling()),
+            directory.routes().stream()
+                .map(
+                    route ->
+                        CapacityRecord.define(
+                            route, copy.get(meta, CapacityRecord.key(route.number()))))
+                .toList(),
+            directory.lastNumber());
     if (copy.tableNames().contains(StoreLayout.SESSIONS)) {
       copy.dropTable(copy.table(StoreLayout.SESSIONS));
     }

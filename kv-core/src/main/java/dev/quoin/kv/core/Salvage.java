@@ -133,7 +133,7 @@ public final class Salvage {
     SalvagedMetadata metadata = reader.metadata();
     Table meta = copy.table(MetaRecord.TABLE);
 
-    KeyspaceDirectory.save(copy, meta, metadata.routes(), metadata.lastKeyspace());
+    KeyspaceDirectory.save(copy, meta, metadata.definitions(), metadata.lastKeyspace());
     long reserved = Math.max(0, metadata.ceiling() - rows.lastIndex());
     long unknown = metadata.isIncomplete() ? UNKNOWN_VERSIONS : 0;
     RevisionSource.save(copy, meta, rows.nextIndex() + reserved + unknown, reader.lastTimestamp());

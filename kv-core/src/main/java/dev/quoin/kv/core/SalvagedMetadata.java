@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -11,6 +12,7 @@ import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SalvagedMetadata {
   private final Map<String, KeyspaceRoute> byTable = new TreeMap<>();
   private final Set<String> lostNames = new TreeSet<>();
+  private final Map<Bytes, Bytes> capacityRecords = new HashMap<>();
   private int lastKeyspace;
   private long ceiling;
   private long timestamp;
@@ -40,6 +43,8 @@ final class SalvagedMetadata {
       lastKeyspace = Math.max(lastKeyspace, route.number());
     } else if (key.equals(KeyspaceDirectory.LAST_NUMBER)) {
       lastKeyspace = Math.max(lastKeyspace, fields.getInt());
+    } else if (CapacityRecord.isKey(key)) {
+      capacityRecords.put(Bytes.copyOf(key.asByteBuffer()), Bytes.copyOf(record.asByteBuffer()));
     } else if (key.equals(RevisionSource.KEY)) {
       ceiling = fields.getLong();
       timestamp = fields.getLong();
@@ -115,6 +120,15 @@ final class SalvagedMetadata {
 
   Collection<KeyspaceRoute> routes() {
     return byTable.values();
+  }
+
+  List<KeyspaceDefinition> definitions() {
+    return routes().stream()
+        .map(
+            route ->
+                CapacityRecord.define(
+                    route, capacityRecords.get(CapacityRecord.key(route.number()))))
+        .toList();
   }
 
   int lastKeyspace() {

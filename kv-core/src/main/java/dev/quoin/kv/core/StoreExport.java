@@ -191,7 +191,7 @@ public final class StoreExport implements Export, AutoCloseable {
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);
-    KeyspaceDirectory.save(engine, meta, layout.routes().values(), layout.lastKeyspace());
+    KeyspaceDirectory.save(engine, meta, layout.definitions().values(), layout.lastKeyspace());
     RevisionSource.save(engine, meta, rows.nextIndex(), HybridLogicalClock.at(layout.millis() + 1));
     saveIdentity(engine, layout.store());
     engine.sync();

@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -164,6 +165,7 @@ final class ClusterBackend implements NodeBackend {
     cluster
         .warnings()
         .forEach((topic, warning) -> facts.put(ClusterStatus.WARNING_FACT + topic, warning));
+    facts.putAll(NodeFacts.of(evictions()));
     return facts;
   }
 
@@ -183,6 +185,11 @@ final class ClusterBackend implements NodeBackend {
   @Override
   public int sessions() {
     return cluster.sessions();
+  }
+
+  @Override
+  public List<EvictionLog.Summary> evictions() {
+    return cluster.evictions();
   }
 
   @Override

@@ -3,8 +3,10 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,6 +24,9 @@ interface NodeBackend {
   boolean isReady();
 
   int sessions();
+
+  /** Returns the keyspaces that have a capacity, with the entries that this node has evicted. */
+  List<EvictionLog.Summary> evictions();
 
   /** Returns the view of the data that backups read. */
   Export export();

@@ -1,7 +1,9 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Listener;
 import java.io.IOException;
@@ -64,6 +66,16 @@ final class NodeFacts {
     facts.put("connections", Integer.toString(connections()));
     facts.put("requests_under_way", Integer.toString(dispatcher.requestsInFlight()));
     facts.put("bytes_under_way", Long.toString(dispatcher.bytesInFlight()));
+    return facts;
+  }
+
+  /** Returns the capacity and the evictions of each bounded keyspace. */
+  static Map<String, String> of(List<EvictionLog.Summary> keyspaces) {
+    Map<String, String> facts = new LinkedHashMap<>();
+    for (EvictionLog.Summary each : keyspaces) {
+      facts.put(StatusFacts.CAPACITY + each.keyspace(), EvictionLog.describe(each.capacity()));
+      facts.put(StatusFacts.EVICTIONS + each.keyspace(), Long.toString(each.evicted()));
+    }
     return facts;
   }
 

@@ -106,6 +106,8 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
             .add("sessions", "Client sessions", source -> backend.sessions());
     node.whenStopped(nodeGauges::remove);
     node.whenStopped(storage.watch(node.name(), engines)::remove);
+    KeyspaceMetrics keyspaces = new KeyspaceMetrics(registry, node.name());
+    beforeScrape.add(() -> keyspaces.set(backend.evictions()));
     Cluster cluster = backend.cluster();
     if (cluster != null && replication != null) {
       replication.watch(cluster);

@@ -7,8 +7,10 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.StoreConfig;
@@ -24,6 +26,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -82,6 +85,7 @@ final class StandaloneBackend implements NodeBackend {
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>(service.facts());
     facts.put(StoreMember.INSTANCE_FACT, instance);
+    facts.putAll(NodeFacts.of(evictions()));
     return facts;
   }
 
@@ -93,6 +97,11 @@ final class StandaloneBackend implements NodeBackend {
   @Override
   public int sessions() {
     return service.sessions();
+  }
+
+  @Override
+  public List<EvictionLog.Summary> evictions() {
+    return StoreKeyspaces.evictions(store);
   }
 
   @Override

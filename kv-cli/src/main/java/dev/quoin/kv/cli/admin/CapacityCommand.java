@@ -4,6 +4,7 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.StoreAdminCommand;
@@ -46,6 +47,9 @@ final class CapacityCommand extends StoreAdminCommand {
   @Option(names = "--remove", description = "Remove the capacity, so that nothing is evicted.")
   boolean remove;
 
+  @Option(names = "--yes", description = "Do not ask for confirmation before entries are deleted.")
+  boolean yes;
+
   CapacityCommand(Terminal terminal) {
     super(terminal);
   }
@@ -87,6 +91,7 @@ final class CapacityCommand extends StoreAdminCommand {
       throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " does not exist");
     }
     if (wanted != null) {
+      confirmLoss(kv, wanted);
       kv.setCapacity(name, wanted);
       printer()
           .result(
@@ -106,7 +111,21 @@ final class CapacityCommand extends StoreAdminCommand {
     rows.end();
   }
 
-  private static Object limit(long value) {
+  /** Warns if the capacity deletes entries. On a terminal, the user must then agree. */
+  private void confirmLoss(Kv kv, Capacity wanted) throws IOException {
+    String loss = EvictionForecast.of(kv, name, wanted);
+    if (loss == null) {
+      return;
+    }
+    terminal().err().println("kv: warning: " + loss);
+    if (!yes && Terminal.isInteractive() && !Confirmation.ask(terminal(), "Set the capacity?")) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "the capacity is unchanged; answer yes or use --yes to proceed");
+    }
+  }
+
+  static Object limit(long value) {
     return value == Long.MAX_VALUE ? NONE : value;
   }
 }

@@ -1,7 +1,6 @@
 package dev.quoin.kv.cli.admin;
 
-import dev.quoin.kv.Kv;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Definitions;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RowPrinter;
@@ -9,6 +8,7 @@ import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,9 @@ public final class KeyspaceCommand {
 
   @Command(name = "list", description = "List keyspaces.")
   static final class ListAll extends StoreAdminCommand {
+    @Option(names = "--long", description = "Show the pool, route, quota and capacity of each.")
+    boolean detailed;
+
     ListAll(Terminal terminal) {
       super(terminal);
       store.useReadOnly();
@@ -92,8 +96,12 @@ public final class KeyspaceCommand {
 
     @Override
     protected void run(OpenStore opened) throws IOException {
-      Map<String, ShardMap.KeyspaceRoute> routes = routes(opened.kv());
-      if (routes == null) {
+      if (detailed) {
+        printDefinitions(opened);
+        return;
+      }
+      ShardMap map = Definitions.clusterMap(opened.kv());
+      if (map == null) {
         RowPrinter rows = new RowPrinter(format, terminal(), "keyspace");
         for (String name : opened.kv().keyspaces()) {
           rows.add(name);
@@ -102,25 +110,35 @@ public final class KeyspaceCommand {
         return;
       }
       RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "pool", "route");
-      for (ShardMap.KeyspaceRoute each : routes.values()) {
+      for (ShardMap.KeyspaceRoute each : map.keyspaces().values()) {
         rows.add(each.name(), each.pool(), each.rule());
       }
       rows.end();
     }
 
-    /** Returns the routes by keyspace name, or null if the store is not a cluster. */
-    private static @Nullable Map<String, ShardMap.KeyspaceRoute> routes(Kv kv) {
-      if (!(kv instanceof KvClient client)) {
-        return null;
+    private void printDefinitions(OpenStore opened) throws IOException {
+      Definitions definitions = new Definitions(opened);
+      RowPrinter rows =
+          new RowPrinter(
+              format,
+              terminal(),
+              "keyspace",
+              "pool",
+              "route",
+              "quota",
+              "capacityEntries",
+              "capacityBytes");
+      for (String name : new TreeSet<>(opened.kv().keyspaces())) {
+        Definitions.Visible each = definitions.of(name);
+        rows.add(
+            name,
+            Objects.requireNonNullElse(each.pool(), "none"),
+            Objects.toString(each.rule(), "unknown"),
+            each.quotaBytes() == KeyspaceDefinition.NO_QUOTA ? "none" : each.quotaBytes(),
+            CapacityCommand.limit(each.capacity().entries()),
+            CapacityCommand.limit(each.capacity().bytes()));
       }
-      try {
-        return client.admin().map().keyspaces();
-      } catch (KvException e) {
-        if (!e.isUnsupportedOperation()) {
-          throw e;
-        }
-        return null;
-      }
+      rows.end();
     }
   }
 

@@ -92,6 +92,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
       NodeStorage storage = Engines.storage(recovery.layout().engine(), Map.of());
       target.fill(recovery, names, storage);
       target.keep();
+      RestoreCommand.warnAboutReplicas(recovery.layout(), names, terminal());
       terminal().out().println("recovered " + RestoreCommand.describe(data, names, storage));
       return 0;
     } catch (KvException e) {

@@ -20,8 +20,10 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.server.backup.NewDirectory;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -187,7 +189,21 @@ public final class RestoreCommand extends AdminCommand {
       target.fill(image, names, storage);
       target.keep();
     }
+    warnAboutReplicas(layout, names, terminal());
     return layout.isCluster() ? describe(directory, names, storage) : "into " + directory;
+  }
+
+  /** Warns about each pool that has more than the default number of replicas and too few nodes. */
+  static void warnAboutReplicas(Layout layout, List<String> names, Terminal terminal) {
+    for (Layout.Pool pool : layout.pools()) {
+      if (pool.replicas() > Math.max(ClusterStatus.COPIES, names.size())) {
+        terminal
+            .err()
+            .printf(
+                "kv: warning: pool %s has only %s of its %s replicas until you add nodes%n",
+                pool.name(), names.size(), pool.replicas());
+      }
+    }
   }
 
   /**
@@ -204,7 +220,8 @@ public final class RestoreCommand extends AdminCommand {
 
   private String restoreKeyspace(
       Restore restore, String source, String name, RouteChanges routes, Duration timeout) {
-    KeyspaceRoute original = restore.keyspace(source);
+    KeyspaceDefinition original =
+        Objects.requireNonNull(restore.layout().definitions().get(restore.keyspace(source).name()));
     routes.check(List.of(source, name));
     RouteRule rule =
         Stream.of(name, source, RouteChanges.SINGLE_SHARD)
@@ -213,12 +230,11 @@ public final class RestoreCommand extends AdminCommand {
             .orElse(null);
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
       Predicate<Bytes> keys = key -> true;
-      if (opened.kv() instanceof KvClient client) {
-        if (shard != null) {
-          keys = keysOf(shard, client.admin().map(), source);
-        }
-        prepare(client, name, original, rule);
+      if (shard != null && opened.kv() instanceof KvClient client) {
+        keys = keysOf(shard, client.admin().map(), source);
       }
+      RestoredKeyspace target = new RestoredKeyspace(opened, name, original, terminal().err());
+      target.create(rule);
       try {
         restore.into(opened.kv().keyspace(name), source, keys);
       } catch (KvException e) {
@@ -235,6 +251,11 @@ public final class RestoreCommand extends AdminCommand {
                     : "drop it before you try again");
         throw e;
       }
+      // The rest of a keyspace that lost one shard is live, and so are its limits.
+      if (shard == null || !name.equals(source)) {
+        target.limit();
+      }
+      target.warnAboutDifferences(rule);
     }
     return "into keyspace " + name;
   }
@@ -249,36 +270,6 @@ public final class RestoreCommand extends AdminCommand {
               .formatted(group, keyspace, groups));
     }
     return key -> map.shard(route, key).group() == group;
-  }
-
-  /**
-   * Creates a missing keyspace in its original pool, or in the first pool if that does not exist.
-   *
-   * @param rule the rule that the keyspace must have, or null for its existing or original one
-   */
-  private static void prepare(
-      KvClient client, String name, KeyspaceRoute original, @Nullable RouteRule rule) {
-    ShardMap map;
-    try {
-      map = client.admin().map();
-    } catch (KvException e) {
-      if (!e.isUnsupportedOperation()) {
-        throw e;
-      }
-      map = null;
-    }
-    if (!client.keyspaces().contains(name)) {
-      boolean hasPool = map != null && map.pools().containsKey(original.pool());
-      client
-          .admin()
-          .createKeyspace(
-              name, hasPool ? original.pool() : "", rule == null ? original.rule() : rule);
-    } else if (rule != null && (map == null || !rule.equals(map.keyspace(name).rule()))) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED,
-          "keyspace %s exists, and its route cannot change; use --as NAME to restore under another name"
-              .formatted(name));
-    }
   }
 
   private void warnAboutEventualPools(Restore restore) {

@@ -7,12 +7,14 @@ import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -269,8 +271,35 @@ public record CatalogState(
     return CatalogStateCodec.decode(input).state();
   }
 
+  /** Returns the definition of each keyspace. */
+  public List<KeyspaceDefinition> definitions() {
+    return keyspaces.values().stream().map(this::definition).toList();
+  }
+
+  private KeyspaceDefinition definition(KeyspaceRoute route) {
+    Quota quota = quotas.get(route.number());
+    return new KeyspaceDefinition(
+        route,
+        quota == null ? KeyspaceDefinition.NO_QUOTA : quota.bytes(),
+        capacities.getOrDefault(route.number(), Capacity.UNLIMITED));
+  }
+
   /** Returns a copy in the next epoch, with other keyspaces and highest keyspace number. */
-  public CatalogState withKeyspaces(Map<String, KeyspaceRoute> others, int last) {
+  public CatalogState withKeyspaces(Collection<KeyspaceDefinition> others, int last) {
+    Map<String, KeyspaceRoute> routes = new TreeMap<>();
+    Map<Integer, Quota> otherQuotas = new TreeMap<>();
+    Map<Integer, Capacity> otherCapacities = new TreeMap<>();
+    for (KeyspaceDefinition keyspace : others) {
+      KeyspaceRoute route = keyspace.route();
+      routes.put(route.name(), route);
+      if (keyspace.quotaBytes() != KeyspaceDefinition.NO_QUOTA) {
+        otherQuotas.put(route.number(), new Quota(keyspace.quotaBytes(), false));
+      }
+      if (!keyspace.capacity().isUnlimited()) {
+        otherCapacities.put(route.number(), keyspace.capacity());
+      }
+    }
+
     return new CatalogState(
         clusterId,
         epoch + 1,
@@ -278,13 +307,13 @@ public record CatalogState(
         nodes,
         pools,
         groups,
-        others,
+        routes,
         lastGroup,
         last,
         moves,
         pinned,
-        quotas,
-        capacities,
+        otherQuotas,
+        otherCapacities,
         lineage);
   }
 

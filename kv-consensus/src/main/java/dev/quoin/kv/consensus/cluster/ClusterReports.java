@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -59,6 +60,11 @@ public interface ClusterReports {
    */
   default Map<Integer, Long> keyspaceBytes() {
     return Map.of();
+  }
+
+  /** Returns the keyspaces that have a capacity, with what this node has evicted as a leader. */
+  default List<EvictionLog.Summary> evictions() {
+    return List.of();
   }
 
   /** Returns {@link #eventualStatus} as one human-readable line per pool. */

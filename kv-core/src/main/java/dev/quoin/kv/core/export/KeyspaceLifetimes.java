@@ -29,16 +29,20 @@ public final class KeyspaceLifetimes {
     this.clock = clock;
   }
 
-  /** Records the creation of a keyspace, unless it is already known. */
-  public synchronized void created(KeyspaceRoute route) {
-    byNumber.computeIfAbsent(
-        route.number(), number -> new Layout.Lifetime(route, now(), Layout.Lifetime.NEVER));
+  /** Records the creation of a keyspace, or the new definition of a known one. */
+  public synchronized void defined(KeyspaceDefinition definition) {
+    byNumber.compute(
+        definition.route().number(),
+        (number, known) ->
+            known == null
+                ? new Layout.Lifetime(definition, now(), Layout.Lifetime.NEVER)
+                : known.with(definition));
   }
 
   public synchronized void dropped(KeyspaceRoute route) {
     byNumber.computeIfPresent(
         route.number(),
-        (number, known) -> new Layout.Lifetime(route, known.createdMillis(), now()));
+        (number, known) -> new Layout.Lifetime(known.definition(), known.createdMillis(), now()));
     dropped.add(route.number());
     if (dropped.size() > MAX_DROPPED) {
       byNumber.remove(dropped.remove());

@@ -1,8 +1,10 @@
 package dev.quoin.kv.core.export;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -36,13 +38,26 @@ public record Layout(
     long millis) {
   private static final int MAX_NAME_BYTES = 255;
 
-  /** A pool and its groups, in shard order. */
-  public record Pool(String name, PoolMode mode, List<Long> groups) {}
+  /** A pool, its groups in shard order, and the number of replicas that each should have. */
+  public record Pool(String name, PoolMode mode, List<Long> groups, int replicas) {
+    /** Creates a pool with the default number of replicas. */
+    public Pool(String name, PoolMode mode, List<Long> groups) {
+      this(name, mode, groups, ClusterStatus.COPIES);
+    }
+  }
 
   /** A keyspace and the times at which it was created and dropped. */
-  public record Lifetime(KeyspaceRoute route, long createdMillis, long droppedMillis) {
+  public record Lifetime(KeyspaceDefinition definition, long createdMillis, long droppedMillis) {
     /** The drop time of a keyspace that still exists. */
     public static final long NEVER = Long.MAX_VALUE;
+
+    public KeyspaceRoute route() {
+      return definition.route();
+    }
+
+    public Lifetime with(KeyspaceDefinition other) {
+      return new Lifetime(other, createdMillis, droppedMillis);
+    }
 
     /** Returns whether the keyspace existed at the end of the given millisecond. */
     public boolean covers(long millis) {
@@ -70,13 +85,24 @@ public record Layout(
   }
 
   /** Returns the keyspaces that existed at {@link #millis}, by name. */
-  public SortedMap<String, KeyspaceRoute> routes() {
-    SortedMap<String, KeyspaceRoute> routes = new TreeMap<>();
+  public SortedMap<String, KeyspaceDefinition> definitions() {
+    SortedMap<String, KeyspaceDefinition> byName = new TreeMap<>();
     keyspaces.stream()
         .filter(keyspace -> keyspace.covers(millis))
-        .map(Lifetime::route)
+        .map(Lifetime::definition)
         .forEach(
-            route -> routes.merge(route.name(), route, (a, b) -> a.number() > b.number() ? a : b));
+            each ->
+                byName.merge(
+                    each.route().name(),
+                    each,
+                    (a, b) -> a.route().number() > b.route().number() ? a : b));
+    return byName;
+  }
+
+  /** Returns the routes of the {@link #definitions}. */
+  public SortedMap<String, KeyspaceRoute> routes() {
+    SortedMap<String, KeyspaceRoute> routes = new TreeMap<>();
+    definitions().forEach((name, definition) -> routes.put(name, definition.route()));
     return routes;
   }
 
@@ -89,6 +115,7 @@ public record Layout(
         store, timeline, engine, nodes, pools, List.copyOf(others), lastKeyspace, millis);
   }
 
+  /** Writes everything but the {@link LayoutSupplement}. */
   public void write(BinaryWriter out) {
     out.text(store).text(timeline).text(engine).list(nodes, out::text);
     out.list(
@@ -132,7 +159,7 @@ public record Layout(
     KeyspaceRoute route =
         new KeyspaceRoute(
             name(in), number(in), name(in), RouteRule.parse(name(in)), number(in), number(in));
-    return new Lifetime(route, in.number(), in.number());
+    return new Lifetime(KeyspaceDefinition.of(route, Capacity.UNLIMITED), in.number(), in.number());
   }
 
   private static String name(BinaryReader in) {

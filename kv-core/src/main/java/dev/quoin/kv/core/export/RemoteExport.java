@@ -19,6 +19,7 @@ public final class RemoteExport implements Export {
   private static final int CHANGES = 4;
 
   private final UnaryOperator<Bytes> transport;
+  private volatile boolean lacksSupplement;
 
   /** Creates a client that sends its calls through {@code transport} to {@link #serve}. */
   public RemoteExport(UnaryOperator<Bytes> transport) {
@@ -27,7 +28,18 @@ public final class RemoteExport implements Export {
 
   @Override
   public Layout layout() {
-    return Layout.read(send(call(LAYOUT)));
+    BinaryReader in = send(call(LAYOUT));
+    Layout layout = Layout.read(in);
+    if (in.remaining() == 0) {
+      lacksSupplement = true;
+      return layout;
+    }
+    return LayoutSupplement.read(in).applyTo(layout);
+  }
+
+  /** Returns whether a layout came from an earlier release, without a {@link LayoutSupplement}. */
+  public boolean lacksSupplement() {
+    return lacksSupplement;
   }
 
   @Override
@@ -73,7 +85,12 @@ public final class RemoteExport implements Export {
     BinaryWriter out = new BinaryWriter();
     int method = in.octet();
     switch (method) {
-      case LAYOUT -> export.layout().write(out);
+      case LAYOUT -> {
+        Layout layout = export.layout();
+        layout.write(out);
+        // Earlier releases ignore what follows the layout.
+        LayoutSupplement.of(layout).write(out);
+      }
       case SEAL -> {
         Mark mark = export.seal(in.number(), in.number());
         out.number(mark.position()).number(mark.millis());

@@ -5,6 +5,7 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -33,6 +34,7 @@ final class InfoCommand {
           "clients",
           "memory",
           "persistence",
+          "stats",
           "replication",
           "cluster",
           "keyspace",
@@ -193,6 +195,7 @@ final class InfoCommand {
       case "clients" -> List.of("connected_clients:" + facts.getOrDefault("connections", "1"));
       case "memory" -> memory();
       case "persistence" -> List.of("loading:0");
+      case "stats" -> List.of("evicted_keys:" + new StatusFacts(facts).evictions());
       case "replication" -> List.of("role:master", "connected_slaves:0");
       case "cluster" -> List.of("cluster_enabled:" + (isInCluster ? 1 : 0));
       case "keyspace" -> databases;

@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param all the facts by name, in display order; empty if the node did not respond
  */
 public record StatusFacts(Map<String, String> all) {
+  /** Followed by a keyspace's name, the fact with its capacity in words. */
+  public static final String CAPACITY = "capacity_";
+
+  /** Followed by a keyspace's name, the fact with the number of entries that the node evicted. */
+  public static final String EVICTIONS = "evictions_";
+
   /** The facts of a node that did not respond. */
   public static final StatusFacts NONE = new StatusFacts(Map.of());
 
@@ -71,6 +77,11 @@ public record StatusFacts(Map<String, String> all) {
   /** Returns whether a pool has a split that has not reached its cutover. */
   public boolean isSplitting(String pool) {
     return list(ClusterStatus.SPLITTING_FACT).contains(pool);
+  }
+
+  /** Returns the number of entries that the node has evicted from its bounded keyspaces. */
+  public long evictions() {
+    return withPrefix(EVICTIONS).values().stream().mapToLong(Long::parseLong).sum();
   }
 
   /** Returns the number in the fact of that name, or null. */

@@ -7,7 +7,9 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Result;
@@ -21,6 +23,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +57,11 @@ final class CapacityKeeper {
   /** The evictors whose rounds are in flight, or that wait for a retry. */
   private final Set<Evictor> busy = ConcurrentHashMap.newKeySet();
 
+  /** By keyspace number. A log stays until its keyspace is dropped. */
+  private final Map<Integer, EvictionLog> logs = new ConcurrentHashMap<>();
+
+  private long loggedEpoch;
+
   CapacityKeeper(Platform platform, HostedGroups groups, CatalogView view) {
     this.platform = platform;
     this.clock = platform.clock();
@@ -61,7 +69,27 @@ final class CapacityKeeper {
     this.view = view;
   }
 
+  List<EvictionLog.Summary> summaries() {
+    return EvictionLog.summarize(logs.values().stream());
+  }
+
+  private void updateLogs(CatalogState state) {
+    Set<Integer> existing = new HashSet<>();
+    for (KeyspaceDefinition keyspace : state.definitions()) {
+      KeyspaceRoute route = keyspace.route();
+      existing.add(route.number());
+      logs.computeIfAbsent(route.number(), number -> new EvictionLog(route.name()))
+          .capacity(keyspace.capacity());
+    }
+    logs.keySet().retainAll(existing);
+  }
+
   void tick(CatalogState state) {
+    if (state.epoch() != loggedEpoch) {
+      loggedEpoch = state.epoch();
+      updateLogs(state);
+    }
+
     for (GroupReplica replica : groups.all()) {
       KeyspaceStateMachine machine = replica.machine();
       if (state.capacities().isEmpty() && machine.evictors().isEmpty()) {
@@ -167,13 +195,24 @@ final class CapacityKeeper {
                 keyspace, victims.subList(from, Math.min(victims.size(), from + size)));
         all =
             all.thenCombine(
-                replica.submit(Submission.of(evict), deadline),
-                (others, applied) ->
-                    others
-                        && applied.result() instanceof Result.Deleted deleted
-                        && !deleted.more());
+                replica
+                    .submit(Submission.of(evict), deadline)
+                    .thenApply(applied -> count(applied.result())),
+                Boolean::logicalAnd);
       }
       return all;
+    }
+
+    /** Counts the deleted victims, and returns whether none is left. */
+    private boolean count(Result result) {
+      if (!(result instanceof Result.Deleted deleted)) {
+        return false;
+      }
+      EvictionLog log = logs.get(keyspace);
+      if (log != null) {
+        log.evicted(deleted.count(), clock.nanos());
+      }
+      return !deleted.more();
     }
 
     private void retryLater(@Nullable Throwable failure) {

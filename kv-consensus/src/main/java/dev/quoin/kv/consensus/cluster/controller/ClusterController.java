@@ -16,8 +16,10 @@ import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -142,6 +144,11 @@ public final class ClusterController {
   /** Returns why a move is waiting for memory or disk space, or null if none is. */
   public @Nullable String moveWarning() {
     return moveSpace.warning();
+  }
+
+  /** Implements {@link Cluster#evictions}. */
+  public List<EvictionLog.Summary> evictions() {
+    return capacities.summaries();
   }
 
   /** Implements {@link Cluster#keyspaceBytes}. */

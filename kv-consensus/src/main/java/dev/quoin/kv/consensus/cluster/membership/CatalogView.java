@@ -51,7 +51,7 @@ public final class CatalogView {
       state.keyspaces().values().stream()
           .filter(known -> !known.equals(committed.keyspaces().get(known.name())))
           .forEach(lifetimes::dropped);
-      committed.keyspaces().values().forEach(lifetimes::created);
+      committed.definitions().forEach(lifetimes::defined);
       state = committed;
       waiters.removeIf(waiter -> waiter.epoch <= committed.epoch() && reached.add(waiter));
     }

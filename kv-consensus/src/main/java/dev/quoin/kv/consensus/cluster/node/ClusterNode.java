@@ -33,6 +33,7 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
@@ -337,6 +338,11 @@ public final class ClusterNode implements Cluster {
   @Override
   public Map<String, String> splits() {
     return status(joined -> joined.controller().splits(view.state()), Map.of());
+  }
+
+  @Override
+  public List<EvictionLog.Summary> evictions() {
+    return status(joined -> joined.controller().evictions(), List.of());
   }
 
   @Override

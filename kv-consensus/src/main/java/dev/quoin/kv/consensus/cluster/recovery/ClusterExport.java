@@ -92,7 +92,7 @@ public final class ClusterExport implements Export {
             .map(CatalogState.Node::name)
             .toList(),
         pools.stream()
-            .map(pool -> new Layout.Pool(pool.name(), pool.mode(), pool.groups()))
+            .map(pool -> new Layout.Pool(pool.name(), pool.mode(), pool.groups(), pool.copies()))
             .toList(),
         keyspaces,
         state.lastKeyspace(),

@@ -127,10 +127,14 @@ public final class ClusterImport {
             pool ->
                 pool.groups()
                     .forEach(group -> groups.add(new PlacedGroup(group, pool.name(), List.of()))));
+    Map<String, String> zones = new TreeMap<>();
+    nodes.keySet().forEach(name -> zones.put(id(name), ""));
+    Map<String, Integer> replicas = new TreeMap<>();
+    layout.pools().forEach(pool -> replicas.put(pool.name(), pool.replicas()));
     List<PlacedGroup> placed =
         Placement.place(
-            groups,
-            Topology.of(nodes.keySet().stream().map(ClusterImport::id).toList(), Placement.COPIES));
+            groups, new Topology(zones, pool -> replicas.getOrDefault(pool, Placement.COPIES)));
+
     Catalog catalog = new Catalog();
     for (Layout.Pool pool : layout.pools()) {
       List<List<String>> shards =
@@ -139,7 +143,8 @@ public final class ClusterImport {
               .map(PlacedGroup::replicas)
               .toList();
       CatalogCommand.CreatePool create =
-          new CatalogCommand.CreatePool(pool.name(), storage.engine().name(), shards, pool.mode());
+          new CatalogCommand.CreatePool(
+              pool.name(), storage.engine().name(), shards, pool.mode(), pool.replicas());
       // Bootstrap requires a keyspace; the image's keyspaces replace this placeholder below.
       CatalogCommand command =
           catalog.state().isBootstrapped()
@@ -153,7 +158,7 @@ public final class ClusterImport {
                       Kv.DEFAULT_KEYSPACE, pool.name(), RouteRule.tag(), 1, 1));
       StoreImport.change(catalog, catalog.appliedIndex() + 1, command.encode());
     }
-    return catalog.state().withKeyspaces(layout.routes(), layout.lastKeyspace());
+    return catalog.state().withKeyspaces(layout.definitions().values(), layout.lastKeyspace());
   }
 
   private static String id(String node) {

@@ -109,8 +109,8 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       layout =
           ClusterExport.layoutOf(
               state,
-              state.keyspaces().values().stream()
-                  .map(route -> new Layout.Lifetime(route, 0, Layout.Lifetime.NEVER))
+              state.definitions().stream()
+                  .map(keyspace -> new Layout.Lifetime(keyspace, 0, Layout.Lifetime.NEVER))
                   .toList(),
               platform.clock().wallMillis());
       storage = new NodeStorage(platform, log, engine.apply(layout.engine()), Map.of());

@@ -91,15 +91,16 @@ public record RouteChanges(Map<String, RouteRule> rules) {
 
   private Layout.Lifetime changed(Layout.Lifetime keyspace) {
     KeyspaceRoute route = keyspace.route();
-    return new Layout.Lifetime(
-        new KeyspaceRoute(
-            route.name(),
-            route.number(),
-            route.pool(),
-            ruleOf(route),
-            route.keyLimitBytes(),
-            route.valueLimitBytes()),
-        keyspace.createdMillis(),
-        keyspace.droppedMillis());
+    return keyspace.with(
+        keyspace
+            .definition()
+            .withRoute(
+                new KeyspaceRoute(
+                    route.name(),
+                    route.number(),
+                    route.pool(),
+                    ruleOf(route),
+                    route.keyLimitBytes(),
+                    route.valueLimitBytes())));
   }
 }

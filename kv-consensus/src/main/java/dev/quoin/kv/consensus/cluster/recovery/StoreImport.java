@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.recovery;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -20,6 +21,7 @@ import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.core.ReplicaSeed;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -91,7 +93,8 @@ public final class StoreImport {
     change(catalog, 2, pool.encode());
     long group = catalog.state().lastGroup();
     ReplicaSeed seed = copy(store, group);
-    List<String> names = seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
+    List<String> names =
+        seed.keyspaces().stream().map(each -> each.route().name()).sorted().toList();
     routes.check(names);
     CatalogState state = withKeyspaces(catalog.state(), seed, routes);
     PhysicalLog physical = parts.log().open(directory.log(), parts.platform());
@@ -136,31 +139,35 @@ public final class StoreImport {
 
   /** Adds the store's keyspaces under their numbers, and a default keyspace if it has none. */
   private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed, RouteChanges routes) {
-    Map<String, KeyspaceRoute> keyspaces = new TreeMap<>();
-    for (KeyspaceRoute known : seed.keyspaces()) {
+    Map<String, KeyspaceDefinition> keyspaces = new TreeMap<>();
+    for (KeyspaceDefinition definition : seed.keyspaces()) {
+      KeyspaceRoute known = definition.route();
       keyspaces.put(
           known.name(),
-          new KeyspaceRoute(
-              known.name(),
-              known.number(),
-              POOL,
-              routes.ruleOf(known),
-              known.keyLimitBytes(),
-              known.valueLimitBytes()));
+          definition.withRoute(
+              new KeyspaceRoute(
+                  known.name(),
+                  known.number(),
+                  POOL,
+                  routes.ruleOf(known),
+                  known.keyLimitBytes(),
+                  known.valueLimitBytes())));
     }
     int last = seed.lastKeyspace();
     if (!keyspaces.containsKey(Kv.DEFAULT_KEYSPACE)) {
       last++;
       keyspaces.put(
           Kv.DEFAULT_KEYSPACE,
-          new KeyspaceRoute(
-              Kv.DEFAULT_KEYSPACE,
-              last,
-              ClusterOptions.InitialLayout.NAME,
-              RouteRule.tag(),
-              CommandCodec.MAX_KEY_BYTES,
-              options.first().valueLimitBytes()));
+          KeyspaceDefinition.of(
+              new KeyspaceRoute(
+                  Kv.DEFAULT_KEYSPACE,
+                  last,
+                  ClusterOptions.InitialLayout.NAME,
+                  RouteRule.tag(),
+                  CommandCodec.MAX_KEY_BYTES,
+                  options.first().valueLimitBytes()),
+              Capacity.UNLIMITED));
     }
-    return state.withKeyspaces(keyspaces, last);
+    return state.withKeyspaces(keyspaces.values(), last);
   }
 }

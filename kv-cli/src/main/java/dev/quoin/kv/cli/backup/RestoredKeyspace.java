@@ -1,0 +1,148 @@
+package dev.quoin.kv.cli.backup;
+
+import dev.quoin.kv.Capacity;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Definitions;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.StoreKeyspaces;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
+import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.io.PrintStream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the target of a one-keyspace restore the definition from the backup. A keyspace that exists
+ * keeps the properties that it has. Whatever differs in the end is reported as a warning.
+ */
+final class RestoredKeyspace {
+  private final OpenStore store;
+  private final Kv kv;
+  private final String name;
+  private final KeyspaceDefinition original;
+  private final PrintStream err;
+
+  RestoredKeyspace(OpenStore store, String name, KeyspaceDefinition original, PrintStream err) {
+    this.store = store;
+    this.kv = store.kv();
+    this.name = name;
+    this.original = original;
+    this.err = err;
+  }
+
+  /**
+   * Creates a missing keyspace in its original pool, or in the first pool if that does not exist.
+   * If the keyspace exists with a smaller capacity, warns before anything is evicted.
+   *
+   * @param rule the rule that the keyspace must have, or null for its existing or original one
+   */
+  void create(@Nullable RouteRule rule) {
+    ShardMap map = Definitions.clusterMap(kv);
+    if (kv.keyspaces().contains(name)) {
+      if (rule != null && (map == null || !rule.equals(map.keyspace(name).rule()))) {
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED,
+            "keyspace %s exists, and its route cannot change; use --as NAME to restore under another name"
+                .formatted(name));
+      }
+      attempt("check the capacity", this::warnAboutSmallerCapacity);
+      return;
+    }
+
+    RouteRule chosen = rule == null ? original.route().rule() : rule;
+    if (kv instanceof KvClient client) {
+      String pool = original.route().pool();
+      client
+          .admin()
+          .createKeyspace(name, map != null && map.pools().containsKey(pool) ? pool : "", chosen);
+    } else {
+      StoreKeyspaces.create(Objects.requireNonNull(store.embedded()), name, chosen);
+    }
+  }
+
+  private void warnAboutSmallerCapacity() {
+    Capacity own = Definitions.capacity(kv, name);
+    if (own.entries() < original.capacity().entries()
+        || own.bytes() < original.capacity().bytes()) {
+      warn(
+          "keyspace %s has a smaller capacity (%s) than in the backup (%s), so restored entries may be evicted"
+              .formatted(
+                  name, EvictionLog.describe(own), EvictionLog.describe(original.capacity())));
+    }
+  }
+
+  /**
+   * Sets the capacity and the quota, unless the keyspace has its own. Call it after the entries are
+   * written, because the restore may pass through states that are larger than the final one.
+   */
+  void limit() {
+    if (!original.capacity().isUnlimited()) {
+      attempt(
+          "restore the capacity (%s)".formatted(EvictionLog.describe(original.capacity())),
+          this::setCapacity);
+    }
+    if (original.quotaBytes() != KeyspaceDefinition.NO_QUOTA) {
+      attempt("restore the quota (%s bytes)".formatted(original.quotaBytes()), this::setQuota);
+    }
+  }
+
+  private void setCapacity() {
+    if (kv.capacity(name).isUnlimited()) {
+      kv.setCapacity(name, original.capacity());
+    }
+  }
+
+  private void setQuota() {
+    Definitions.Visible own = new Definitions(store).of(name);
+    if (own.pool() == null) {
+      throw KvException.notApplied(ErrorCode.UNSUPPORTED, "only a cluster has quotas");
+    } else if (own.quotaBytes() == KeyspaceDefinition.NO_QUOTA) {
+      ((KvClient) kv).admin().setQuota(name, original.quotaBytes());
+    } else {
+      compare("quota", own.quotaBytes(), original.quotaBytes());
+    }
+  }
+
+  /** Warns if the pool differs from the backup's, or the route does although no rule was chosen. */
+  void warnAboutDifferences(@Nullable RouteRule chosen) {
+    attempt(
+        "check the definition",
+        () -> {
+          Definitions.Visible own = new Definitions(store).of(name);
+          if (!original.route().pool().isEmpty()) {
+            compare(
+                "pool", Objects.requireNonNullElse(own.pool(), "none"), original.route().pool());
+          }
+          RouteRule rule = own.rule();
+          if (chosen == null && rule != null) {
+            compare("route", rule, original.route().rule());
+          }
+        });
+  }
+
+  private void compare(String property, Object own, Object saved) {
+    if (!own.equals(saved)) {
+      warn(
+          "the %s of keyspace %s is %s, but was %s in the backup"
+              .formatted(property, name, own, saved));
+    }
+  }
+
+  /** Runs a step whose failure, such as a missing permission, leaves the entries intact. */
+  private void attempt(String action, Runnable step) {
+    try {
+      step.run();
+    } catch (KvException e) {
+      warn("cannot %s of keyspace %s: %s".formatted(action, name, e.getMessage()));
+    }
+  }
+
+  private void warn(String text) {
+    err.println("kv: warning: " + text);
+  }
+}

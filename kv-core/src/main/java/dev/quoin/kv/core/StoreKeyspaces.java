@@ -1,0 +1,31 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.List;
+
+/** The properties of an embedded store's keyspaces that its public API does not expose. */
+@Internal
+public final class StoreKeyspaces {
+  private StoreKeyspaces() {}
+
+  /** Creates a keyspace with a route rule. Throws CONDITION_FAILED if it exists. */
+  public static void create(EmbeddedKv kv, String name, RouteRule rule) {
+    Arguments.checkKeyspace(name);
+    kv.store().checkOpen();
+    kv.store().directory.create(name, rule);
+  }
+
+  public static List<KeyspaceRoute> routes(EmbeddedKv kv) {
+    kv.store().checkOpen();
+    return kv.store().directory.routes();
+  }
+
+  /** Returns the keyspaces that have a capacity, with their evictions since the store opened. */
+  public static List<EvictionLog.Summary> evictions(EmbeddedKv kv) {
+    return kv.store().evictions.summaries();
+  }
+}
