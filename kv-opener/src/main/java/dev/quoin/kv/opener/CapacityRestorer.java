@@ -88,7 +88,7 @@ public final class CapacityRestorer implements AutoCloseable {
           kv instanceof KvClient client ? client.admin().map().keyspaces().get(keyspace) : null;
       return route == null ? NO_NUMBER : route.number();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
+      if (!e.isUnsupportedOperation()) {
         throw e;
       }
       return NO_NUMBER;

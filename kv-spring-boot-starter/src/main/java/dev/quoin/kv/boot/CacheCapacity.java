@@ -112,7 +112,7 @@ final class CacheCapacity implements AutoCloseable {
       // A store that has no capacities needs none removed.
       boolean isHarmless =
           e.code() == ErrorCode.CLOSED
-              || (e.code() == ErrorCode.UNSUPPORTED && Capacity.UNLIMITED.equals(configured));
+              || (e.isUnsupportedOperation() && Capacity.UNLIMITED.equals(configured));
       if (Capacities.isTransient(e)) {
         throw e;
       } else if (!isHarmless) {

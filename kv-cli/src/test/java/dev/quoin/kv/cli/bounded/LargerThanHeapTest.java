@@ -61,7 +61,7 @@ class LargerThanHeapTest {
   }
 
   private static long dataBytes(int heapMib) {
-    return 4L * heapMib << 20;
+    return (4L * heapMib) << 20;
   }
 
   @ParameterizedTest
