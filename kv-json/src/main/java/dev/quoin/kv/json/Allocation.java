@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +35,22 @@ final class Allocation extends SimpleModule {
     // The fields of the JDK's classes, which include Record and Enum, cannot be set.
     for (Class<?> each = type; each != Object.class; each = each.getSuperclass()) {
       if (TrustedTypes.isJdk(each)
+          || dependsOnIdentity(each)
           || Stream.of(each.getDeclaredFields())
               .anyMatch(field -> Modifier.isTransient(field.getModifiers()))) {
         return false;
       }
     }
     return true;
+  }
+
+  /** A copy of a constant would differ from it. */
+  private static boolean dependsOnIdentity(Class<?> type) {
+    List<String> methods = Stream.of(type.getDeclaredMethods()).map(Method::getName).toList();
+    boolean hasConstants =
+        Stream.of(type.getDeclaredFields())
+            .anyMatch(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == type);
+    return methods.contains("readResolve") || (hasConstants && !methods.contains("equals"));
   }
 
   private static final class Allocator extends ValueInstantiator.Base {

@@ -33,11 +33,13 @@ public final class JsonCodec<T> implements Codec<T> {
   private static final ObjectMapper DEFAULT_MAPPER = defaults().addModule(new Jdk8Module()).build();
 
   private final JavaType type;
+  private final ObjectMapper mapper;
   private final ObjectWriter writer;
   private final ObjectReader reader;
 
   private JsonCodec(JavaType type, ObjectMapper mapper) {
     this.type = type;
+    this.mapper = mapper;
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
   }
@@ -84,7 +86,7 @@ public final class JsonCodec<T> implements Codec<T> {
   public Bytes encode(T value) {
     Bytes json = write(value);
     try {
-      LostSubclasses.check(value, decode(json));
+      LostSubclasses.check(mapper, value, decode(json));
     } catch (UncheckedIOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,

@@ -1,6 +1,8 @@
 package dev.quoin.kv.json;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.lang.reflect.Field;
@@ -28,23 +30,21 @@ final class LostSubclasses {
       new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-          // The compiler and proxies add fields with a dollar sign, which hold no data.
-          return TypeIds.fields(type)
-              .filter(
-                  field ->
-                      !field.getName().contains("$")
-                          && !field.isAnnotationPresent(JsonIgnore.class))
-              .toList();
+          return TypeIds.fields(type).toList();
         }
       };
 
   private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  private LostSubclasses() {}
+  private final ObjectMapper mapper;
+
+  private LostSubclasses(ObjectMapper mapper) {
+    this.mapper = mapper;
+  }
 
   /** Throws INVALID_ARGUMENT, naming the class and a field, if the copy has lost a subclass. */
-  static void check(@Nullable Object value, @Nullable Object copy) {
-    new LostSubclasses().compare(value, copy);
+  static void check(ObjectMapper mapper, @Nullable Object value, @Nullable Object copy) {
+    new LostSubclasses(mapper).compare(value, copy);
   }
 
   private void compare(@Nullable Object value, @Nullable Object copy) {
@@ -66,13 +66,16 @@ final class LostSubclasses {
     }
   }
 
-  /** A set may have another order, so only the classes of its elements are compared. */
+  /** A set may have another order, so its elements are paired by equality, or else by class. */
   private void compareElements(Collection<?> elements, Collection<?> copies) {
     if (elements instanceof List && copies instanceof List && elements.size() == copies.size()) {
       Iterator<?> paired = copies.iterator();
       elements.forEach(element -> compare(element, paired.next()));
       return;
     }
+    Map<Object, Object> equal = new HashMap<>();
+    copies.forEach(each -> equal.put(each, each));
+    elements.forEach(element -> compare(element, equal.get(element)));
     Set<Class<?>> read = classes(copies);
     for (Class<?> type : classes(elements)) {
       if (!read.contains(type)) {
@@ -103,13 +106,29 @@ final class LostSubclasses {
     }
   }
 
-  private static void checkFields(Class<?> written, Class<?> read) {
-    for (Field field : FIELDS.get(written)) {
-      if (!field.getDeclaringClass().isAssignableFrom(read)) {
+  /** Only a field that the mapper would write for the subclass counts as lost. */
+  private void checkFields(Class<?> written, Class<?> read) {
+    if (written == read) {
+      return;
+    }
+    for (BeanPropertyDefinition property :
+        mapper
+            .getSerializationConfig()
+            .introspect(mapper.constructType(written))
+            .findProperties()) {
+      AnnotatedField field = property.getField();
+      boolean isAdded =
+          FIELDS.get(written).stream()
+              .anyMatch(
+                  each ->
+                      each.getName()
+                              .equals(field == null ? property.getInternalName() : field.getName())
+                          && !each.getDeclaringClass().isAssignableFrom(read));
+      if (isAdded && property.couldSerialize()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
             "a %s would be read back from JSON as a %s, without its field %s; add @JsonTypeInfo to that class, or store the subclass with its own codec"
-                .formatted(written.getName(), read.getName(), field.getName()));
+                .formatted(written.getName(), read.getName(), property.getName()));
       }
     }
   }

@@ -115,7 +115,11 @@ class JsonCodecTest {
   }
 
   static final class Insured extends Parcel {
-    public long cents;
+    private long cents;
+
+    public long getCents() {
+      return cents;
+    }
   }
 
   record Van(List<Parcel> parcels, Set<Parcel> spare, Map<String, Parcel> byName) {}
@@ -142,8 +146,11 @@ class JsonCodecTest {
   }
 
   @Test
-  void ignoredFieldsAndSubclassesWithoutFieldsAreAccepted() {
-    Parcel parcel = new Parcel() {};
+  void fieldsThatJacksonNeverWritesMayBeLost() {
+    Parcel parcel =
+        new Parcel() {
+          boolean isDirty = true;
+        };
     parcel.scratch = "not stored";
     assertThat(JsonCodec.of(Parcel.class).encode(parcel).toUtf8())
         .isEqualTo("{\"address\":\"Oslo\"}");

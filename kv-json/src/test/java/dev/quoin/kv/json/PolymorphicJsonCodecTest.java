@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -150,6 +151,20 @@ final class PolymorphicJsonCodecTest {
   record Shelf(List<Card> cards) {}
 
   record Secret(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password) {}
+
+  @JsonIncludeProperties("name")
+  record Visible(String name, String password) {}
+
+  static final class State {
+    static final State ON = new State(1, "on");
+    final int code;
+    final String name;
+
+    private State(int code, String name) {
+      this.code = code;
+      this.name = name;
+    }
+  }
 
   static final class Immutable {
     final String name;
@@ -302,6 +317,8 @@ final class PolymorphicJsonCodecTest {
             page,
             new Secret("secret"),
             new Derived("text"),
+            new Visible("ann", "secret"),
+            List.of(State.ON),
             new Row(Collections.unmodifiableMap(anyCase)),
             new Row(new IdentityHashMap<>()),
             new TreeSet<String>(Comparator.reverseOrder()),

@@ -56,8 +56,11 @@ public final class Capacities {
 
   /** Returns whether a later attempt to read or set a capacity may succeed. */
   public static boolean isTransient(KvException failure) {
-    return Set.of(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.OVERLOADED)
-        .contains(failure.code());
+    boolean isFailedHandshake =
+        failure.code() == ErrorCode.UNSUPPORTED && !failure.isUnsupportedOperation();
+    return isFailedHandshake
+        || Set.of(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED, ErrorCode.OVERLOADED)
+            .contains(failure.code());
   }
 
   private static long entries(String prefix, String text) {

@@ -1,14 +1,19 @@
 package dev.quoin.kv.opener;
 
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Gives the keyspace of some caches its capacity back after it was dropped, because the next put
@@ -18,8 +23,10 @@ public final class CapacityRestorer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(CapacityRestorer.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /** Stands for a keyspace that is absent, or not in a cluster. */
+  /** Stands for a keyspace that is absent, or on a standalone node, which reports no numbers. */
   private static final int NO_NUMBER = -1;
+
+  private static final int SAMPLE_ENTRIES = 16;
 
   private final Kv kv;
   private final String keyspace;
@@ -28,6 +35,7 @@ public final class CapacityRestorer implements AutoCloseable {
   // What the last check found. A keyspace that is created again gets another number.
   private volatile Capacity capacity = Capacity.UNLIMITED;
   private volatile int number = NO_NUMBER;
+  private volatile List<Entry> sample = List.of();
 
   public CapacityRestorer(Kv kv, String keyspace) {
     this.kv = kv;
@@ -43,8 +51,7 @@ public final class CapacityRestorer implements AutoCloseable {
   /** Starts the checks. Call it once the keyspace has its capacity. */
   public void start(Capacity current) {
     if (!current.isUnlimited()) {
-      capacity = current;
-      number = number();
+      remember(current);
       checks.request();
     }
   }
@@ -53,10 +60,11 @@ public final class CapacityRestorer implements AutoCloseable {
     try {
       Capacity found = kv.capacity(keyspace);
       if (!found.isUnlimited()) {
-        capacity = found;
-        number = number();
-      } else if (number == NO_NUMBER || number != number()) {
+        remember(found);
+      } else if (!capacity.isUnlimited() && wasDropped()) {
         restore();
+      } else {
+        capacity = found;
       }
       checks.request();
     } catch (KvException e) {
@@ -71,18 +79,48 @@ public final class CapacityRestorer implements AutoCloseable {
     }
   }
 
+  private void remember(Capacity current) {
+    capacity = current;
+    number = number();
+    sample =
+        number == NO_NUMBER
+            ? kv.keyspace(keyspace).scan(Scan.all().keysOnly().limit(SAMPLE_ENTRIES)).entries()
+            : List.of();
+  }
+
+  /** Tells a drop from an operator's removal of the capacity, which keeps the entries. */
+  private boolean wasDropped() {
+    if (number != NO_NUMBER) {
+      return number != number();
+    }
+    return sample.stream()
+        .noneMatch(
+            before ->
+                kv.keyspace(keyspace)
+                    .get(before.key())
+                    .filter(now -> now.version().equals(before.version()))
+                    .isPresent());
+  }
+
   private void restore() {
     if (kv instanceof KvClient client) {
       client.admin().trySpreadKeyspace(keyspace);
     }
     kv.setCapacity(keyspace, capacity);
-    number = number();
+    remember(capacity);
     LOG.log(
         System.Logger.Level.INFO,
         "The keyspace %s had lost its capacity, and has it again.".formatted(keyspace));
   }
 
   private int number() {
+    if (kv instanceof EmbeddedKv embedded) {
+      return StoreKeyspaces.routes(embedded).stream()
+          .filter(route -> route.name().equals(keyspace))
+          .mapToInt(KeyspaceRoute::number)
+          .findFirst()
+          .orElse(NO_NUMBER);
+    }
     try {
       KeyspaceRoute route =
           kv instanceof KvClient client ? client.admin().map().keyspaces().get(keyspace) : null;

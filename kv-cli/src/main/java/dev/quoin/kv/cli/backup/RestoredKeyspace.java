@@ -2,8 +2,11 @@ package dev.quoin.kv.cli.backup;
 
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.cli.command.Definitions;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.client.KvClient;
@@ -13,6 +16,9 @@ import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.PrintStream;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -92,9 +98,41 @@ final class RestoredKeyspace {
   }
 
   private void setCapacity() {
-    if (kv.capacity(name).isUnlimited()) {
-      kv.setCapacity(name, original.capacity());
+    if (!kv.capacity(name).isUnlimited()) {
+      return;
+    } else if (isUneven()) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "each shard gets an equal share, so some would evict restored entries; set a capacity with \"kv keyspace capacity\"");
     }
+    kv.setCapacity(name, original.capacity());
+  }
+
+  /** Returns whether one shard is above its share of a capacity that holds all entries. */
+  private boolean isUneven() {
+    ShardMap map = Definitions.clusterMap(kv);
+    if (map == null) {
+      return false;
+    }
+    ShardMap.KeyspaceRoute route = map.keyspace(name);
+    int shards = map.shards(route, KeyRange.all()).size();
+    Map<Long, Long> entries = new HashMap<>();
+    Map<Long, Long> bytes = new HashMap<>();
+    new ScanIterator(kv.keyspace(name), Scan.all())
+        .forEachRemaining(
+            entry -> {
+              long group = map.shard(route, entry.key()).group();
+              entries.merge(group, 1L, Long::sum);
+              bytes.merge(group, (long) entry.key().length() + entry.value().length(), Long::sum);
+            });
+    return isUneven(entries.values(), shards, original.capacity().entries())
+        || isUneven(bytes.values(), shards, original.capacity().bytes());
+  }
+
+  private static boolean isUneven(Collection<Long> sizes, int shards, long limit) {
+    long share = (limit - 1) / shards + 1;
+    return sizes.stream().anyMatch(size -> size > share)
+        && sizes.stream().mapToLong(Long::longValue).sum() <= limit;
   }
 
   private void setQuota() {

@@ -154,4 +154,19 @@ final class CopiedDefinitionsTest {
       assertThat(nodes.client.keyspace("pages").get(Bytes.utf8("index"))).isPresent();
     }
   }
+
+  @Test
+  @Tag("campaign")
+  void restoreOmitsACapacityWhoseSharesWouldEvictEntries() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      kv.succeed("put", "{a}" + i, "Hello", "--keyspace", "pages", local("store"));
+    }
+    kv.succeed("keyspace", "capacity", "pages", "--entries", 3, local("store"));
+    kv.succeed("backup", "create", "--to", path("backups"), local("store"));
+    try (LocalNodes nodes = new LocalNodes(path("new"), 1, 0, Map.of())) {
+      assertThat(restore("--keyspace", "pages", "--route", "pages=tag", remote(nodes)))
+          .contains("would evict restored entries");
+      assertThat(definitions(remote(nodes))).containsPattern("pages.*\ttag\tnone\tnone\tnone");
+    }
+  }
 }

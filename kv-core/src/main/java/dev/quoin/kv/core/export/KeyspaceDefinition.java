@@ -17,10 +17,6 @@ public record KeyspaceDefinition(KeyspaceRoute route, long quotaBytes, Capacity 
     return new KeyspaceDefinition(route, NO_QUOTA, capacity);
   }
 
-  public KeyspaceDefinition withRoute(KeyspaceRoute other) {
-    return new KeyspaceDefinition(other, quotaBytes, capacity);
-  }
-
   /** Returns a copy whose quota and capacity admit whatever those of either definition do. */
   public KeyspaceDefinition widenedTo(KeyspaceDefinition other) {
     return new KeyspaceDefinition(

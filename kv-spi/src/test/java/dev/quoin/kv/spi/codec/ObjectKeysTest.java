@@ -163,4 +163,26 @@ final class ObjectKeysTest {
     assertThat(ObjectKeys.of(new Hashed("a", 1, 7)))
         .isNotEqualTo(ObjectKeys.of(new Hashed("a", 2, 7)));
   }
+
+  static final class Document implements Serializable {
+    private static final long serialVersionUID = 1;
+    int contentHash;
+
+    @Override
+    public int hashCode() {
+      return contentHash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Document that && that.contentHash == contentHash;
+    }
+  }
+
+  @Test
+  void hashThatIdentifiesAKeyGivesItNoOtherForm() {
+    Document document = new Document();
+    document.contentHash = 5;
+    assertThat(ObjectKeys.all(document)).hasSize(1);
+  }
 }

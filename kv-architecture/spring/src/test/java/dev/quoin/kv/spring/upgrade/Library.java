@@ -52,13 +52,14 @@ public final class Library {
   /** A key that computes its hash code on first use. */
   static final class Shelf implements Serializable {
     private static final long serialVersionUID = 1;
-    private final String name = "fiction";
+    private final long account = 4711;
+    private final List<String> names = List.of("fiction");
     private int hash;
 
     @Override
     public int hashCode() {
       if (hash == 0) {
-        hash = name.hashCode();
+        hash = Long.hashCode(account) * names.size();
       }
       return hash;
     }

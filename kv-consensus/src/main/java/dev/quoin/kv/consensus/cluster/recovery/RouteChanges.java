@@ -1,10 +1,13 @@
 package dev.quoin.kv.consensus.cluster.recovery;
 
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -65,7 +68,7 @@ public record RouteChanges(Map<String, RouteRule> rules) {
     }
   }
 
-  RouteRule ruleOf(KeyspaceRoute keyspace) {
+  private RouteRule ruleOf(KeyspaceRoute keyspace) {
     return rules.getOrDefault(
         keyspace.name(),
         isConfined(keyspace) ? rules.getOrDefault(SINGLE_SHARD, keyspace.rule()) : keyspace.rule());
@@ -90,17 +93,36 @@ public record RouteChanges(Map<String, RouteRule> rules) {
   }
 
   private Layout.Lifetime changed(Layout.Lifetime keyspace) {
-    KeyspaceRoute route = keyspace.route();
-    return keyspace.with(
-        keyspace
-            .definition()
-            .withRoute(
-                new KeyspaceRoute(
-                    route.name(),
-                    route.number(),
-                    route.pool(),
-                    ruleOf(route),
-                    route.keyLimitBytes(),
-                    route.valueLimitBytes())));
+    return keyspace.with(changed(keyspace.definition(), keyspace.route().pool()));
+  }
+
+  /**
+   * Returns a definition in a pool, with its new rule. A new rule removes the capacity, because
+   * each shard gets an equal share of it, and one that gets more entries would evict them at once.
+   */
+  KeyspaceDefinition changed(KeyspaceDefinition definition, String pool) {
+    KeyspaceRoute route = definition.route();
+    RouteRule rule = ruleOf(route);
+    Capacity capacity = definition.capacity();
+    if (!capacity.isUnlimited()
+        && !rule.equals(route.rule())
+        && !(rule instanceof RouteRule.Single)) {
+      System.getLogger(RouteChanges.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "keyspace %s gets no capacity, because with its new route that could evict copied entries; it was %s, and \"kv keyspace capacity\" sets it again"
+                  .formatted(route.name(), EvictionLog.describe(capacity)));
+      capacity = Capacity.UNLIMITED;
+    }
+    return new KeyspaceDefinition(
+        new KeyspaceRoute(
+            route.name(),
+            route.number(),
+            pool,
+            rule,
+            route.keyLimitBytes(),
+            route.valueLimitBytes()),
+        definition.quotaBytes(),
+        capacity);
   }
 }

@@ -141,17 +141,7 @@ public final class StoreImport {
   private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed, RouteChanges routes) {
     Map<String, KeyspaceDefinition> keyspaces = new TreeMap<>();
     for (KeyspaceDefinition definition : seed.keyspaces()) {
-      KeyspaceRoute known = definition.route();
-      keyspaces.put(
-          known.name(),
-          definition.withRoute(
-              new KeyspaceRoute(
-                  known.name(),
-                  known.number(),
-                  POOL,
-                  routes.ruleOf(known),
-                  known.keyLimitBytes(),
-                  known.valueLimitBytes())));
+      keyspaces.put(definition.route().name(), routes.changed(definition, POOL));
     }
     int last = seed.lastKeyspace();
     if (!keyspaces.containsKey(Kv.DEFAULT_KEYSPACE)) {

@@ -26,10 +26,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -166,20 +166,38 @@ public final class CanonicalForm {
         return join("fields " + object.getClass().getName(), fields);
       }
     }
+    if (hashes == Hashes.UNSET && values.isPresent() && StoredHash.mayBeLazy(object)) {
+      Optional<Object> copy = withoutHash(object);
+      if (copy.isPresent()) {
+        return serialized(copy.get());
+      }
+    }
+    return serialized(object);
+  }
+
+  /**
+   * Returns a copy whose hash code is not computed yet. There is none if the field identifies the
+   * key, as a content hash does, or if the key cannot be copied.
+   */
+  private static Optional<Object> withoutHash(Object key) {
+    int hash = key.hashCode();
+    try {
+      Object copy = shallowCopy(key);
+      StoredHash.unset(copy, hash);
+      boolean isRecomputed = copy.hashCode() == hash;
+      StoredHash.unset(copy, hash);
+      return isRecomputed ? Optional.of(copy) : Optional.empty();
+    } catch (IOException | RuntimeException notCopyable) {
+      return Optional.empty();
+    }
+  }
+
+  private String serialized(Object object) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
     try (ObjectOutputStream out = new FieldOutput(bytes)) {
       out.writeObject(object);
     }
-    String serialized = bytes.toString(StandardCharsets.ISO_8859_1);
-    boolean unsets = hashes == Hashes.UNSET && values.isPresent() && StoredHash.mayBeLazy(object);
-    return join("object", List.of(unsets ? withZero(serialized, object.hashCode()) : serialized));
-  }
-
-  /** Replaces an int field's value by 0. Primitive fields precede the others in the stream. */
-  private static String withZero(String serialized, int value) {
-    byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
-    return serialized.replaceFirst(
-        Pattern.quote(new String(bytes, StandardCharsets.ISO_8859_1)), "\0".repeat(Integer.BYTES));
+    return join("object", List.of(bytes.toString(StandardCharsets.ISO_8859_1)));
   }
 
   private List<String> each(Collection<?> elements) throws IOException {
@@ -265,12 +283,16 @@ public final class CanonicalForm {
   /**
    * Recovers a result of {@code List.of}, {@code Set.of} or {@code Map.of} from the private form
    * into which it has already turned itself. That form has the elements of a set in an order that
-   * differs between JVMs. Only the form is serialized; its elements are passed by index.
+   * differs between JVMs.
    */
   private static Object recovered(Object form) throws IOException {
-    if (!form.getClass().getName().equals("java.util.CollSer")) {
-      return form;
-    }
+    return form.getClass().getName().equals("java.util.CollSer") ? shallowCopy(form) : form;
+  }
+
+  /** Serializes and reads one object. The objects in its fields are passed by index. */
+  @SuppressWarnings("ReferenceEquality") // An equal object in a field is not the root.
+  private static Object shallowCopy(Object root) throws IOException {
+    Map<String, Class<?>> classes = new HashMap<>();
     List<Object> elements = new ArrayList<>();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ObjectOutputStream out =
@@ -280,20 +302,30 @@ public final class CanonicalForm {
           }
 
           @Override
+          protected void annotateClass(Class<?> type) {
+            classes.put(type.getName(), type);
+          }
+
+          @Override
           protected Object replaceObject(Object object) throws IOException {
-            if (form.equals(object)) {
+            if (object == root) {
               return object;
             }
             elements.add(recovered(object));
             return new int[] {elements.size() - 1};
           }
         }) {
-      out.writeObject(form);
+      out.writeObject(root);
     }
     try (ObjectInputStream in =
         new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())) {
           {
             enableResolveObject(true);
+          }
+
+          @Override
+          protected Class<?> resolveClass(ObjectStreamClass description) {
+            return Objects.requireNonNull(classes.get(description.getName()));
           }
 
           @Override

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredHash {
   private static final Set<String> CUSTOM_FORMS = Set.of("writeObject", "writeReplace");
+  private static final Set<String> CUSTOM_READS = Set.of("readObject", "readResolve");
 
   /** The serialized fields of each class, or none unless one of them may be a hash code. */
   private static final ClassValue<List<Field>> FIELDS =
@@ -52,10 +53,32 @@ final class StoredHash {
     return values.size() < fields.size() ? Optional.of(values) : Optional.empty();
   }
 
-  /** Returns whether the stored hash code may be 0 until its first use. */
+  /** Returns whether the stored hash code may be 0 until its first use, and a copy can show it. */
   static boolean mayBeLazy(Object object) {
-    return FIELDS.get(object.getClass()).stream()
-        .anyMatch(field -> mayBeHash(field) && !Modifier.isFinal(field.getModifiers()));
+    for (Class<?> each = object.getClass(); each != null; each = each.getSuperclass()) {
+      if (Stream.of(each.getDeclaredMethods())
+          .anyMatch(method -> CUSTOM_READS.contains(method.getName()))) {
+        return false;
+      }
+    }
+    return FIELDS.get(object.getClass()).stream().anyMatch(StoredHash::mayBeLazyHash);
+  }
+
+  /** Sets the fields of a private copy that hold {@code hash} to 0. */
+  static void unset(Object copy, int hash) {
+    try {
+      for (Field field : FIELDS.get(copy.getClass())) {
+        if (mayBeLazyHash(field) && field.getInt(copy) == hash) {
+          field.setInt(copy, 0);
+        }
+      }
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("the fields were made accessible", e);
+    }
+  }
+
+  private static boolean mayBeLazyHash(Field field) {
+    return mayBeHash(field) && !Modifier.isFinal(field.getModifiers());
   }
 
   private static boolean mayBeHash(Field field) {
