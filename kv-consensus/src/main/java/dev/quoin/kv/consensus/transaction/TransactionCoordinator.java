@@ -58,6 +58,8 @@ public final class TransactionCoordinator {
   /** The number of decision records to delete in one batch. */
   private static final int FORGET_BATCH_SIZE = 16;
 
+  private static final TransactionId EXPIRED = new TransactionId(1, 1);
+
   private record Resolved(long decider, TransactionId id) {}
 
   private final ClusterData cluster;
@@ -226,9 +228,11 @@ public final class TransactionCoordinator {
                   collectResults(part, done);
                   return prepareNext(groups);
                 }
-                if (result instanceof Result.Refused refused && mayDependOnChecks(refused)) {
+                if (result instanceof Result.Refused refused) {
                   resolve(0);
-                  return new Attempt(routing, request, decider, failedCheck, refused).begin();
+                  return mayDependOnChecks(refused)
+                      ? new Attempt(routing, request, decider, failedCheck, refused).begin()
+                      : replayOrFail(refused);
                 }
                 return finishOrRetry(applied.result());
               });
@@ -240,6 +244,31 @@ public final class TransactionCoordinator {
           && !request.checks().isEmpty()
           && (refused.code() == ErrorCode.CONDITION_FAILED
               || refused.code() == ErrorCode.TOO_LARGE);
+    }
+
+    /**
+     * Fails with a participant's refusal, unless an earlier copy of the request has a result. Only
+     * the decider's session knows that, and a decision that is too late asks it without any effect.
+     */
+    private CompletableFuture<Answer> replayOrFail(Result.Refused refused) {
+      if (routing.context().session() == RequestContext.NO_SESSION) {
+        throw refused.toException();
+      }
+      Command late =
+          new Command.Decide(
+              EXPIRED, List.of(), failedCheck, List.of(), List.of(), List.of(), List.of(), 0);
+      return send(decider, routing.submission(late), routing.deadlineNanos())
+          .thenCompose(
+              applied -> {
+                advanceReadToken(decider, applied);
+                if (applied.result() instanceof Result.Decided earlier) {
+                  return replay(earlier.done());
+                } else if (applied.result() instanceof Result.Transacted earlier) {
+                  return replay(declined(earlier));
+                }
+                throw (applied.result() instanceof Result.Refused own ? own : refused)
+                    .toException();
+              });
     }
 
     private void advanceReadToken(long group, Applied applied) {
@@ -367,7 +396,7 @@ public final class TransactionCoordinator {
         }
         resolve(decided.time());
         if (failedStep != null) {
-          throw failedStep.toException();
+          return replayOrFail(failedStep);
         }
         return CompletableFuture.completedFuture(answer(decided.done()));
       } else if (result instanceof Result.Aborted) {

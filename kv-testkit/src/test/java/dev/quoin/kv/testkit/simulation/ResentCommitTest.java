@@ -19,6 +19,7 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -93,6 +94,27 @@ class ResentCommitTest {
                         context
                             .withSession(SESSION, 1, 0)
                             .withRoute(0, ReadToken.NOTHING.encode())));
+  }
+
+  /** The first copy takes the counter to its maximum, so the second cannot be prepared. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void resentCommitWhoseStepNowFailsGetsItsFirstResult(boolean hasCheck) {
+    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+      ClusterOperations.call(cluster, new Request.OpenSession(SESSION));
+      List<Bytes> keys = oneKeyPerShard(cluster.shardMap());
+      Request commit =
+          new Request.Transact(
+              hasCheck ? List.of(new Check.Unchanged(KEYSPACE, keys.get(1), null)) : List.of(),
+              List.of(
+                  new Request.Update(KEYSPACE, keys.get(0), new Edit.Increment(Long.MAX_VALUE)),
+                  new Request.Put(KEYSPACE, keys.get(2), utf8("sent"), PutOptions.ALWAYS)),
+              List.of());
+
+      Response first = send(cluster, commit).response();
+
+      assertThat(send(cluster, commit).response()).isEqualTo(first);
+    }
   }
 
   /** Preview 5 reports the stored result of a resent prepare as a decision. */
