@@ -1,6 +1,7 @@
 /** The Redis protocol, which the Netty transport serves on its client port. Has no public API. */
 @SuppressWarnings("module") // The target of the export is compiled after this module.
 module dev.quoin.kv.resp {
+  requires static com.google.errorprone.annotations;
   requires dev.quoin.kv.netty;
   requires io.netty.buffer;
   requires io.netty.common;

@@ -8,6 +8,7 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.CollectedKeys;
 import dev.quoin.kv.resp.command.KeyCounts;
 import dev.quoin.kv.resp.command.RespCommands;
 import dev.quoin.kv.resp.command.RespDialect;
@@ -36,6 +37,7 @@ public final class RespProtocol implements WireProtocol {
   private final Platform platform;
   private final ScanCursors cursors;
   private final KeyCounts counts;
+  private final CollectedKeys collected;
   private final Rewrites rewrites = new Rewrites();
   private final Duration timeout;
   private final AtomicLong connections = new AtomicLong();
@@ -44,6 +46,7 @@ public final class RespProtocol implements WireProtocol {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
     this.counts = new KeyCounts(platform, timeout);
+    this.collected = new CollectedKeys(platform.clock(), timeout);
     this.timeout = timeout;
   }
 
@@ -86,7 +89,13 @@ public final class RespProtocol implements WireProtocol {
     Subscriptions subscriptions = new Subscriptions(pipeline.channel(), context, platform);
     RespSession session =
         new RespSession(
-            connections.incrementAndGet(), context, cursors, counts, rewrites, subscriptions);
+            connections.incrementAndGet(),
+            context,
+            cursors,
+            counts,
+            collected,
+            rewrites,
+            subscriptions);
     RespDialect dialect = new RespDialect(session, context.options().maxFrameBytes());
     pipeline.addLast(new TextConnection(dialect, context, timeout));
   }

@@ -83,8 +83,8 @@ class LargerThanHeapTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"mmap,LARGE", "rocks,TINY"})
-  void clusterOfOneNodeStaysWithinItsHeap(String engine, Shape shape) throws Exception {
+  @CsvSource({"mmap,LARGE,8", "rocks,TINY,1"})
+  void clusterOfOneNodeStaysWithinItsHeap(String engine, Shape shape, int shards) throws Exception {
     int port = FreePorts.next(3);
     Path config = directory.resolve("node.conf");
     Files.writeString(
@@ -94,9 +94,9 @@ class LargerThanHeapTest {
         quoin.store { data = "%1$s", engine = %2$s }
         quoin.listeners.main.endpoint = "127.0.0.1:%3$s"
         quoin.listeners.web { transport = http, endpoint = "127.0.0.1:%4$s" }
-        quoin.cluster { shards = 1, peer.endpoint = "127.0.0.1:%5$s", founders.n1 = "127.0.0.1:%5$s" }
+        quoin.cluster { shards = %6$s, peer.endpoint = "127.0.0.1:%5$s", founders.n1 = "127.0.0.1:%5$s" }
         """
-            .formatted(directory.resolve("node"), engine, port, port + 1, port + 2));
+            .formatted(directory.resolve("node"), engine, port, port + 1, port + 2, shards));
     Path log = directory.resolve("node.log");
     Process node = start(NODE_HEAP_MIB, log, Main.class, "server", "--config", config);
     try (KvClient client =

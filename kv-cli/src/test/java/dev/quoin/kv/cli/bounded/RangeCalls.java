@@ -147,8 +147,8 @@ final class RangeCalls {
   void evict(String name) {
     Keyspace keyspace = keyspace(name);
     watch(keyspace, KeyRange.all()).close();
-    kv.setCapacity(name, Capacity.ofEntries(12));
-    await("the eviction", () -> keyspace.count(KeyRange.all()) <= 12);
+    kv.setCapacity(name, Capacity.ofEntries(32));
+    await("the eviction", () -> keyspace.count(KeyRange.all()) <= 32);
     assertThat(keyspace.count(KeyRange.all())).isPositive();
   }
 

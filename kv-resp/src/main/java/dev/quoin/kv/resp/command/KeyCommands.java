@@ -17,7 +17,6 @@ import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.internal.range.RangeDeletion;
 import dev.quoin.kv.spi.message.Request;
@@ -27,6 +26,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Generic key commands, such as DEL, EXISTS, TYPE, KEYS, SCAN, DBSIZE, FLUSHDB and FLUSHALL. */
 final class KeyCommands {
@@ -273,7 +273,7 @@ final class KeyCommands {
    * the keys are collected in memory first, in one array.
    */
   private static final class KeysCommand {
-    private final int maxBytes = HeapShare.of(16, 16 << 20);
+    private final RespSession session;
     private final String keyspace;
     private final Glob pattern;
     private final BinaryWriter keys = new BinaryWriter();
@@ -281,6 +281,7 @@ final class KeyCommands {
     private long bytes;
 
     private KeysCommand(RespSession session, Glob pattern) {
+      this.session = session;
       this.keyspace = session.keyspace();
       this.pattern = pattern;
     }
@@ -288,6 +289,17 @@ final class KeyCommands {
     static Step start(RespArguments arguments, RespSession session) {
       Glob pattern = new Glob(arguments.bytes(1));
       return new KeysCommand(session, pattern).page(KeyRange.prefix(pattern.literalPrefix()));
+    }
+
+    /** Returns an error unless there is room for the keys so far. */
+    private @Nullable String reserve() {
+      long maxBytes = session.collected.maxBytesPerCommand();
+      if (bytes > maxBytes) {
+        return "ERR the matching keys exceed %s MiB; use SCAN".formatted(maxBytes >> 20);
+      }
+      return session.collected.hold(session.id, bytes)
+          ? null
+          : "ERR other KEYS commands use the memory for matching keys; retry, or use SCAN";
     }
 
     private Step page(KeyRange range) {
@@ -303,15 +315,17 @@ final class KeyCommands {
                 bytes += entry.key().length();
               }
             }
-            if (bytes > maxBytes) {
-              RespWriter.error(
-                  out, "ERR the matching keys exceed %s MiB; use SCAN".formatted(maxBytes >> 20));
+            String error = reserve();
+            if (error != null) {
+              session.collected.release(session.id);
+              RespWriter.error(out, error);
               return null;
             }
             if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
               Bytes last = entries.get(entries.size() - 1).key();
               return page(new KeyRange(KeyRange.after(last), range.to()));
             }
+            session.collected.release(session.id);
             RespWriter.array(out, count);
             BinaryReader found = new BinaryReader(keys.finish(), "keys");
             while (found.remaining() > 0) {

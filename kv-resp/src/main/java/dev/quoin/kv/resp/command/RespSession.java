@@ -26,6 +26,7 @@ public final class RespSession implements Subscriber {
   final Clock clock;
   final ScanCursors cursors;
   final KeyCounts counts;
+  final CollectedKeys collected;
   final Rewrites rewrites;
   private final String defaultKeyspace;
   private String keyspace;
@@ -40,6 +41,7 @@ public final class RespSession implements Subscriber {
       ConnectionContext connection,
       ScanCursors cursors,
       KeyCounts counts,
+      CollectedKeys collected,
       Rewrites rewrites,
       Subscriptions subscriptions) {
     this.id = id;
@@ -49,6 +51,7 @@ public final class RespSession implements Subscriber {
     this.keyspace = defaultKeyspace;
     this.cursors = cursors;
     this.counts = counts;
+    this.collected = collected;
     this.rewrites = rewrites;
     this.transaction = new RespTransaction(connection);
     this.subscriptions = subscriptions;

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -40,6 +41,8 @@ final class MergedPages implements RequestService.Pages {
 
   /** The limit up to which merging a page costs less than handing it to another thread. */
   private static final int MAX_INLINE_ENTRIES = 100;
+
+  private static final int MIN_WAVE_SHARDS = 3;
 
   private final Shards shards;
   private final KeyspaceRoute keyspace;
@@ -116,12 +119,35 @@ final class MergedPages implements RequestService.Pages {
             ? shards
                 .readOne(routing, targets.get(0), queries.apply(0), consistency)
                 .thenApply(List::of)
-            : shards.readAll(routing, keyspace, targets, queries, consistency);
+            : readInWaves(scan, queries, 0, List.of());
     begun = true;
     Function<List<Answer>, Answer> join = answers -> join(scan, answers);
     return scan.limit() <= MAX_INLINE_ENTRIES
         ? parts.thenApply(join)
         : parts.thenApplyAsync(join, executor);
+  }
+
+  /**
+   * Reads the shards from position {@code from} on. Each returns at least one entry, however large,
+   * so only some are read at once, and their entries are cut to one page before the next are.
+   */
+  private CompletableFuture<List<Answer>> readInWaves(
+      Scan scan, IntFunction<Query> queries, int from, List<Answer> earlier) {
+    int wave =
+        Math.max(
+            MIN_WAVE_SHARDS, HeapShare.of(16, 1 << 30) / Math.max(1, keyspace.valueLimitBytes()));
+    int to = (int) Math.min(targets.size(), (long) from + wave);
+    return shards
+        .readAll(
+            routing, keyspace, targets.subList(from, to), i -> queries.apply(from + i), consistency)
+        .thenCompose(
+            answers -> {
+              List<Answer> all = new ArrayList<>(earlier);
+              all.addAll(answers);
+              return to == targets.size()
+                  ? CompletableFuture.completedFuture(all)
+                  : readInWaves(scan, queries, to, List.of(merge(scan, all)));
+            });
   }
 
   private int bytes(int pageBytes, double share) {
@@ -134,10 +160,29 @@ final class MergedPages implements RequestService.Pages {
       rest = null;
       return answers.get(0);
     }
-    Comparator<Bytes> order =
-        scan.isReverse() ? Comparator.reverseOrder() : Comparator.naturalOrder();
-    List<Response.Page> parts =
-        answers.stream().map(answer -> (Response.Page) answer.response()).toList();
+    Answer merged = merge(scan, answers);
+    Response.Page page = (Response.Page) merged.response();
+    List<Entry> entries = page.entries();
+    int count = entries.size();
+    rest = page.more() && count > 0 ? scan.after(entries.get(count - 1).key(), count) : null;
+    if (answers.size() == shares.length) {
+      updateShares(pages(answers), entries, order(scan));
+    }
+    return new Answer(new Response.Page(entries, rest != null), merged.seen());
+  }
+
+  private static Comparator<Bytes> order(Scan scan) {
+    return scan.isReverse() ? Comparator.reverseOrder() : Comparator.naturalOrder();
+  }
+
+  private static List<Response.Page> pages(List<Answer> answers) {
+    return answers.stream().map(answer -> (Response.Page) answer.response()).toList();
+  }
+
+  /** Returns the page that one shard would return if it held the entries of all of these. */
+  private static Answer merge(Scan scan, List<Answer> answers) {
+    Comparator<Bytes> order = order(scan);
+    List<Response.Page> parts = pages(answers);
     Bytes end = end(parts, order);
     List<Entry> merged = new ArrayList<>();
     for (Response.Page part : parts) {
@@ -146,11 +191,10 @@ final class MergedPages implements RequestService.Pages {
     // The input consists of sorted runs, which List.sort merges cheaply.
     merged.sort(Comparator.comparing(Entry::key, order));
     int count = length(scan, merged, end, order);
-    List<Entry> entries = merged.subList(0, count);
     boolean more = end != null || count < merged.size();
-    rest = more && count > 0 ? scan.after(entries.get(count - 1).key(), count) : null;
-    updateShares(parts, entries, order);
-    return new Answer(new Response.Page(entries, rest != null), AnswerCollector.seen(answers));
+    return new Answer(
+        new Response.Page(List.copyOf(merged.subList(0, count)), more),
+        AnswerCollector.seen(answers));
   }
 
   /** Returns the last key up to which all shards were read, or null if all are exhausted. */

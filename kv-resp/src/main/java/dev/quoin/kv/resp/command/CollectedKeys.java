@@ -1,0 +1,47 @@
+package dev.quoin.kv.resp.command;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Limits the keys that the KEYS commands of a listener hold together. Thread-safe. */
+public final class CollectedKeys {
+  private record Share(long bytes, long untilNanos) {}
+
+  private final long maxBytes = HeapShare.of(8, 256 << 20);
+  private final Clock clock;
+  private final Duration pageTimeout;
+
+  /** By connection. A command whose connection closes or whose page fails just stops renewing. */
+  @GuardedBy("this")
+  private final Map<Long, Share> shares = new HashMap<>();
+
+  public CollectedKeys(Clock clock, Duration pageTimeout) {
+    this.clock = clock;
+    this.pageTimeout = pageTimeout;
+  }
+
+  /** Returns the size of the keys that one command may hold. */
+  long maxBytesPerCommand() {
+    return Math.min(maxBytes, 16 << 20);
+  }
+
+  /** Sets what a connection holds until its next page, and returns false if there is no room. */
+  synchronized boolean hold(long connection, long bytes) {
+    long now = clock.nanos();
+    release(connection);
+    shares.values().removeIf(share -> share.untilNanos - now < 0);
+    if (shares.values().stream().mapToLong(Share::bytes).sum() + bytes > maxBytes) {
+      return false;
+    }
+    shares.put(connection, new Share(bytes, now + pageTimeout.toNanos()));
+    return true;
+  }
+
+  synchronized void release(long connection) {
+    shares.remove(connection);
+  }
+}

@@ -1,0 +1,23 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CollectedKeysTest {
+  @Test
+  void commandsShareOneLimitUntilTheyEndOrStopRenewing() {
+    VirtualTime time = new VirtualTime(1);
+    CollectedKeys keys = new CollectedKeys(time, Duration.ofSeconds(10));
+    long limit = HeapShare.of(8, 256 << 20);
+    assertThat(keys.hold(1, limit)).isTrue();
+    assertThat(keys.hold(2, 1)).isFalse();
+    keys.release(1);
+    assertThat(keys.hold(2, limit)).isTrue();
+    time.advance(Duration.ofSeconds(11));
+    assertThat(keys.hold(3, limit)).isTrue();
+  }
+}
