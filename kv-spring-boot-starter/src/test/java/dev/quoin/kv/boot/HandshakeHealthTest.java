@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class HandshakeHealthTest {
   @Test
   void failedHandshakeIsDownRatherThanStandalone() throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 16, InetAddress.getByName("127.0.0.1"));
+    try (ServerSocket server = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
         KvClient client =
             KvClient.builder()
                 .transport(NettyTransport.client())

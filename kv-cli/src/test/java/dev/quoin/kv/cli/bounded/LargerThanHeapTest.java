@@ -106,6 +106,8 @@ class LargerThanHeapTest {
             .timeout(Duration.ofSeconds(30))
             .build()) {
       RangeCalls.await("the node to start", () -> output(log).contains("(web)") || !node.isAlive());
+      // Otherwise the client would retry until its long timeout.
+      var unused = node.onExit().thenRun(client::close);
       exercise(client, shape, port);
     } finally {
       assertThat(node.isAlive()).as("the node runs:%n%s", output(log)).isTrue();

@@ -149,7 +149,7 @@ public final class ChangeHistory {
       end = position;
     }
     try {
-      budget.evictToLimit();
+      budget.evictToLimit(this);
       if (isAwaited) {
         scheduler.execute(this::notifyWaiters);
       } else if (hasWaiters && !isEmpty) {

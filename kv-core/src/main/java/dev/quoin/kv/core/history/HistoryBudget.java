@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
 
 /**
  * Limits the total memory of the change histories of a node, or of all embedded stores of the
@@ -100,17 +101,27 @@ public final class HistoryBudget {
     bytes.addAndGet(more);
   }
 
-  /** Evicts from the largest histories until within the limit. Never call with a history locked. */
-  void evictToLimit() {
+  /**
+   * Evicts from the largest histories until within the limit. Never call with a history locked.
+   *
+   * @param latest the history that has just grown
+   */
+  void evictToLimit(ChangeHistory latest) {
     boolean isRead = isRead();
     long limit = limit(isRead);
+    // Each history keeps its newest block for its watches, unless many such blocks are large.
+    evictTo(limit, history -> isRead ? 1 : 0);
+    evictTo(2 * limit, history -> isRead && history.equals(latest) ? 1 : 0);
+  }
+
+  private void evictTo(long limit, ToIntFunction<ChangeHistory> keptBlocks) {
     boolean evicted = true;
     while (evicted && bytes.get() > limit) {
       evicted =
           histories.stream()
-              .filter(history -> history.blocks() > (isRead ? 1 : 0))
+              .filter(history -> history.blocks() > keptBlocks.applyAsInt(history))
               .max(Comparator.comparingLong(ChangeHistory::bytes))
-              .map(largest -> largest.evictOldest(limit / STEPS, isRead ? 1 : 0))
+              .map(largest -> largest.evictOldest(limit / STEPS, keptBlocks.applyAsInt(largest)))
               .orElse(false);
     }
   }
