@@ -167,7 +167,7 @@ final class TextFuzzTest {
     String input =
         protocol == RESP
             ? "*3001\r\n$3\r\nDEL\r\n" + "$4\r\nabcd\r\n".repeat(3_000)
-            : "{\"Get\":{\"key\":\"" + "a".repeat(30_000) + "\"}}\n";
+            : "{\"Set\":{\"key\":\"a\",\"value\":\"" + "a".repeat(30_000) + "\"}}\n";
     try (EmbeddedClient client = new EmbeddedClient(protocol, new StoreHandler())) {
       for (int i = 0; i < input.length(); i++) {
         client.send(input.substring(i, i + 1));
