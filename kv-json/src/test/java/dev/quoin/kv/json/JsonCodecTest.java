@@ -149,6 +149,7 @@ class JsonCodecTest {
   void fieldsThatJacksonNeverWritesMayBeLost() {
     Parcel parcel =
         new Parcel() {
+          @SuppressWarnings("unused") // Only its presence matters.
           boolean isDirty = true;
         };
     parcel.scratch = "not stored";
