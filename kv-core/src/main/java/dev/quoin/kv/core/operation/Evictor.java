@@ -212,7 +212,7 @@ public final class Evictor {
       Bytes next = null;
       try (LenientCursor cursor =
           new LenientCursor(keyspace.engine(), keyspace.table(), ScanRange.forward(rest))) {
-        while (next == null && cursor.next()) {
+        while (next == null && (oldest == null || isAboveCapacity()) && cursor.next()) {
           Bytes key = cursor.key();
           if (done >= STEP_WORK) {
             next = key;
