@@ -64,7 +64,6 @@ final class Model {
   /** Forgets what a backup does not contain. */
   void restore() {
     removeAsExpired(stored -> stored.end().lease() != null);
-    capacities.clear();
     // A restored store does not know the versions of deleted entries, and may issue lower ones.
     versions.keySet().retainAll(entries.keySet());
   }

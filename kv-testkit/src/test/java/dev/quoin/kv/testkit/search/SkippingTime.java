@@ -65,7 +65,7 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
     return timer;
   }
 
-  /** Cancels the remaining tasks, such as the renewals of leases that nobody has closed. */
+  /** Cancels the remaining tasks, such as the renewals of leases that are still open. */
   @Override
   public void close() {
     timers.forEach(Timer::cancel);
