@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Backtracking by one entry per round trip.</b> A follower's rejection carries its last
  * index, or its commit index if the terms conflict, and the leader jumps there directly.
  *
+ * <p><b>A follower that has lost acknowledged entries</b>, because it was started from an old copy
+ * of its directory, would never be sent them again. The leader forgets its acknowledgements.
+ *
  * <p><b>A higher term in a pre-vote rejection</b> is not adopted. With the third node down, the
  * node with the longer log is then rejected forever for its term, and the other for its log. The
  * rejection is turned into a vote request that its sender cannot win, which makes the node adopt
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MicroRaftFixes {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+  private static final System.Logger LOG = System.getLogger(MicroRaftFixes.class.getName());
 
   private final NodeState state;
 
@@ -72,6 +76,14 @@ final class MicroRaftFixes {
 
   /** Sets {@code nextIndex} so that MicroRaft's decrement by one lands on the follower's hint. */
   private RaftMessage applyRetryHint(RejectedAppend rejected) {
+    if (state.forgetLostEntries(rejected)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "group {0}: replica {1} lacks entries that it has acknowledged, and gets them again; its"
+              + " node was started from an old copy of its directory, or its disk lost writes",
+          String.valueOf(rejected.groupId()),
+          rejected.sender());
+    }
     long next = rejected.retryFrom() + 2;
     return state.stepBack(rejected.sender(), rejected.expectedNextIndex(), next)
         ? rejected.expecting(next)

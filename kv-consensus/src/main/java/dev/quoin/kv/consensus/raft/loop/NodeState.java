@@ -399,6 +399,23 @@ final class NodeState {
   }
 
   /**
+   * Forgets what a follower has acknowledged if its rejection shows that its log no longer reaches
+   * that far, and returns whether it did. A new leader knows no more, so this is always safe.
+   */
+  boolean forgetLostEntries(RejectedAppend rejected) {
+    LeaderState leader = state().leaderState();
+    FollowerState sent = leader == null ? null : leader.getFollowerStateOrNull(rejected.sender());
+    if (sent == null
+        || sent.nextIndex() != rejected.expectedNextIndex()
+        || sent.nextIndex() != sent.matchIndex() + 1
+        || rejected.retryFrom() >= sent.matchIndex()) {
+      return false;
+    }
+    sent.matchIndex(0);
+    return true;
+  }
+
+  /**
    * Sends a follower the entries that were appended while an empty request, as for a read, was in
    * flight. MicroRaft only continues after a response that acknowledges new entries, so they would
    * wait for the next heartbeat.

@@ -222,6 +222,20 @@ class MicroRaftFixesTest {
   }
 
   @Test
+  void followerThatRestartsFromAnOldCopyOfItsLogGetsItsEntriesAgain() throws IOException {
+    IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 50));
+    leader.elect(C);
+    IsolatedReplica follower = new IsolatedReplica(IsolatedReplica.written(B, 20));
+    catchUp(leader, follower, 51);
+
+    IsolatedReplica reverted = new IsolatedReplica(IsolatedReplica.written(B, 20));
+    leader.advance(Duration.ofMillis(100));
+    catchUp(leader, reverted, 51);
+
+    assertThat(reverted.lastIndex()).isEqualTo(51);
+  }
+
+  @Test
   void laggingFollowerThatHoldsUncommittedEntriesCatchesUpWithinTwoRoundTrips() throws IOException {
     IsolatedReplica leader = new IsolatedReplica(IsolatedReplica.written(A, 100));
     leader.elect(C);
@@ -245,7 +259,8 @@ class MicroRaftFixesTest {
     leader.receive(appended(B, 2, 50, 1));
     assertThat(previous(leader)).isEqualTo(50);
     for (long hint : new long[] {49, 50, 51, 200, 3}) {
-      leader.receive(new RejectedAppend(1L, B, 2, 51, 0, 2, hint));
+      // A lower hint is a late rejection of an earlier request, unless the follower has lost data.
+      leader.receive(new RejectedAppend(1L, B, 2, hint < 50 ? 101 : 51, 0, 2, hint));
       assertThat(leader.take(AppendEntriesRequest.class))
           .allMatch(request -> request.getPreviousLogIndex() >= 50);
     }
