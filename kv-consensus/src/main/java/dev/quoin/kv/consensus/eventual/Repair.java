@@ -224,8 +224,7 @@ public final class Repair {
     }
     if (peer.epoch < Math.max(replica.configuration().since(), peer.awaitedEpoch)) {
       // A move waits for a complete session that is newer than the move.
-      peer.isUrgent = true;
-      peer.nextNanos = Math.min(peer.nextNanos, peer.attemptedNanos + RETRY_DELAY.toNanos());
+      makeUrgent(peer);
     }
     // Skip a peer that is catching up: it has few writes of its own and will converge soon.
     boolean isUseful = !others.isBehind(id, replica.group()) || isBehind(replica.group());
@@ -249,13 +248,24 @@ public final class Repair {
   private void updateBehind(RepairState state, Members members, Set<String> live, long now) {
     if (!members.isMajority(live)) {
       state.behindNanos = Math.max(1, now);
-    } else if (state.behindNanos != 0
-        && live.stream()
-            .filter(id -> !id.equals(others.self()))
-            .map(state.peers::get)
-            .allMatch(peer -> peer.syncedNanos - state.behindNanos > 0)) {
-      state.behindNanos = 0;
+    } else if (state.behindNanos != 0) {
+      boolean hasSynced = true;
+      for (String id : live) {
+        PeerState peer = state.peers.get(id);
+        if (peer != null && peer.syncedNanos - state.behindNanos <= 0) {
+          // A routine session is never complete while this replica has writes that the peer lacks,
+          // and the peer does not fetch those from a replica that is behind.
+          hasSynced = false;
+          makeUrgent(peer);
+        }
+      }
+      state.behindNanos = hasSynced ? 0 : state.behindNanos;
     }
+  }
+
+  private static void makeUrgent(PeerState peer) {
+    peer.isUrgent = true;
+    peer.nextNanos = Math.min(peer.nextNanos, peer.attemptedNanos + RETRY_DELAY.toNanos());
   }
 
   /**

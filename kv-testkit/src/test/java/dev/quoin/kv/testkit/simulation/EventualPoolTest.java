@@ -85,7 +85,8 @@ class EventualPoolTest {
         .extracting(Entry::key)
         .containsExactly(utf8("a"), utf8("b"), utf8("c"));
     assertThat(keyspace.getAll(List.of(utf8("a"), utf8("x"), utf8("b")), QUORUM)).hasSize(2);
-    cluster.run(Duration.ofSeconds(5));
+    // The expiry follows the clock of one node, and the count that of another.
+    cluster.run(Duration.ofSeconds(5).plusMillis(2 * SimulatedProcess.MAX_SKEW_MILLIS));
     assertThat(keyspace.count(KeyRange.all())).isEqualTo(2);
     assertThat(keyspace.delete(utf8("a"))).isTrue();
     cluster.run(Duration.ofSeconds(1));
