@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An admitted request. It ends exactly once, which releases its admission. Used by one thread at a
- * time, except that any thread may end it.
+ * time, except that any thread may end it or time it out.
  */
 final class Call implements RequestService.Write {
   private final Dispatcher dispatcher;
@@ -28,6 +28,10 @@ final class Call implements RequestService.Write {
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile long queuedNanos;
   private volatile boolean begun;
+  private Deadlines.@Nullable Link link;
+
+  /** Whether the client has been sent its last response. Guarded by this. */
+  private boolean isAnswered;
 
   Call(
       Dispatcher dispatcher,
@@ -44,6 +48,11 @@ final class Call implements RequestService.Write {
     this.kind = kind;
     this.bytes = bytes;
     this.arrivedNanos = arrivedNanos;
+  }
+
+  /** Lets {@code deadlines} time this call out. Call it before the call is submitted. */
+  void watch(Deadlines deadlines, long nowNanos) {
+    link = deadlines.add(this, nowNanos);
   }
 
   @Override
@@ -101,14 +110,37 @@ final class Call implements RequestService.Write {
   }
 
   /** Sends a response that is not the last one. */
-  void answerPart(Response response) {
-    responder.answer(response, false);
+  synchronized void answerPart(Response response) {
+    if (!isAnswered) {
+      responder.answer(response, false);
+    }
+  }
+
+  private synchronized boolean claimLastResponse() {
+    boolean isFirst = !isAnswered;
+    isAnswered = true;
+    return isFirst;
+  }
+
+  /**
+   * Answers the client without ending the call. Its work still holds memory, and so keeps its
+   * admission, or the queues behind a hung disk would grow without limit.
+   */
+  void timeOut() {
+    if (claimLastResponse()) {
+      record(ErrorCode.DEADLINE_EXCEEDED);
+      responder.fail(
+          new KvException(
+              ErrorCode.DEADLINE_EXCEEDED,
+              Outcomes.ifUnknown(request.isWrite()),
+              "the deadline passed while the node was working on the request; if this recurs,"
+                  + " check the node's disk and load"));
+    }
   }
 
   @Override
   public void answer(Response response) {
-    if (ended.compareAndSet(false, true)) {
-      finish(null);
+    if (end(null)) {
       responder.answer(response, true);
     }
   }
@@ -116,8 +148,7 @@ final class Call implements RequestService.Write {
   @Override
   public void fail(Throwable failure) {
     KvException error = failure instanceof KvException known ? known : unexpected(failure);
-    if (ended.compareAndSet(false, true)) {
-      finish(error.code());
+    if (end(error.code())) {
       responder.fail(error);
     }
   }
@@ -133,12 +164,29 @@ final class Call implements RequestService.Write {
     return new KvException(ErrorCode.INTERNAL, outcome, "internal error: " + failure, failure);
   }
 
-  /** Releases the admission before responding, so that the client's next request fits. */
-  private void finish(@Nullable ErrorCode failure) {
+  /**
+   * Releases the admission before responding, so that the client's next request fits. Returns
+   * whether the caller must respond.
+   */
+  private boolean end(@Nullable ErrorCode failure) {
+    if (!ended.compareAndSet(false, true)) {
+      return false;
+    }
+    if (link != null) {
+      link.remove();
+    }
     dispatcher.release(kind, bytes);
     if (kind == RequestKind.WATCH) {
       dispatcher.ended(this);
     }
+    boolean responds = claimLastResponse();
+    if (responds) {
+      record(failure);
+    }
+    return responds;
+  }
+
+  private void record(@Nullable ErrorCode failure) {
     long now = dispatcher.nanos();
     long nanos = now - arrivedNanos;
     if (responder.wire().equals(Dispatcher.INTERNAL_TRANSPORT)) {

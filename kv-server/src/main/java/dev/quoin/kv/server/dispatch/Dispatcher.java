@@ -10,7 +10,6 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
@@ -32,16 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is rejected on arrival if a limit is reached, or when it is dequeued if its deadline
  * has passed or it has waited too long. Rejection always precedes execution, so the outcome is
  * NOT_APPLIED and a retry is safe. Long requests run on separate threads, so that they never delay
- * short ones. A request counts against the limits until it is answered, even while it holds no
- * thread.
+ * short ones. A request counts against the limits until its work ends, even while it holds no
+ * thread, or {@link Deadlines} has answered it.
  */
 @Internal
 public final class Dispatcher implements RequestHandler {
   /** The transport name of the node's internal requests, which metrics exclude. */
   public static final String INTERNAL_TRANSPORT = "own";
-
-  /** The interval between checks for abandoned scan streams. */
-  private static final Duration SWEEP = Duration.ofSeconds(1);
 
   /** The overhead of a request beyond its keys and values. */
   private static final long OVERHEAD_BYTES = 128;
@@ -50,7 +46,6 @@ public final class Dispatcher implements RequestHandler {
   private static final int MAX_PAGE_BYTES = 2 << 20;
 
   private final RequestService service;
-  private final Platform platform;
   private final Clock clock;
   private final DispatchListener listener;
   private final SlowCalls slow;
@@ -70,7 +65,7 @@ public final class Dispatcher implements RequestHandler {
   /** The pending watches, which must be ended explicitly when the node stops. */
   private final Set<Call> watches = ConcurrentHashMap.newKeySet();
 
-  private volatile @Nullable Cancellable sweep;
+  private final Deadlines deadlines;
   private volatile boolean watchesEnded;
   private volatile boolean closed;
 
@@ -83,7 +78,6 @@ public final class Dispatcher implements RequestHandler {
       DispatchOptions options,
       DispatchListener listener) {
     this.service = service;
-    this.platform = platform;
     this.clock = platform.clock();
     this.listener = listener;
     this.slow = new SlowCalls(clock);
@@ -97,6 +91,7 @@ public final class Dispatcher implements RequestHandler {
     this.threads = options.newModel(clock);
     this.longThreads = options.newLongModel();
     this.watchThreads = options.newWatchModel();
+    this.deadlines = new Deadlines(platform, this::wakeAbandonedScans);
   }
 
   /** Creates a dispatcher and starts its threads. Deadlines refer to the platform's clock. */
@@ -106,7 +101,7 @@ public final class Dispatcher implements RequestHandler {
       DispatchOptions options,
       DispatchListener listener) {
     Dispatcher dispatcher = new Dispatcher(service, platform, options, listener);
-    dispatcher.scheduleSweep();
+    dispatcher.deadlines.start();
     return dispatcher;
   }
 
@@ -201,6 +196,7 @@ public final class Dispatcher implements RequestHandler {
       return null;
     }
     Call call = new Call(this, context, request, responder, kind, bytes, now - waited);
+    call.watch(deadlines, now);
     if (closed) {
       call.fail(new RejectedRequestException(ErrorCode.UNAVAILABLE, "the node is stopping"));
     } else if (kind == RequestKind.SCAN) {
@@ -316,10 +312,7 @@ public final class Dispatcher implements RequestHandler {
    */
   public boolean close(Duration timeout) {
     closed = true;
-    Cancellable due = sweep;
-    if (due != null) {
-      due.cancel();
-    }
+    deadlines.close();
     for (ScanStream stream : streams) {
       stream.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "the node is stopping"));
     }
@@ -360,18 +353,11 @@ public final class Dispatcher implements RequestHandler {
     }
   }
 
-  private void scheduleSweep() {
-    sweep = platform.scheduler().schedule(this::sweep, SWEEP);
-  }
-
   /** Ends scan streams that timed out or were cancelled while waiting for the client to read. */
-  private void sweep() {
+  private void wakeAbandonedScans() {
     long now = clock.nanos();
     for (ScanStream stream : streams) {
       stream.wakeIfAbandoned(now);
-    }
-    if (!closed) {
-      scheduleSweep();
     }
   }
 
