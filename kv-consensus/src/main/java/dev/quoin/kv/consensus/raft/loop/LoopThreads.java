@@ -18,6 +18,27 @@ import org.jspecify.annotations.Nullable;
  * turn leaves a job that may block, the same thread performs it, and another thread takes over the
  * loop if work arrives meanwhile. Under light load, a write is thus made durable and applied
  * without a thread handoff.
+ *
+ * <pre>
+ *             claims the driver             a turn leaves a job;
+ *             if it is null                 releases the driver
+ *   standby ─────────────────▶ driving ───────────────────────▶ busy
+ *    ▲                   (sleeps without work)                   │
+ *    └───────────────────────────────────────────────────────────┘
+ *                 the job ends; it tries to claim the loop at once
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Only the driver runs turns. Claiming and releasing {@link #driver} orders one driver's
+ *       turns before those of the next.
+ *   <li>At most one sync and one follow-up run at a time, so one of the three threads is not busy.
+ *   <li>While the loop has no driver, the first thread that is not busy is awake, or wakes within
+ *       {@link #POLL_NANOS} for the timers. A task from another thread wakes it at once.
+ *   <li>A thread sets its flags before it checks for work, and a waker publishes the work before it
+ *       reads those flags, so no wake-up is lost.
+ * </ul>
  */
 public final class LoopThreads implements LoopDriver {
   /** One thread may sync and one run a follow-up, and the loop still needs a third. */
