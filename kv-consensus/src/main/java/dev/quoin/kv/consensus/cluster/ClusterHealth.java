@@ -4,7 +4,6 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The health of a cluster, as seen from one node.
@@ -22,29 +21,25 @@ public record ClusterHealth(
   /** A fully healthy cluster. */
   public static final ClusterHealth HEALTHY = new ClusterHealth(List.of(), List.of(), List.of(), 0);
 
-  /** Computes the health from the ids of the reachable nodes, including this one. */
-  public static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {
+  /** Computes the health of the groups in a catalog. */
+  public static ClusterHealth of(CatalogState state, Redundancy redundancy, int rejectedPeers) {
     List<CatalogState.Node> members =
         state.nodes().values().stream().filter(CatalogState.Node::isMember).toList();
     long up = members.stream().filter(node -> node.state() == CatalogState.NodeState.UP).count();
     List<Long> degraded = new ArrayList<>();
-    List<Long> withoutMajority = new ArrayList<>();
     for (CatalogState.Group group : state.groups().values()) {
-      long reachable = group.replicas().stream().filter(present::contains).count();
+      long reachable = group.replicas().stream().filter(redundancy::isPresent).count();
       if (state.isServing(group.number()) && reachable < Math.min(state.copies(group.pool()), up)) {
         degraded.add(group.number());
-      }
-      if (reachable <= group.replicas().size() / 2 && !state.lineage().isRetained(group.number())) {
-        withoutMajority.add(group.number());
       }
     }
     return new ClusterHealth(
         members.stream()
-            .filter(node -> !present.contains(node.id()))
+            .filter(node -> !redundancy.isPresent(node.id()))
             .map(CatalogState.Node::name)
             .toList(),
         degraded,
-        withoutMajority,
+        redundancy.withoutMajority(),
         rejectedPeers);
   }
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -20,6 +21,29 @@ public interface ClusterReports {
   /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {
     return ClusterHealth.HEALTHY;
+  }
+
+  /** Returns which groups keep a caught-up majority without a node. Does not block. */
+  default Redundancy redundancy() {
+    return Redundancy.UNKNOWN;
+  }
+
+  /**
+   * Returns the nodes whose peer ports refuse connections. Any other node that does not respond may
+   * be running behind a partition.
+   */
+  default Set<String> stoppedNodes() {
+    return Set.of();
+  }
+
+  /** Returns the highest feature level that each responding node supports, by name. */
+  default Map<String, Integer> runningLevels() {
+    return Map.of();
+  }
+
+  /** Returns whether this node, or one that responds to it, has the catalog of a cluster. */
+  default boolean knowsFormedCluster() {
+    return false;
   }
 
   /** Returns whether this node may have another cluster's directory, and so must not serve. */

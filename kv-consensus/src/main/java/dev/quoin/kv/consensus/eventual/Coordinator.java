@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,22 +57,22 @@ public final class Coordinator {
   private final WriteFeed feed;
   private final Stamps stamps;
   private final Clock clock;
-  private final Executor diskExecutor;
+  private final LongFunction<Executor> diskExecutors;
 
-  /** Creates a coordinator that runs tasks that may block on the disk on {@code diskExecutor}. */
+  /** Creates a coordinator that runs each group's blocking tasks on {@code diskExecutors}. */
   public Coordinator(
       EventualCalls calls,
       PeerDirectory others,
       WriteFeed feed,
       Stamps stamps,
       Clock clock,
-      Executor diskExecutor) {
+      LongFunction<Executor> diskExecutors) {
     this.calls = calls;
     this.others = others;
     this.feed = feed;
     this.stamps = stamps;
     this.clock = clock;
-    this.diskExecutor = diskExecutor;
+    this.diskExecutors = diskExecutors;
   }
 
   /**
@@ -85,7 +86,8 @@ public final class Coordinator {
     boolean reads = command instanceof DeleteOperation || command instanceof DeleteRangeOperation;
     if (reads && !(own.canReadInline() && command instanceof DeleteOperation)) {
       return CompletableFuture.completedFuture(write)
-          .thenComposeAsync(same -> writeNow(own, same, deadlineNanos), diskExecutor);
+          .thenComposeAsync(
+              same -> writeNow(own, same, deadlineNanos), diskExecutors.apply(own.group()));
     }
     return writeNow(own, write, deadlineNanos);
   }
@@ -218,7 +220,7 @@ public final class Coordinator {
               keys.forEach(key -> found.add(own.store().find(keyspace, key)));
               return found;
             },
-            diskExecutor),
+            diskExecutors.apply(own.group())),
         node -> calls.find(node, own.group(), config.epoch(), keyspace, keys, deadlineNanos));
   }
 
@@ -293,7 +295,8 @@ public final class Coordinator {
   private CompletableFuture<ReadResult> readLocal(
       EventualReplica own, Query query, long deadlineNanos) {
     if (!own.canReadInline() || !(query instanceof Query.Get)) {
-      return CompletableFuture.supplyAsync(() -> readNow(own, query, deadlineNanos), diskExecutor);
+      return CompletableFuture.supplyAsync(
+          () -> readNow(own, query, deadlineNanos), diskExecutors.apply(own.group()));
     }
     try {
       return CompletableFuture.completedFuture(readNow(own, query, deadlineNanos));

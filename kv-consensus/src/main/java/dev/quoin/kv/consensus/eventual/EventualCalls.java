@@ -50,17 +50,19 @@ public final class EventualCalls {
 
   private final PeerCalls calls;
   private final LongFunction<@Nullable EventualReplica> replicas;
-  private final Executor diskExecutor;
+  private final LongFunction<Executor> diskExecutors;
 
   /**
    * Creates the client side; {@link Repair} starts the server side. {@code replicas} returns a
-   * local replica or null, and {@code diskExecutor} runs tasks that may block on the disk.
+   * local replica or null, and {@code diskExecutors} returns the executor for its blocking tasks.
    */
   public EventualCalls(
-      PeerCalls calls, LongFunction<@Nullable EventualReplica> replicas, Executor diskExecutor) {
+      PeerCalls calls,
+      LongFunction<@Nullable EventualReplica> replicas,
+      LongFunction<Executor> diskExecutors) {
     this.calls = calls;
     this.replicas = replicas;
-    this.diskExecutor = diskExecutor;
+    this.diskExecutors = diskExecutors;
   }
 
   private static BinaryWriter request(long group, long epoch) {
@@ -295,7 +297,8 @@ public final class EventualCalls {
           return kind == Kind.STORE
               ? handler.serve(replica, in, from)
               : CompletableFuture.completedFuture(in)
-                  .thenComposeAsync(request -> handler.serve(replica, request, from), diskExecutor);
+                  .thenComposeAsync(
+                      request -> handler.serve(replica, request, from), diskExecutors.apply(group));
         });
   }
 }

@@ -185,7 +185,7 @@ public final class EventualReplica implements AutoCloseable {
    *
    * @return a future that completes when the writes are durable and visible, with the greatest
    *     hybrid time of any write that superseded one of them, or 0; a rejection is NOT_APPLIED with
-   *     TOO_LARGE, OVERLOADED, NO_SPACE, UNAVAILABLE or CLOSED
+   *     TOO_LARGE, OVERLOADED, NO_SPACE or UNAVAILABLE
    */
   public CompletableFuture<Long> store(List<Cell> cells) {
     try {
@@ -195,7 +195,7 @@ public final class EventualReplica implements AutoCloseable {
     }
     long bytes = PendingWrites.bytes(cells);
     if (closing) {
-      return refused(ErrorCode.CLOSED, "the replica is closed");
+      return refused(ErrorCode.UNAVAILABLE, "the replica is closed");
     } else if (retired) {
       return refused(ErrorCode.UNAVAILABLE, RETIRED);
     } else if (lacksRoom || !parts.diskSpace().hasRoom(bytes + pending.bytes())) {
@@ -405,7 +405,9 @@ public final class EventualReplica implements AutoCloseable {
 
   private static KvException closed() {
     return new KvException(
-        ErrorCode.CLOSED, Outcome.IN_DOUBT, "the replica was closed before the write completed");
+        ErrorCode.UNAVAILABLE,
+        Outcome.IN_DOUBT,
+        "the replica was closed before the write completed");
   }
 
   /** Closes the replica and deletes its log entries and files. */

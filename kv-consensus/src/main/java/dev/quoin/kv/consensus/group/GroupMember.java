@@ -16,11 +16,13 @@ import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReportListener;
+import io.microraft.report.RaftTerm;
 import io.microraft.statemachine.StateMachine;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public final class GroupMember {
   private volatile CompletableFuture<?> refreshed = CompletableFuture.completedFuture(null);
   private volatile @Nullable RaftNodeReport report;
   private volatile @Nullable Voters voters;
+  private final AtomicInteger latestLedTerm = new AtomicInteger();
 
   /** The leader last reported to the listener. Confined to the loop thread. */
   private @Nullable NodeId notifiedLeader;
@@ -111,8 +114,22 @@ public final class GroupMember {
 
   /** Returns the leader, or null if none is known. */
   public @Nullable NodeId leader() {
-    boolean halted = group.loop().haltedBy() != null;
-    return halted ? null : (NodeId) group.node().getTerm().getLeaderEndpoint();
+    RaftTerm own = group.node().getTerm();
+    boolean isOutdated = group.loop().haltedBy() != null || own.getTerm() < latestLedTerm.get();
+    return isOutdated ? null : (NodeId) own.getLeaderEndpoint();
+  }
+
+  /**
+   * Records that another node leads a term. The leader of an earlier term is then no longer
+   * reported, even if a disk blocks the loop so that it cannot learn of the election.
+   */
+  public void recordLeaderOf(int term) {
+    latestLedTerm.accumulateAndGet(term, Math::max);
+  }
+
+  /** Returns whether this member votes, and knows the leader. */
+  public boolean participates() {
+    return leader() != null && role() != RaftRole.LEARNER && currentVoters().includesSelf();
   }
 
   /**

@@ -27,7 +27,7 @@ import java.util.function.IntSupplier;
  * @param admission rejects the writes that a replica would have no room for
  * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
- * @param readExecutor runs the reads that may span many shards
+ * @param readThreads run the reads that may span many shards
  * @param peers makes the calls between replicas that are not part of Raft
  * @param throttle limits the rate of snapshot transfers
  * @param raft the Raft settings, which must be the same on all nodes
@@ -45,7 +45,7 @@ public record GroupParts(
     HistoryBudget history,
     RaftLoop loop,
     Executor applyExecutor,
-    Executor readExecutor,
+    ReadThreads readThreads,
     ReadRounds rounds,
     MessageRouter router,
     GroupPeers peers,

@@ -2,7 +2,6 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -23,25 +22,18 @@ import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
 import dev.quoin.kv.consensus.space.StoredKeys;
-import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
-import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +48,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   private static final Duration SCARCE_SNAPSHOT_RETENTION = Duration.ofSeconds(5);
 
-  /**
-   * How long a sequential read waits for this replica to catch up with its session. The leader
-   * sends its commit index with every heartbeat, 100 ms apart.
-   */
-  private static final Duration SEQUENTIAL_TIMEOUT = Duration.ofMillis(300);
-
   private final GroupSpec spec;
   private final GroupParts parts;
   private final Tracer tracer;
@@ -75,8 +61,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final StateTransfer transfer;
   private final HealthMonitor monitor;
   private final HistoryKeeper history;
-  private final ReadQueue reads;
-  private final Executor polls;
+  private final ReplicaReads reads;
   private final StoredKeys keys;
 
   private GroupReplica(
@@ -89,8 +74,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.parts = parts;
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
     this.replicaDir = replicaDir;
-    this.reads = new ReadQueue(parts.platform());
-    this.polls = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.maxEntryBytes = log.maxEntryBytes();
@@ -124,7 +107,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
               leadership.changed(leader, term);
             });
     this.transfer = new StateTransfer(spec, parts, engine, member, replica);
-    this.monitor = new HealthMonitor(parts, member, replica, transfer);
+    this.reads = new ReplicaReads(parts, member, replica);
+    this.monitor = new HealthMonitor(parts, member, replica, transfer, reads.gets());
   }
 
   /**
@@ -206,9 +190,9 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return monitor.health();
   }
 
-  /** Returns a node with a healthy replica if this one is sick, and otherwise null. */
-  public @Nullable String substitute() {
-    return monitor.substitute();
+  /** Returns whether this replica can serve a read now. If not, another one should. */
+  public boolean canServe(Consistency consistency) {
+    return monitor.canServe(consistency);
   }
 
   private void propose(Bytes payload, PendingEntry pending) {
@@ -268,64 +252,16 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   @Override
   public CompletableFuture<Long> readIndex() {
-    return mapFailure(
-        member.group().readIndex(),
-        failure -> {
-          KvException why = RaftFailures.of(spec.number(), failure);
-          return KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
-        });
+    return reads.readIndex();
   }
 
-  /** Returns a future with the same result, whose failure is translated by {@code why}. */
-  private static CompletableFuture<Long> mapFailure(
-      CompletableFuture<Long> future, Function<Throwable, KvException> why) {
-    CompletableFuture<Long> mapped = new CompletableFuture<>();
-    var unused =
-        future.whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                mapped.complete(index);
-              } else {
-                mapped.completeExceptionally(why.apply(failure));
-              }
-            });
-    return mapped;
+  private CompletableFuture<Long> acquireIndex() {
+    return reads.acquireIndex();
   }
 
   @Override
   public Standing standing() {
-    Standing standing = member.standing();
-    if (standing.commitIndex() > 0) {
-      parts.loop().hurryCommitNotices();
-    }
-    return standing;
-  }
-
-  private CompletableFuture<Long> acquireIndex() {
-    return parts.featureLevel().getAsInt() < Feature.SHARED_READS.level()
-        ? runRaftRound()
-        : parts
-            .rounds()
-            .confirm(member)
-            .thenCompose(
-                index ->
-                    index == ReadRounds.UNCONFIRMED
-                        ? runRaftRound()
-                        : CompletableFuture.completedFuture(index));
-  }
-
-  private CompletableFuture<Long> runRaftRound() {
-    if (member.leads()) {
-      return readIndex();
-    }
-    NodeId leader = member.leader();
-    if (leader == null) {
-      return CompletableFuture.failedFuture(
-          KvException.notApplied(
-              ErrorCode.UNAVAILABLE, "group " + spec.number() + " has no known leader"));
-    }
-    long deadline = parts.platform().clock().nanos() + ReadRounds.TIMEOUT.toNanos();
-    return parts.peers().readIndex(leader.name(), spec.number(), deadline);
+    return reads.standing();
   }
 
   /** Returns the engine in use. It is closed when a snapshot replaces it. */
@@ -341,73 +277,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    if (query instanceof Query.ReadChanges watched) {
-      return poll(watched, deadlineNanos);
-    }
-    LocalRead read =
-        new LocalRead(replica, query, executorFor(query), parts.platform().clock(), deadlineNanos);
-    return switch (consistency) {
-      case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
-      case SEQUENTIAL -> read.unlessLocked(sequential(seen, deadlineNanos));
-      case EVENTUAL -> read.ignoringLocks(replica.eventual(deadlineNanos));
-      default ->
-          CompletableFuture.failedFuture(
-              KvException.notApplied(
-                  ErrorCode.UNSUPPORTED,
-                  "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
-                      .formatted(consistency)));
-    };
-  }
-
-  /**
-   * Serves another node's watch. The caller is the thread that receives Raft messages, and
-   * searching the history there for many watches would delay heartbeats until leaders step down.
-   */
-  private CompletableFuture<ReadResult> poll(Query.ReadChanges query, long deadlineNanos) {
-    return CompletableFuture.completedFuture(query)
-        .thenComposeAsync(queued -> changesUnlessLate(queued, deadlineNanos), polls)
-        .thenApply(
-            part ->
-                new ReadResult(
-                    1, new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
-  }
-
-  /** Skips a poll that its watch has already repeated, so that the queue cannot keep growing. */
-  private CompletableFuture<Response.Changes.Part> changesUnlessLate(
-      Query.ReadChanges query, long deadlineNanos) {
-    if (deadlineNanos - parts.platform().clock().nanos() <= 0) {
-      throw KvException.notApplied(
-          ErrorCode.DEADLINE_EXCEEDED,
-          "group %s: a poll for changes timed out behind those of other watches; poll again"
-              .formatted(spec.number()));
-    }
-    return replica.changes(query);
-  }
-
-  private Executor executorFor(Query query) {
-    if (query instanceof Query.Get || query instanceof Query.GetExpiry) {
-      return reads.gets;
-    }
-    // These reads often span all shards, and should not wake a thread for each.
-    boolean isShared = query instanceof Query.ReadPage || query instanceof Query.GetAll;
-    return isShared ? parts.readExecutor() : reads.ranges;
-  }
-
-  /** Waits only briefly, so that the client of a partitioned replica can try another one. */
-  private CompletableFuture<Long> sequential(long seen, long deadlineNanos) {
-    long timeout = parts.platform().clock().nanos() + SEQUENTIAL_TIMEOUT.toNanos();
-    if (deadlineNanos - timeout <= 0) {
-      return replica.sequential(seen, deadlineNanos);
-    }
-    return mapFailure(replica.sequential(seen, timeout), failure -> behind(seen, failure));
-  }
-
-  private KvException behind(long seen, Throwable failure) {
-    return KvException.notApplied(
-        ErrorCode.UNAVAILABLE,
-        "group %s: this replica has applied entries up to %s, but the session has seen entry %s; try another replica"
-            .formatted(spec.number(), replica.appliedIndex(), seen),
-        failure);
+    return reads.read(query, consistency, seen, deadlineNanos);
   }
 
   @Override
@@ -444,7 +314,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         log.state().snapshot().index(),
         engine.diskBytes(),
         // Clients of earlier releases know no other reason not to count on a replica.
-        transfer.isInFlight() || health().isSick());
+        monitor.isBehind() || health().isSick());
   }
 
   /** Returns the current state machine, for queries of its in-memory state. */

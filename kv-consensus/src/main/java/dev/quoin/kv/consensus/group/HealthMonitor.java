@@ -1,26 +1,25 @@
 package dev.quoin.kv.consensus.group;
 
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
-import io.microraft.RaftRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the health of one replica by its progress, and acts on it: while the replica is sick,
- * reads go to a healthy one, and damaged data is replaced with a copy from there. Thread-safe,
- * except that {@link #tick} must not be called concurrently.
+ * Judges the health of one replica by its progress, and acts on it: while the replica is sick or
+ * behind, reads go to a healthy one, and damaged data is replaced with a copy from there.
+ * Thread-safe, except that {@link #tick} must not be called concurrently.
  */
 public final class HealthMonitor {
-  /** How long a sync or a committed entry may take before the replica counts as stalled. */
+  /** How long the log, a get or a committed entry may take before the replica counts as stalled. */
   public static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A pause of the whole process looks like a stall, but not for this many ticks. */
-  private static final int MIN_STALLED_TICKS = 3;
+  /** The same for an entry that has yet to arrive, which may be large and may be sent again. */
+  private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long damage is known before a rebuild begins, so that the other replicas know of it. */
   private static final Duration REBUILD_DELAY = Duration.ofSeconds(1);
@@ -35,23 +34,31 @@ public final class HealthMonitor {
   private final GroupMember member;
   private final Replica replica;
   private final StateTransfer transfer;
+  private final ReadQueue gets;
+  private final Stall applying = new Stall(STALL_TIMEOUT);
+  private final Stall receiving = new Stall(RECEIVE_TIMEOUT);
+  private final Stall reading = new Stall(STALL_TIMEOUT);
+  private final CatchUp catchUp = new CatchUp();
 
-  // The applied index at which committed entries have been waiting, since when, and for how long.
-  private long waitingAtIndex = -1;
-  private long waitingSinceNanos;
-  private int waitingTicks;
+  /** Whether the replica has yet to complete a short round of {@link #catchUp}. */
+  private volatile boolean isLagging = true;
 
-  private volatile long stalledAtIndex = -1;
   private boolean wasDamaged;
   private long damagedSinceNanos;
   private ReplicaHealth logged = ReplicaHealth.HEALTHY;
 
-  HealthMonitor(GroupParts parts, GroupMember member, Replica replica, StateTransfer transfer) {
+  HealthMonitor(
+      GroupParts parts,
+      GroupMember member,
+      Replica replica,
+      StateTransfer transfer,
+      ReadQueue gets) {
     this.group = member.group().id();
     this.parts = parts;
     this.member = member;
     this.replica = replica;
     this.transfer = transfer;
+    this.gets = gets;
   }
 
   /** Returns the replica's current health. Cheap enough to call for every read. */
@@ -60,20 +67,39 @@ public final class HealthMonitor {
       return ReplicaHealth.DAMAGED;
     } else if (replica.isStalledOnDisk() || !parts.diskSpace().hasRoom(1)) {
       return ReplicaHealth.FULL;
-    } else if (parts.loop().syncNanos() >= STALL_TIMEOUT.toNanos()
-        || replica.appliedIndex() == stalledAtIndex
-        || transfer.isFailing()) {
+    } else if (isStalled()) {
       return ReplicaHealth.STALLED;
     }
-    return transfer.isInFlight() || member.leader() == null || member.role() == RaftRole.LEARNER
-        ? ReplicaHealth.CATCHING_UP
-        : ReplicaHealth.HEALTHY;
+    return isBehind() || !member.participates() ? ReplicaHealth.CATCHING_UP : ReplicaHealth.HEALTHY;
   }
 
-  /** Returns the node that serves reads instead of this one, or null if this one serves them. */
-  @Nullable String substitute() {
-    List<String> healthy = health().isSick() ? healthyPeers() : List.of();
-    return healthy.isEmpty() ? null : healthy.get(0);
+  private boolean isStalled() {
+    long applied = replica.appliedIndex();
+    return parts.loop().waitedNanos() >= STALL_TIMEOUT.toNanos()
+        || applying.isAt(applied)
+        || receiving.isAt(applied)
+        || reading.isAt(gets.completed())
+        || transfer.isFailing();
+  }
+
+  /**
+   * Returns whether the replica may lack more than the last moments of its group. That includes the
+   * time after its start, until a leader has reported how far the group is.
+   */
+  boolean isBehind() {
+    long committed = member.group().knownCommitIndex();
+    return committed == 0
+        || transfer.isInFlight()
+        || (isLagging && replica.appliedIndex() < committed);
+  }
+
+  /** Implements {@link GroupReplica#canServe}. Only a linearizable read needs a leader. */
+  boolean canServe(Consistency consistency) {
+    ReplicaHealth health = health();
+    return health == ReplicaHealth.HEALTHY
+        || (health == ReplicaHealth.CATCHING_UP
+            && !isBehind()
+            && (consistency != Consistency.LINEARIZABLE || member.leader() != null));
   }
 
   /** Returns the other voters that are healthy, starting with the leader. */
@@ -111,7 +137,7 @@ public final class HealthMonitor {
     ReplicaHealth health = health();
     List<String> healthy = healthyPeers();
     replica.damage().setRepairable(!healthy.isEmpty());
-    if (health.isSick() && !healthy.isEmpty()) {
+    if (!healthy.isEmpty() && (health.isSick() || (isBehind() && !member.leads()))) {
       replica.rejectWaitingReads();
     }
     boolean isDamaged = health == ReplicaHealth.DAMAGED;
@@ -126,14 +152,15 @@ public final class HealthMonitor {
   private void trackProgress() {
     long applied = replica.appliedIndex();
     long now = parts.platform().clock().nanos();
-    if (replica.committedIndex() <= applied || transfer.isInFlight() || applied != waitingAtIndex) {
-      waitingAtIndex = replica.committedIndex() <= applied ? -1 : applied;
-      waitingSinceNanos = now;
-      waitingTicks = 0;
-      stalledAtIndex = -1;
-    } else if (++waitingTicks >= MIN_STALLED_TICKS
-        && now - waitingSinceNanos >= STALL_TIMEOUT.toNanos()) {
-      stalledAtIndex = applied;
+    long committed = member.group().knownCommitIndex();
+    boolean isCopying = transfer.isInFlight();
+    applying.tick(!isCopying && applied < replica.committedIndex(), applied, now);
+    receiving.tick(!isCopying && applied < committed && member.leader() != null, applied, now);
+    reading.tick(gets.isBusy(), gets.completed(), now);
+    if (catchUp.isDone(applied, committed, now)) {
+      isLagging = false;
+    } else if (committed == 0 || catchUp.isOverdue(now)) {
+      isLagging = true;
     }
   }
 

@@ -32,10 +32,12 @@ public final class GroupLog {
   @GuardedBy("this")
   private final EntryIndex entryIndex;
 
-  private GroupState state;
+  // The next three fields are read without the lock, which a write holds while the disk hangs.
+  private volatile GroupState state;
+  private volatile long lastIndex;
 
   /** The position of the latest state record, or 0 if none was written. */
-  private long statePosition;
+  private volatile long statePosition;
 
   /** The first entry that must stay readable in this process, even if a snapshot covers it. */
   private long retained = Long.MAX_VALUE;
@@ -55,6 +57,7 @@ public final class GroupLog {
     this.state = state;
     this.statePosition = statePosition;
     this.entryIndex = entryIndex;
+    this.lastIndex = entryIndex.next() - 1;
   }
 
   public long group() {
@@ -62,13 +65,13 @@ public final class GroupLog {
   }
 
   /** Returns the group's persistent state other than its entries. */
-  public synchronized GroupState state() {
+  public GroupState state() {
     return state;
   }
 
   /** Returns whether the group has never written anything. */
-  public synchronized boolean isFresh() {
-    return statePosition == 0 && entryIndex.next() == 1;
+  public boolean isFresh() {
+    return statePosition == 0 && lastIndex == 0;
   }
 
   /** Returns the index of the first retained entry, or {@code lastIndex() + 1} if there is none. */
@@ -77,8 +80,8 @@ public final class GroupLog {
   }
 
   /** Returns the index of the last entry, or the snapshot index if no entry follows it. */
-  public synchronized long lastIndex() {
-    return entryIndex.next() - 1;
+  public long lastIndex() {
+    return lastIndex;
   }
 
   /** Returns the size of the largest entry data that the physical log can hold. */
@@ -97,6 +100,7 @@ public final class GroupLog {
     ByteBuffer record = LogRecord.entry(group, new LoggedEntry(index, term, kind, data));
     int bytes = record.remaining();
     entryIndex.add(appender.appendBuffered(record), term, bytes);
+    lastIndex = index;
   }
 
   /** Deletes the entries from {@code index} on. The index must be after the snapshot. */
@@ -111,6 +115,7 @@ public final class GroupLog {
     if (index < entryIndex.next()) {
       appender.append(LogRecord.truncation(group, index));
       entryIndex.truncateFrom(index);
+      lastIndex = entryIndex.next() - 1;
     }
   }
 
@@ -284,6 +289,7 @@ public final class GroupLog {
   private void releaseEntries() {
     long needed = Math.min(state.base() + 1, retained);
     entryIndex.startAt(Math.max(state.discarded() + 1, needed));
+    lastIndex = entryIndex.next() - 1;
   }
 
   private void checkWritable() {

@@ -144,11 +144,23 @@ final class ReadBatcher {
     }
   }
 
+  /** Returns whether a round is in flight. */
+  synchronized boolean isBusy() {
+    return round;
+  }
+
   /** Fails all current and future reads. */
   void stop(KvException why) {
-    List<Read> all;
     synchronized (this) {
       stopped = why;
+    }
+    failAll(why);
+  }
+
+  /** Fails the current reads. */
+  void failAll(KvException why) {
+    List<Read> all;
+    synchronized (this) {
       all = new ArrayList<>(next);
       all.addAll(inFlight);
       next.clear();

@@ -192,13 +192,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Fails the reads that are waiting for entries to be applied, so that they try another replica.
+   * Fails the reads that are waiting for a quorum round or for entries to be applied, so that they
+   * try another replica.
    */
   public void rejectWaitingReads() {
-    if (waiters.size() > 0) {
-      waiters.failAll(
+    if (waiters.size() > 0 || batcher.isBusy()) {
+      KvException why =
           KvException.notApplied(
-              ErrorCode.UNAVAILABLE, "this replica is not keeping up; try another replica"));
+              ErrorCode.UNAVAILABLE, "this replica is not keeping up; try another replica");
+      batcher.failAll(why);
+      waiters.failAll(why);
     }
   }
 

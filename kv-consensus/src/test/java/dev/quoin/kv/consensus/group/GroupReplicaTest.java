@@ -195,7 +195,7 @@ class GroupReplicaTest {
   void followerBehindTheCompactedLogInstallsASnapshot() throws Exception {
     TestNode restarted = followerRestoredFromSnapshot();
     assertThat(read(restarted, "old", Consistency.EVENTUAL, 0)).isEqualTo("old");
-    assertThat(restarted.replica.status().catchingUp()).isFalse();
+    Awaits.until("the entries after the snapshot", () -> !restarted.replica.status().catchingUp());
     write("new", "new");
     assertThat(read(restarted, "new", Consistency.LINEARIZABLE, 0)).isEqualTo("new");
   }

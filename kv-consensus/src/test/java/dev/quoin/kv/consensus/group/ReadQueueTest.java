@@ -22,7 +22,7 @@ class ReadQueueTest {
   }
 
   private void get(Duration time) {
-    queue.gets.execute(
+    queue.execute(
         () -> {
           events.add("get");
           clock.advance(time);
@@ -31,16 +31,15 @@ class ReadQueueTest {
   }
 
   @Test
-  void responsesOfQuickGetsLeaveTogetherAndBeforeARangeRead() throws Exception {
+  void responsesOfQuickGetsLeaveTogether() throws Exception {
     Burst.run(
         () -> {
           get(Duration.ZERO);
           get(Duration.ZERO);
-          queue.ranges.execute(() -> events.add("count"));
         });
 
-    Awaits.until(() -> events.size() == 4);
-    assertThat(events).containsExactly("get", "get", "flush", "count");
+    Awaits.until(() -> events.size() == 3);
+    assertThat(events).containsExactly("get", "get", "flush");
   }
 
   @Test

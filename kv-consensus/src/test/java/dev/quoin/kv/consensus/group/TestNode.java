@@ -133,7 +133,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             HistoryBudget.defaults(platform.clock()),
             driver.loop(),
             platform.scheduler()::execute,
-            platform.scheduler()::execute,
+            new ReadThreads(platform.scheduler()::execute),
             rounds,
             router,
             this,

@@ -19,6 +19,18 @@ import org.jspecify.annotations.Nullable;
  * Immutable. Keyspaces are identified by number.
  */
 public sealed interface Query {
+  /** How much a query reads, which decides the threads that run it. */
+  enum Extent {
+    /** One entry. */
+    KEY,
+    /** As many entries as fit in a response. */
+    PAGE,
+    /** A range, for a count or a copy. It may take seconds. */
+    RANGE,
+    /** Recent changes, which are in memory. */
+    HISTORY
+  }
+
   /**
    * Validates a read request and returns its query. For a scan, that is the first page.
    *
@@ -44,6 +56,8 @@ public sealed interface Query {
   }
 
   int keyspace();
+
+  Extent extent();
 
   /** Returns the keys that the query reads, or null if it reads a {@link #range}. */
   default @Nullable List<Bytes> keys() {
@@ -74,6 +88,11 @@ public sealed interface Query {
     }
 
     @Override
+    public Extent extent() {
+      return Extent.KEY;
+    }
+
+    @Override
     public void encode(BinaryWriter out) {
       out.octet(QueryCodec.GET).number(keyspace).bytes(key);
     }
@@ -91,6 +110,11 @@ public sealed interface Query {
     }
 
     @Override
+    public Extent extent() {
+      return Extent.KEY;
+    }
+
+    @Override
     public void encode(BinaryWriter out) {
       out.octet(QueryCodec.GET_EXPIRY).number(keyspace).bytes(key);
     }
@@ -105,6 +129,11 @@ public sealed interface Query {
   record GetAll(int keyspace, List<Bytes> keys) implements Query {
     public GetAll {
       keys = List.copyOf(keys);
+    }
+
+    @Override
+    public Extent extent() {
+      return Extent.PAGE;
     }
 
     @Override
@@ -129,6 +158,11 @@ public sealed interface Query {
     }
 
     @Override
+    public Extent extent() {
+      return Extent.PAGE;
+    }
+
+    @Override
     public void encode(BinaryWriter out) {
       out.octet(QueryCodec.READ_PAGE).number(keyspace);
       QueryCodec.scan(scan, out);
@@ -146,6 +180,11 @@ public sealed interface Query {
   }
 
   record Count(int keyspace, KeyRange range) implements Query {
+
+    @Override
+    public Extent extent() {
+      return Extent.RANGE;
+    }
 
     @Override
     public void encode(BinaryWriter out) {
@@ -170,6 +209,11 @@ public sealed interface Query {
     }
 
     @Override
+    public Extent extent() {
+      return Extent.RANGE;
+    }
+
+    @Override
     public void encode(BinaryWriter out) {
       from.write(out.octet(QueryCodec.READ_COPY).number(keyspace()));
       out.number(pageBytes);
@@ -191,6 +235,11 @@ public sealed interface Query {
         BinaryReader in = new BinaryReader(((Response.Exported) response).answer(), "size");
         return new Size(in.number(), in.optional("next", in.remaining()));
       }
+    }
+
+    @Override
+    public Extent extent() {
+      return Extent.RANGE;
     }
 
     @Override
@@ -240,6 +289,11 @@ public sealed interface Query {
     /** Returns this query with another maximum wait. */
     public ReadChanges waiting(int millis) {
       return new ReadChanges(keyspace, range, group, from, previous, bytes, millis);
+    }
+
+    @Override
+    public Extent extent() {
+      return Extent.HISTORY;
     }
 
     @Override

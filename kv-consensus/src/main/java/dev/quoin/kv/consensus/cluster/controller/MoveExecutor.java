@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
+import dev.quoin.kv.consensus.group.CatchUp;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.raft.codec.NodeId;

@@ -86,6 +86,11 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
     return member;
   }
 
+  /** Returns whether this replica votes, and has what the leader last reported as committed. */
+  boolean isCurrent() {
+    return member.participates() && member.group().hasKnownCommits();
+  }
+
   /** Proposes an encoded command. Fails unless this replica is the leader. */
   public CompletableFuture<CatalogResult> propose(Bytes command) {
     CatalogCommand.decode(command);

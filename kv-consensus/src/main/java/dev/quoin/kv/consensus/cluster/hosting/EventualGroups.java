@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.eventual.Stamps;
 import dev.quoin.kv.consensus.eventual.WriteFeed;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
+import dev.quoin.kv.consensus.group.ReadThreads;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -41,15 +42,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of eventual shards on this node, and the services they share. Thread-safe. */
 public final class EventualGroups {
   /** The minimum time to keep tombstones, which exceeds the delay of any message. */
   private static final Duration TOMBSTONE_GRACE = Duration.ofHours(1);
-
-  private static final int READING_THREADS =
-      Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private final GroupParts parts;
   private final EventualRing ring;
@@ -61,6 +60,7 @@ public final class EventualGroups {
   private final WriteFeed feed;
   private final EventualCalls calls;
   private final Map<Long, EventualReplica> replicas = new ConcurrentSkipListMap<>();
+  private final Map<Long, Executor> shares = new ConcurrentHashMap<>();
   private final Map<Long, ReplicaHandoff> handoffs = new ConcurrentHashMap<>();
 
   EventualGroups(
@@ -70,7 +70,9 @@ public final class EventualGroups {
     this.ring = ring;
     Platform platform = parts.platform();
     Executor threads = platform.scheduler()::execute;
-    Executor reading = new BoundedExecutor(threads, READING_THREADS);
+    ReadThreads readThreads = new ReadThreads(threads);
+    LongFunction<Executor> reading =
+        group -> shares.computeIfAbsent(group, first -> readThreads.newShare());
     this.stamps = new Stamps(platform.clock(), node);
 
     this.calls = new EventualCalls(peers, replicas::get, reading);
@@ -124,6 +126,7 @@ public final class EventualGroups {
   boolean remove(long group) {
     EventualReplica replica = replicas.remove(group);
     handoffs.remove(group);
+    shares.remove(group);
     repair.forget(group);
     if (replica != null) {
       replica.destroy();

@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.group.HealthMonitor;
 import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.group.ReadRounds;
+import dev.quoin.kv.consensus.group.ReadThreads;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.LocalShard;
@@ -62,9 +63,6 @@ public final class Replication implements AutoCloseable {
   /** The number of threads that apply entries; at least two, so one slow group cannot stall all. */
   private static final int APPLYING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
-
-  private static final int READING_THREADS =
-      Math.max(2, Runtime.getRuntime().availableProcessors());
 
   /** Limits the disk and network bandwidth of snapshot transfers and anti-entropy. */
   private static final long TRANSFER_BYTES_PER_SECOND = 64L << 20;
@@ -129,7 +127,7 @@ public final class Replication implements AutoCloseable {
               driver.loop(),
               driver.afterTurn(
                   new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS)),
-              new BoundedExecutor(given.platform().scheduler()::execute, READING_THREADS),
+              new ReadThreads(given.platform().scheduler()::execute),
               context.rounds(),
               context.router(),
               context.shards(),
@@ -339,21 +337,57 @@ public final class Replication implements AutoCloseable {
   }
 
   private boolean isLogStalled() {
-    return parts.loop().syncNanos() >= HealthMonitor.STALL_TIMEOUT.toNanos();
+    return parts.loop().waitedNanos() >= HealthMonitor.STALL_TIMEOUT.toNanos();
   }
 
-  /** Returns the local replicas that are not healthy, by group. */
+  /**
+   * Returns the local replicas that are not healthy, by group. One that the catalog assigns to this
+   * node is catching up until it is open.
+   */
   public Map<Long, ReplicaHealth> health() {
-    Map<Long, ReplicaHealth> health = new TreeMap<>();
+    Map<Long, ReplicaHealth> health = unopened(context.view().state(), self);
     groups.all().forEach(replica -> health.put(replica.member().group().id(), replica.health()));
     // The other kinds of replica can only share the fate of the log.
-    if (isLogStalled()) {
-      eventual.all().forEach(replica -> health.put(replica.group(), ReplicaHealth.STALLED));
-      // Also without a replica of the catalog, so that a node without replicas gets none.
-      health.put(CatalogState.CATALOG_GROUP, ReplicaHealth.STALLED);
+    boolean isStalled = isLogStalled();
+    for (EventualReplica replica : eventual.all()) {
+      long group = replica.group();
+      health.put(group, healthOf(isStalled, !eventual.repair().isBehind(group)));
+    }
+    CatalogReplica own = catalog;
+    // A node without replicas also reports a stalled catalog, so that it is given none.
+    if (own != null || isStalled) {
+      health.put(CatalogState.CATALOG_GROUP, healthOf(isStalled, own != null && own.isCurrent()));
     }
     health.values().removeIf(ReplicaHealth.HEALTHY::equals);
     return health;
+  }
+
+  private static ReplicaHealth healthOf(boolean isStalled, boolean isCurrent) {
+    return isStalled
+        ? ReplicaHealth.STALLED
+        : isCurrent ? ReplicaHealth.HEALTHY : ReplicaHealth.CATCHING_UP;
+  }
+
+  /** Returns the {@link #health} of a node that has opened none of its replicas yet. */
+  public static Map<Long, ReplicaHealth> unopened(CatalogState state, NodeId node) {
+    Map<Long, ReplicaHealth> health = new TreeMap<>();
+    for (long group : state.groups().keySet()) {
+      if (state.member(group, node.text()) != null) {
+        health.put(group, ReplicaHealth.CATCHING_UP);
+      }
+    }
+    return health;
+  }
+
+  /** Passes the terms that another node leads to the local members of those groups. */
+  public void recordLeaders(Map<Long, Integer> terms) {
+    terms.forEach(
+        (group, term) -> {
+          GroupMember member = member(group);
+          if (member != null) {
+            member.recordLeaderOf(term);
+          }
+        });
   }
 
   public PeerHealth peerHealth() {

@@ -79,6 +79,11 @@ public record NodeHeartbeat(
     return health.values().stream().anyMatch(ReplicaHealth::isSick);
   }
 
+  /** Returns whether another heartbeat is from the same directory, and reports the same health. */
+  boolean hasSameReplicas(NodeHeartbeat other) {
+    return identity.disk() == other.identity.disk() && health.equals(other.health);
+  }
+
   @SuppressWarnings("EnumOrdinal") // The ordinals are part of the protocol.
   Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).bytes(identity.encode());

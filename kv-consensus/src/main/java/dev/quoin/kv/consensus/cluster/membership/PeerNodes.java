@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +48,9 @@ public final class PeerNodes implements AutoCloseable {
   /** How long a peer may send heartbeats to a new node without responding to those of the node. */
   private static final Duration UNANSWERED_AFTER = Duration.ofSeconds(5);
 
+  /** How long a refused connection shows that a node is stopped. Links retry more often. */
+  private static final Duration REFUSAL_LIFETIME = Duration.ofSeconds(5);
+
   /** Joins the name and the address of a node whose name is taken. No name contains it. */
   private static final String NAMESAKE = " at ";
 
@@ -71,6 +73,9 @@ public final class PeerNodes implements AutoCloseable {
     void connect(String node, PeerLink urgent, PeerLink bulk);
 
     void disconnect(String node);
+
+    /** Called when the host of a node refuses a connection. Must not block. */
+    default void refusedBy(String node) {}
   }
 
   /** Opens links to peers. */
@@ -165,6 +170,9 @@ public final class PeerNodes implements AutoCloseable {
   private final List<Consumer<NodeHeartbeat>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean isAnnouncing;
 
+  /** When each address last refused a connection, unless a peer has responded there since. */
+  private final Map<Endpoint, Long> refusedNanos = new ConcurrentHashMap<>();
+
   /** This node's cluster id as of its last heartbeat. */
   private volatile String clusterId = "";
 
@@ -210,6 +218,11 @@ public final class PeerNodes implements AutoCloseable {
       return;
     }
     Peer added = new Peer(other, endpoint, linkFactory, clock.nanos());
+    added.urgent.onRefused(
+        () -> {
+          refusedNanos.put(endpoint, clock.nanos());
+          users.forEach(user -> user.refusedBy(other));
+        });
     peers.put(other, added);
     calls.connect(other, added.urgent, added.bulk);
     users.forEach(user -> user.connect(other, added.urgent, added.bulk));
@@ -259,6 +272,7 @@ public final class PeerNodes implements AutoCloseable {
   private synchronized void forget(String other) {
     Peer known = peers.remove(other);
     if (known != null) {
+      refusedNanos.remove(known.endpoint);
       calls.disconnect(other);
       users.forEach(user -> user.disconnect(other));
       known.close();
@@ -282,9 +296,24 @@ public final class PeerNodes implements AutoCloseable {
     return select(peer -> peer.isLive(now) && peer.urgent.isConnected());
   }
 
+  /** Returns the latest heartbeat of every peer that responds, directly or through a relay. */
+  public Map<String, NodeHeartbeat> present() {
+    long now = clock.nanos();
+    Map<String, NodeHeartbeat> present =
+        select(peer -> peer.isLive(now) && !refuses(peer.endpoint));
+    present.putAll(relayed());
+    return present;
+  }
+
+  /** Returns whether an address refuses connections, which shows that no node runs there. */
+  public boolean refuses(Endpoint endpoint) {
+    Long last = refusedNanos.get(endpoint);
+    return last != null && clock.nanos() - last < REFUSAL_LIFETIME.toNanos();
+  }
+
   /** Returns the ids of the other members that respond, directly or through a relay. */
   public Set<String> presentMembers() {
-    return Stream.concat(live().values().stream(), relayed().values().stream())
+    return present().values().stream()
         .map(NodeHeartbeat::identity)
         .filter(NodeIdentity::isMember)
         .map(identity -> identity.id().text())
@@ -443,6 +472,12 @@ public final class PeerNodes implements AutoCloseable {
               .formatted(name, known.endpoint(), heartbeat.endpoint(), node));
       // Responses are routed by name, so only a request lets the second node notice the conflict.
       addPeer(name + NAMESAKE + heartbeat.endpoint(), heartbeat.endpoint());
+    } else if (!isForeign && !known.hasSameReplicas(heartbeat)) {
+      // Only responses are recorded, so ask for one now.
+      Peer peer = peers.get(name);
+      if (peer != null) {
+        sendHeartbeat(peer, clock.nanos());
+      }
     }
     return CompletableFuture.completedFuture(response);
   }
@@ -499,6 +534,7 @@ public final class PeerNodes implements AutoCloseable {
     from.last = heartbeat;
     from.lastResponseNanos = clock.nanos();
     from.relay = null;
+    refusedNanos.remove(from.endpoint);
     ClusterClock.Reading time = heartbeat.time();
     if (time != null) {
       clock.record(from.name, time, sentNanos);

@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.cluster.Redundancy;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
@@ -48,6 +49,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -121,7 +124,7 @@ public final class ClusterNode implements Cluster {
       map = new ShardMapCache(view, lifecycle.leads()::of);
       upkeep =
           new NodeUpkeep(options, platform, context, lifecycle, file, map, pace, failure::isDone);
-      health = new NodeHealth(options.node(), directory, view, peerNodes, clock);
+      health = new NodeHealth(options.node(), this::heartbeat, view, peerNodes, clock);
       Listener listener =
           parts
               .peers()
@@ -331,6 +334,28 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public Redundancy redundancy() {
+    return health.redundancy(view.state());
+  }
+
+  @Override
+  public Set<String> stoppedNodes() {
+    return health.stoppedNodes();
+  }
+
+  @Override
+  public Map<String, Integer> runningLevels() {
+    Map<String, Integer> levels = new TreeMap<>();
+    health.running().forEach((node, heartbeat) -> levels.put(node, heartbeat.featureLevel()));
+    return levels;
+  }
+
+  @Override
+  public boolean knowsFormedCluster() {
+    return health.running().values().stream().anyMatch(heartbeat -> heartbeat.epoch() > 0);
+  }
+
+  @Override
   public Map<String, String> warnings() {
     return health.warnings(lifecycle.joined());
   }
@@ -359,7 +384,7 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public Map<Long, ReplicaHealth> replicaHealth() {
-    return status(joined -> joined.replication().health(), Map.of());
+    return upkeep.replicaHealth();
   }
 
   @Override

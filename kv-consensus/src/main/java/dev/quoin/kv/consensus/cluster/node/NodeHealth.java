@@ -1,17 +1,25 @@
 package dev.quoin.kv.consensus.cluster.node;
 
+import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
+import dev.quoin.kv.consensus.cluster.Redundancy;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,20 +27,53 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeHealth(
     String self,
-    NodeDirectory directory,
+    Supplier<NodeHeartbeat> heartbeat,
     CatalogView view,
     PeerNodes peerNodes,
     ClusterClock clock) {
   private static final Duration LEAD_WARNING = Duration.ofMinutes(1);
 
   ClusterHealth health() {
-    Set<String> live = new HashSet<>(peerNodes.presentMembers());
-    if (directory.identity().isMember()) {
-      live.add(directory.identity().id().text());
-    }
     Set<String> rejected = new HashSet<>(peerNodes.problems().keySet());
     rejected.addAll(peerNodes.conflicts().current().keySet());
-    return ClusterHealth.of(view.state(), live, rejected.size());
+    CatalogState state = view.state();
+    return ClusterHealth.of(state, redundancy(state), rejected.size());
+  }
+
+  Redundancy redundancy(CatalogState state) {
+    Map<String, Redundancy.Report> reports = new HashMap<>();
+    for (NodeHeartbeat node : running().values()) {
+      Map<Long, ReplicaHealth> health = new HashMap<>(node.health());
+      // Earlier releases report some replicas only here.
+      node.catchingUp()
+          .keySet()
+          .forEach(group -> health.putIfAbsent(group, ReplicaHealth.CATCHING_UP));
+      if (node.identity().isMember()) {
+        reports.put(
+            node.identity().id().text(),
+            new Redundancy.Report(node.epoch(), node.leads().keySet(), health));
+      }
+    }
+    return new Redundancy(state, reports);
+  }
+
+  /** Returns the heartbeats of this node and of those that respond, by name. */
+  Map<String, NodeHeartbeat> running() {
+    Map<String, NodeHeartbeat> all = peerNodes.present();
+    all.put(self, heartbeat.get());
+    return all;
+  }
+
+  Set<String> stoppedNodes() {
+    Set<String> stopped = new TreeSet<>();
+    for (CatalogState.Node node : view.state().nodes().values()) {
+      Endpoint registered = node.endpoints().get(NodeAddresses.PEER);
+      if (registered != null && peerNodes.refuses(registered)) {
+        stopped.add(node.name());
+      }
+    }
+    stopped.removeAll(peerNodes.present().keySet());
+    return stopped;
   }
 
   Map<String, String> warnings(@Nullable Joined joined) {

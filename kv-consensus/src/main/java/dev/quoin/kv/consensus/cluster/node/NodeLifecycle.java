@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -282,7 +283,12 @@ final class NodeLifecycle implements AutoCloseable {
     context
         .peerNodes()
         .onHeartbeat(
-            heartbeat -> opened.admission().report(heartbeat.node(), heartbeat.fullness()));
+            heartbeat -> {
+              opened.admission().report(heartbeat.node(), heartbeat.fullness());
+              if (heartbeat.identity().clusterId().equals(identity.clusterId())) {
+                opened.recordLeaders(heartbeat.leads());
+              }
+            });
     return member;
   }
 
@@ -381,7 +387,7 @@ final class NodeLifecycle implements AutoCloseable {
     private final MessageRouter router;
     private final String clusterId;
     private final Map<String, MessageRouter.Links> links = new HashMap<>();
-    private final Map<String, NodeId> connected = new HashMap<>();
+    private final Map<String, NodeId> connected = new ConcurrentHashMap<>();
 
     RaftRoutes(MessageRouter router, String clusterId) {
       this.router = router;
@@ -400,6 +406,14 @@ final class NodeLifecycle implements AutoCloseable {
       NodeId id = connected.remove(node);
       if (id != null) {
         router.disconnect(id);
+      }
+    }
+
+    @Override
+    public void refusedBy(String node) {
+      NodeId id = connected.get(node);
+      if (id != null) {
+        router.refusedBy(id);
       }
     }
 

@@ -57,6 +57,7 @@ final class NodeUpkeep {
   private final UnresolvedTransactions unresolved;
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
   private long lastHandoverNanos;
+  private Map<Long, ReplicaHealth> announcedHealth = Map.of();
   private volatile boolean leaving;
 
   NodeUpkeep(
@@ -113,11 +114,22 @@ final class NodeUpkeep {
         local == null ? Map.of() : local.leads(),
         local == null ? Map.of() : local.catchingUp(),
         clock.reading(),
-        local == null ? Map.of() : local.health(),
+        replicaHealth(),
         local == null ? null : local.admission().own(),
         Founders.digest(identity, options.founders().keySet()));
   }
 
+  /** Returns the replicas on this node that are not healthy, by group. */
+  Map<Long, ReplicaHealth> replicaHealth() {
+    Replication local = lifecycle.replication();
+    NodeIdentity identity = directory.identity();
+    if (local != null) {
+      return local.health();
+    }
+    return identity.isMember() ? Replication.unopened(view.state(), identity.id()) : Map.of();
+  }
+
+  /** Must not wait for the disk, because heartbeats, retries and timeouts depend on it. */
   private Duration tick() {
     peerNodes.tick(pace.isIdle());
     lifecycle.tick();
@@ -129,6 +141,9 @@ final class NodeUpkeep {
         joined.replication().protectLeases();
       }
       joined.replication().setIdle(pace.isIdle());
+      Map<String, Map<Long, ReplicaHealth>> live = new TreeMap<>();
+      peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
+      joined.replication().peerHealth().update(live);
     }
     return pace.isIdle() ? peerNodes.untilNextHeartbeat() : TICK;
   }
@@ -154,10 +169,8 @@ final class NodeUpkeep {
     if (joined != null) {
       Replication local = joined.replication();
       local.measure();
-      Map<String, Map<Long, ReplicaHealth>> live = new TreeMap<>();
-      peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
-      local.peerHealth().update(live);
-      local.admission().retain(live.keySet());
+      local.admission().retain(peerNodes.live().keySet());
+      announceHealth(local.health());
       if (!leaving) {
         handOverIfAvoiding(local);
         unresolved.tick(
@@ -168,6 +181,14 @@ final class NodeUpkeep {
     // The leaders of groups without a local replica come from heartbeats, so refresh the map.
     map.leadersChanged();
     return pace.isIdle() ? IDLE_MAINTENANCE_INTERVAL : MAINTENANCE_INTERVAL;
+  }
+
+  private void announceHealth(Map<Long, ReplicaHealth> health) {
+    if (!health.equals(announcedHealth)) {
+      announcedHealth = health;
+      peerNodes.announce();
+      pace.recordActivity();
+    }
   }
 
   /** Returns the members whose release reports its clock in heartbeats. */

@@ -41,6 +41,7 @@ final class ShardRoutes {
     this.raft =
         new RoutedShard.Context(
             local.groups(),
+            local.peerHealth(),
             leads,
             calls.shards(),
             calls.retries(),

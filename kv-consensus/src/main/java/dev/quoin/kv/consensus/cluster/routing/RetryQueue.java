@@ -90,6 +90,14 @@ public final class RetryQueue implements AutoCloseable {
     return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
   }
 
+  /** A replica is closed when it moves to another node, which can then serve the request. */
+  private static KvException reroutable(KvException failure) {
+    return failure.code() == ErrorCode.CLOSED
+        ? new KvException(
+            ErrorCode.UNAVAILABLE, failure.outcome(), String.valueOf(failure.getMessage()), failure)
+        : failure;
+  }
+
   /** Returns whether a refusal is the command's own result, which any other copy of it gets too. */
   private static boolean isRecorded(Result.Refused refusal) {
     return refusal.outcome() == Outcome.NOT_APPLIED && !refusal.code().isRetryable();
@@ -202,7 +210,7 @@ public final class RetryQueue implements AutoCloseable {
         future.complete(result);
         return;
       }
-      KvException why = Failure.of(failure);
+      KvException why = reroutable(Failure.of(failure));
       Outcome outcome = Outcomes.combine(earlier, why.outcome());
       long now = clock.nanos();
       // A conflict with a prepared transaction clears soon, so skip the check for an obstacle.

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
 import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Completion;
@@ -16,6 +17,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.trace.Span;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the requests for a Raft shard to the local replica if that can serve them, and otherwise
- * to the leader. While the shard has no leader, requests are queued and retried.
+ * to the leader or another healthy replica. While the shard has no leader, requests are queued and
+ * retried.
  */
 public final class RoutedShard implements Shard {
   /**
@@ -41,6 +44,7 @@ public final class RoutedShard implements Shard {
    */
   public record Context(
       HostedGroups groups,
+      PeerHealth health,
       GroupLeaders leads,
       ShardCalls others,
       RetryQueue retries,
@@ -217,13 +221,14 @@ public final class RoutedShard implements Shard {
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     GroupReplica local = consistency == Consistency.SEQUENTIAL ? context.groups.get(group) : null;
-    if (local != null && local.machine().isServing()) {
-      // Do not retry: if the local replica lags too far, the caller tries another node.
-      return readOnce(query, consistency, seen, 0, deadlineNanos);
-    }
-    return retry(
-        (waited, earlier) -> readOnce(query, consistency, seen, waited, deadlineNanos),
-        () -> true,
+    // Do not retry if the local replica lags behind the session: the caller tries another node.
+    boolean isFinal = local != null && local.machine().isServing() && local.canServe(consistency);
+    return context.retries.run(
+        new RetryQueue.Task<>(
+            (waited, earlier) -> readOnce(query, consistency, seen, waited, deadlineNanos),
+            () -> true,
+            () -> context.quorums.noQuorumError(group),
+            isFinal ? () -> true : isMisrouted),
         deadlineNanos);
   }
 
@@ -273,12 +278,12 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<Response.Changes.Part> pollLocalFirst(
       @Nullable GroupReplica local, Query.ReadChanges query, long deadlineNanos) {
-    // A replica that is sick or cut off from its leader may report no changes, so skip it.
+    // A replica that is sick, behind or cut off from its leader may report no changes, so skip it.
     CompletableFuture<Response.Changes.Part> here =
         local == null
                 || local.member().leader() == null
                 || isCutOff(local)
-                || local.substitute() != null
+                || (!local.canServe(Consistency.EVENTUAL) && healthyReplica() != null)
             ? unavailable()
             : local.replica().changes(query);
     if (!here.isCompletedExceptionally()) {
@@ -310,9 +315,37 @@ public final class RoutedShard implements Shard {
         .thenApply(reading -> ((Response.Changes) reading.response()).parts().get(0));
   }
 
-  private @Nullable String anyReplica() {
-    List<String> present = replicas.get();
-    return present.isEmpty() ? null : present.get(0);
+  /**
+   * Returns the node that should serve a read instead of this one. Returns null if there is none,
+   * or if it would do no better than the local replica.
+   */
+  private @Nullable String otherReader(boolean isLinearizable, boolean hasLocal) {
+    String leader = leader();
+    if (isLinearizable && !leadsHere() && (leader == null || !isSick(leader))) {
+      return leader;
+    }
+    String healthy = healthyReplica();
+    if (healthy != null || hasLocal) {
+      return healthy;
+    }
+    return isLinearizable ? leader : replicas.get().stream().findFirst().orElse(null);
+  }
+
+  private boolean isSick(String node) {
+    ReplicaHealth health = context.health.of(node, group);
+    return health != null && health.isSick();
+  }
+
+  /** Returns another node with a healthy replica, preferably the leader, or null. */
+  private @Nullable String healthyReplica() {
+    List<String> healthy =
+        replicas.get().stream()
+            .filter(node -> context.health.of(node, group) == ReplicaHealth.HEALTHY)
+            .toList();
+    String leader = leader();
+    return leader != null && healthy.contains(leader)
+        ? leader
+        : healthy.stream().findFirst().orElse(null);
   }
 
   private CompletableFuture<ReadResult> readOnce(
@@ -321,9 +354,11 @@ public final class RoutedShard implements Shard {
       return unavailable();
     }
     GroupReplica local = context.groups.get(group);
-    String substitute = local == null ? null : local.substitute();
-    boolean needsLeader = substitute == null && consistency == Consistency.LINEARIZABLE;
-    if (local != null && substitute == null && !(needsLeader && isCutOff(local))) {
+    boolean isLinearizable = consistency == Consistency.LINEARIZABLE;
+    boolean servesHere =
+        local != null && local.canServe(consistency) && !(isLinearizable && isCutOff(local));
+    String node = servesHere ? null : otherReader(isLinearizable, local != null);
+    if (local != null && node == null) {
       CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
       return local.replica().damage().isRepairable()
           ? read
@@ -331,13 +366,14 @@ public final class RoutedShard implements Shard {
               read,
               other -> context.others.read(other, group, query, consistency, seen, deadlineNanos));
     }
-    String node = substitute != null ? substitute : needsLeader ? leader() : anyReplica();
     if (node == null) {
       return unavailable();
     }
     long end = context.retries.attemptDeadline(waitedNanos, deadlineNanos);
     return context.retries.abandonIf(
-        needsLeader ? isRerouted(node) : () -> !replicas.get().contains(node),
+        isLinearizable && node.equals(leader())
+            ? isRerouted(node)
+            : () -> !replicas.get().contains(node),
         Outcome.NOT_APPLIED,
         context.others.read(node, group, query, consistency, seen, end));
   }

@@ -32,6 +32,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   private final RaftLoop loop;
   private final MarkedStateMachine machine;
   private final Random random;
+  private final KnownCommit knownCommit = new KnownCommit();
 
   /** Set once, before the node starts. */
   private NodeState state;
@@ -103,6 +104,8 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
       if (handlingRelayed) {
         handlingRelayed = false;
         state.forgetLeader(fixed.getSender());
+      } else {
+        knownCommit.handled(fixed, state);
       }
       if (fixed instanceof AppendEntriesSuccessResponse response) {
         state.resumeAppending(response);
@@ -165,6 +168,10 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
         reports.accept(report);
       }
     };
+  }
+
+  KnownCommit knownCommit() {
+    return knownCommit;
   }
 
   /** Implements {@link RaftGroup#expireLeader}. Call it on the loop. */

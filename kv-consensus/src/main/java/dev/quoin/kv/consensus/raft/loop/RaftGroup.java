@@ -122,6 +122,9 @@ public final class RaftGroup {
     if (ledTerm != state.term() && state.isLeader() && state.contains(index, state.term())) {
       ledTerm = state.term();
     }
+    if (ledTerm == state.term()) {
+      adapter.knownCommit().record(index, index);
+    }
     if (!snapshotQueued
         && index - state.snapshotIndex() >= options.snapshotEvery()
         && options.canSnapshotAt(index)
@@ -193,6 +196,19 @@ public final class RaftGroup {
    */
   public long commitIndexAsLeader(int term) {
     return ledTerm == term ? commitIndex : 0;
+  }
+
+  /**
+   * Returns the highest index that a leader is known to have committed, which may be beyond the
+   * local log. Returns 0 until a leader has reported one, and while it offers a snapshot.
+   */
+  public long knownCommitIndex() {
+    return adapter.knownCommit().index();
+  }
+
+  /** Returns whether {@link #knownCommitIndex} is known, and this replica has committed it too. */
+  public boolean hasKnownCommits() {
+    return adapter.knownCommit().isInLog();
   }
 
   /**

@@ -56,6 +56,7 @@ public final class RaftLoop implements Executor {
   private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
   private volatile int beatStride = 1;
   private volatile @Nullable Thread loopThread;
+  private volatile long turnBeganNanos;
   private volatile Runnable waker = () -> {};
   private volatile Consumer<CompletableFuture<?>> waiter = CompletableFuture::join;
 
@@ -113,16 +114,18 @@ public final class RaftLoop implements Executor {
 
   /**
    * Runs one turn and returns whether it did any work. Never throws, and blocks only for {@link
-   * #syncNow}. Must be called by one thread at a time.
+   * #syncNow} and for writes to the log. Must be called by one thread at a time.
    */
   public boolean runTurn() {
     if (haltedBy.get() != null) {
       return false;
     }
+    long now = clock.nanos();
+    turnBeganNanos = now;
     loopThread = Thread.currentThread();
     try {
       boolean worked = gate.release();
-      worked |= timers.runDue(clock.nanos());
+      worked |= timers.runDue(now);
       worked |= runTasks();
       worked |= gate.endTurn();
       gate.sendKeepAlives(clock.nanos());
@@ -345,9 +348,10 @@ public final class RaftLoop implements Executor {
   }
 
   /**
-   * Returns how long the running sync of the log has taken, or 0 if none is running. Thread-safe.
+   * Returns how long the running sync of the log, or else the running turn, has taken. A turn waits
+   * if the disk blocks writes. Thread-safe.
    */
-  public long syncNanos() {
-    return gate.syncNanos();
+  public long waitedNanos() {
+    return Math.max(gate.syncNanos(), loopThread == null ? 0 : clock.nanos() - turnBeganNanos);
   }
 }

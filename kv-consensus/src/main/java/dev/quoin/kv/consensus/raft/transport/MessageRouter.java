@@ -62,7 +62,6 @@ public final class MessageRouter implements PeerHandler {
   /** Sets the links to a node. The caller remains responsible for closing them. */
   public void connect(NodeId peer, Links links) {
     peers.put(peer, links);
-    links.urgent().onRefused(() -> refusedBy(peer));
   }
 
   /** Reports a node that refuses connections to the groups that it leads. */

@@ -98,7 +98,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   Cluster start(ClusterOptions options) {
-    Cluster started = ClusterNode.start(options, parts());
+    return start(options, parts());
+  }
+
+  Cluster start(ClusterOptions options, ClusterParts parts) {
+    Cluster started = ClusterNode.start(options, parts);
     nodes.put(options.node(), started);
     return started;
   }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.controller;
+package dev.quoin.kv.consensus.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

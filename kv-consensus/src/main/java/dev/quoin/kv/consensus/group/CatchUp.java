@@ -1,14 +1,14 @@
-package dev.quoin.kv.consensus.cluster.controller;
+package dev.quoin.kv.consensus.group;
 
 import java.time.Duration;
 
 /**
- * Decides whether a new replica keeps up with its leader. A round lasts until the replica has the
+ * Decides whether a replica keeps up with its leader. A round lasts until the replica has the
  * entries that were committed when the round began, and a short round shows that it has caught up
  * (Ongaro, 2014, section 4.2.1). A distance in entries would not: a replica without any data is
  * close to a leader whose log is short. Not thread-safe.
  */
-final class CatchUp {
+public final class CatchUp {
   /** Leaves time for the replica's progress to arrive with the heartbeat of an idle node. */
   static final Duration SHORT_ROUND = Duration.ofSeconds(3);
 
@@ -23,7 +23,7 @@ final class CatchUp {
    * @param reached the index up to which the replica is known to have the entries
    * @param committed the leader's commit index, or 0 if it has committed nothing in its term
    */
-  boolean isDone(long reached, long committed, long nowNanos) {
+  public boolean isDone(long reached, long committed, long nowNanos) {
     if (reached < target || committed == 0) {
       return false;
     }
@@ -31,5 +31,10 @@ final class CatchUp {
     target = committed;
     beganNanos = nowNanos;
     return wasShort || reached >= committed;
+  }
+
+  /** Returns whether the current round has already lasted too long to be short. */
+  boolean isOverdue(long nowNanos) {
+    return target != 0 && nowNanos - beganNanos > SHORT_ROUND.toNanos();
   }
 }
