@@ -87,6 +87,12 @@ final class MixedClusterTest {
     try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
+      if (!hasLatestLevel()) {
+        // The request goes to each node in turn, and an old node would accept it.
+        for (int attempt = 0; attempt < NODES; attempt++) {
+          assertThatThrownBy(kv.admin()::finishUpgrade).hasMessageContaining("older release");
+        }
+      }
       for (int node = 1; node < NODES; node++) {
         end(old[node]);
         startCurrent(node);

@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.FirstUse;
 import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.recovery.ShardRecovery;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Feature;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -153,6 +155,9 @@ public final class ClusterAdmin {
 
   /**
    * Sets whether a node passes the leadership of its groups to other nodes. It keeps its replicas.
+   *
+   * @throws KvException {@code CONDITION_FAILED} if a group would have no up-to-date majority
+   *     without the node
    */
   public void setMaintenance(String node, boolean isInMaintenance) {
     administer(
@@ -175,25 +180,51 @@ public final class ClusterAdmin {
    * Continues a shard that has lost its majority from the replica on one node. <b>Acknowledged
    * writes that this replica lacks are lost</b>, even if the other nodes return.
    *
-   * <p>First make sure that the shard's unreachable nodes are <b>stopped</b>. If they are only cut
-   * off, they keep acknowledging writes, all of which are lost.
+   * <p>The shard's other nodes must be <b>stopped</b>. If they are only cut off, they keep
+   * acknowledging writes, all of which are lost. This method accepts a refused connection as proof.
    *
    * @throws KvException {@code CONDITION_FAILED} if the shard has a majority, or no replica on that
-   *     node
+   *     node; if another replica is more recent, or this one missed the split that created the
+   *     shard; or if a node of the shard neither responds nor refuses connections
    */
   public void recoverGroup(long group, String survivor) {
+    recoverGroup(group, survivor, Set.of(), false);
+  }
+
+  /**
+   * Like {@link #recoverGroup(long, String)}, with the caller's confirmations.
+   *
+   * @param stopped the nodes that the caller knows to be stopped, such as those without power
+   * @param force whether to accept a survivor that is not the most recent, or missed its split
+   */
+  public void recoverGroup(long group, String survivor, Set<String> stopped, boolean force) {
+    examine(group).check(survivor, stopped, force);
     administer(Request.Action.RECOVER_GROUP, survivor, group);
   }
 
   /**
    * Replaces a shard that has no reachable replica with an empty one. <b>Its entries are lost</b>,
-   * even if its nodes return. As for {@link #recoverGroup}, those must be stopped.
+   * even if its nodes return. As for {@link #recoverGroup(long, String)}, those must be stopped.
    *
-   * @throws KvException {@code CONDITION_FAILED} if a replica is reachable; {@code UNSUPPORTED}
-   *     below feature level 13
+   * @throws KvException {@code CONDITION_FAILED} if a replica is reachable, or its node does not
+   *     refuse connections; {@code UNSUPPORTED} below feature level 13
    */
   public void recreateGroup(long group) {
+    recreateGroup(group, Set.of());
+  }
+
+  /**
+   * Like {@link #recreateGroup(long)}, with the caller's confirmation.
+   *
+   * @param stopped the nodes that the caller knows to be stopped, such as those without power
+   */
+  public void recreateGroup(long group, Set<String> stopped) {
+    examine(group).check(null, stopped, true);
     administer(Request.Action.RECOVER_GROUP, Request.Administer.NO_SURVIVOR, group);
+  }
+
+  private ShardRecovery examine(long group) {
+    return ShardRecovery.of(ClusterStatus.of(map(), replicas()), group, this::describe);
   }
 
   /**
@@ -280,9 +311,10 @@ public final class ClusterAdmin {
    * Adds, drains or removes a node. Returns once the change is recorded; replicas move in the
    * background afterwards.
    *
-   * @param force whether to drain the node even if that leaves groups with too few replicas
+   * @param force whether to drain the node even if that leaves groups with too few replicas, or if
+   *     a group would have no up-to-date majority without it
    * @throws KvException {@code NOT_FOUND} if the node is unknown; {@code CONDITION_FAILED} if the
-   *     node's state does not allow the change, or too few nodes would remain
+   *     node's state does not allow the change, or a drain would need {@code force}
    */
   public void changeNode(String node, Request.NodeChange change, boolean force) {
     change(new Request.ChangeNode(node, change, force));
@@ -295,6 +327,14 @@ public final class ClusterAdmin {
    * @throws KvException {@code CONDITION_FAILED} if a node still runs an older release
    */
   public void finishUpgrade() {
+    // An older node would accept the request, and enable only the features that it has.
+    List<String> older = UpgradeStatus.of(this).olderNodes();
+    if (!older.isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "the upgrade cannot be finished (%s); upgrade the remaining nodes first"
+              .formatted(String.join("; ", older)));
+    }
     change(new Request.FinishUpgrade());
   }
 

@@ -145,6 +145,21 @@ public record UpgradeStatus(
     if (!unresponsiveNodes.isEmpty()) {
       return unresponsiveNodes;
     }
+    // A node knows its own replicas before the others do, so every node must agree.
+    for (StatusFacts node : facts.values()) {
+      List<String> reported = node.stopObstacles();
+      if (reported != null && !reported.isEmpty()) {
+        return reported;
+      }
+    }
+    return facts.values().stream().allMatch(node -> node.stopObstacles() != null)
+        ? List.of()
+        : obstaclesOfEarlierReleases(groups, facts);
+  }
+
+  /** Earlier releases do not know whether they lag, so their replicas must be compared. */
+  private static List<String> obstaclesOfEarlierReleases(
+      Collection<ClusterStatus.Group> groups, Map<String, StatusFacts> facts) {
     if (groups.size() < 2) {
       return List.of("the cluster has no shards yet");
     }
@@ -185,7 +200,6 @@ public record UpgradeStatus(
       if (health != ReplicaHealth.HEALTHY) {
         return "node " + node + " is " + health.text();
       }
-      // Earlier releases report no health, and no node knows how far it lags behind its leader.
       ReplicaStatus replica = group.replicas().get(node);
       if (replica == null
           || replica.catchingUp()
@@ -199,6 +213,18 @@ public record UpgradeStatus(
     return null;
   }
 
+  /** Returns the nodes that respond, and run an older release than another node. */
+  List<String> olderNodes() {
+    return nodes.stream()
+        .filter(node -> node.release() != null && finishObstacles.contains(runsOlder(node)))
+        .map(UpgradeStatus::runsOlder)
+        .toList();
+  }
+
+  private static String runsOlder(Member node) {
+    return "node " + node.name() + " runs an older release";
+  }
+
   private static List<String> finishObstacles(
       List<Member> nodes, Map<String, StatusFacts> facts, Map<String, Integer> registered) {
     List<String> obstacles = new ArrayList<>(unresponsiveNodes(facts));
@@ -209,7 +235,7 @@ public record UpgradeStatus(
           node.release() != null
               && facts.getOrDefault(node.name(), StatusFacts.NONE).levels().node() == 0;
       if (isOld || node.featureLevel() < highest) {
-        obstacles.add("node " + node.name() + " runs an older release");
+        obstacles.add(runsOlder(node));
       } else if (registered.getOrDefault(node.name(), 0) < highest) {
         obstacles.add("node " + node.name() + " has not registered its new feature level yet");
       }

@@ -54,6 +54,14 @@ class UpgradeStatusTest {
   }
 
   @Test
+  void obstacleThatOneNodeReportsBlocksStoppingANodeEvenIfTheReplicasLookCurrent() {
+    Map<String, String> knowing = new HashMap<>(facts(ALL_NEW));
+    knowing.put("stop_obstacles", "no leader in 1 of 2 groups; node c is full in 1 of 2 groups");
+    assertThat(status(FOLLOWING, knowing, ALL_NEW).stopObstacles())
+        .containsExactly("no leader in 1 of 2 groups", "node c is full in 1 of 2 groups");
+  }
+
+  @Test
   void unfinishedReplicaMoveBlocksStoppingANode() {
     Map<String, String> moving = new HashMap<>(facts(ALL_NEW));
     moving.put("move_1", "removing from c#1");

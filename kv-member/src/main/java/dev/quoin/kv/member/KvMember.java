@@ -9,6 +9,7 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -79,9 +80,10 @@ public final class KvMember implements AutoCloseable {
   }
 
   /**
-   * Returns the answer for a readiness probe. A starting member is ready once it has caught up, so
-   * that the next one may be restarted. It is not ready while it is cut off from the majority, or
-   * while its client cannot connect or log in, which is checked every five seconds. Does not block.
+   * Returns the answer for a readiness probe. A starting member is ready once it has caught up and
+   * votes in all its groups, also after it has lost its directory, so that the next one may stop.
+   * It is not ready while it is cut off from the majority, or while its client cannot connect or
+   * log in, which is checked every five seconds. Does not block.
    *
    * <p>Until the cluster has formed, a member reports ready after ten seconds although it cannot
    * serve calls, because an orchestrator may start the next member only then.
@@ -125,7 +127,10 @@ public final class KvMember implements AutoCloseable {
     } else if (self != null && self.state() == CatalogState.NodeState.REMOVED) {
       return "it has been removed from its cluster";
     }
-    return "it is catching up, or cannot reach a majority";
+    List<String> obstacles =
+        Objects.requireNonNull(node.cluster()).redundancy().startObstacles(node.name());
+    return "it is catching up, or cannot reach a majority"
+        + (obstacles.isEmpty() ? "" : " (" + String.join("; ", obstacles) + ")");
   }
 
   /**

@@ -2,21 +2,21 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.Redundancy;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a cluster node is ready for clients. Thread-safe.
  *
- * <p>A starting node becomes ready once all its replicas are caught-up voters with a leader, so
- * that a rolling restart leaves no group without its majority. It then stays ready as long as any
- * replica has a leader and is not stalled: one group that loses its majority must not take the
- * node's other groups out of service.
+ * <p>A starting node becomes ready once its groups {@linkplain Redundancy#startObstacles can count
+ * on it}, so that stopping the next node leaves no group without its majority. It then stays ready
+ * as long as any replica has a leader and is not stalled: one group that loses its majority must
+ * not take the node's other groups out of service.
  */
 final class ClusterReadiness {
   /**
@@ -45,6 +45,7 @@ final class ClusterReadiness {
     CatalogState catalog = cluster.catalog();
     if (!catalog.isBootstrapped()) {
       return isFounder
+          && !cluster.knowsFormedCluster()
           && cluster.health().rejectedPeers() == 0
           && clock.nanos() - startedNanos >= FOUNDING_GRACE.toNanos();
     }
@@ -54,36 +55,28 @@ final class ClusterReadiness {
         || self.state() == CatalogState.NodeState.REMOVED) {
       return false;
     }
-    List<ReplicaStatus> replicas = cluster.replicas();
-    Map<Long, ReplicaHealth> health = cluster.replicaHealth();
-    if (hasBeenReady) {
-      return replicas.isEmpty()
-          || replicas.stream()
-              .anyMatch(
-                  replica ->
-                      replica.leader() != null
-                          && health.get(replica.group()) != ReplicaHealth.STALLED);
+    if (!hasBeenReady) {
+      if (!cluster.redundancy().startObstacles(cluster.node()).isEmpty()) {
+        return false;
+      }
+      hasBeenReady = true;
     }
-    hasBeenReady =
-        replicas.size() >= assignedReplicas()
-            && replicas.stream()
-                .allMatch(replica -> isParticipating(replica, health.get(replica.group())));
-    return hasBeenReady;
+    return servesAnyGroup(catalog, self);
   }
 
-  /** Returns the number of replicas assigned to this node, including those still being opened. */
-  private long assignedReplicas() {
-    return cluster.shardMap().pools().values().stream()
-        .flatMap(pool -> pool.shards().stream())
-        .filter(shard -> shard.replicas().contains(cluster.node()))
-        .count();
-  }
-
-  /** A damaged or full replica still votes, and may be the best copy that its group has. */
-  private static boolean isParticipating(ReplicaStatus replica, @Nullable ReplicaHealth health) {
-    boolean isSick = health == ReplicaHealth.DAMAGED || health == ReplicaHealth.FULL;
-    return replica.leader() != null
-        && replica.role() != ReplicaStatus.Role.LEARNER
-        && (isSick || !replica.catchingUp());
+  /** A node without replicas only forwards, and so depends on all groups alike. */
+  private boolean servesAnyGroup(CatalogState catalog, CatalogState.Node self) {
+    List<ShardMap.Shard> all =
+        cluster.shardMap().pools().values().stream()
+            .flatMap(pool -> pool.shards().stream())
+            .toList();
+    List<ShardMap.Shard> own =
+        all.stream().filter(shard -> catalog.member(shard.group(), self.id()) != null).toList();
+    Map<Long, ReplicaHealth> health = cluster.replicaHealth();
+    return (own.isEmpty() ? all : own)
+        .stream()
+            .anyMatch(
+                shard ->
+                    shard.leader() != null && health.get(shard.group()) != ReplicaHealth.STALLED);
   }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -39,6 +40,7 @@ final class LayoutFacts {
     LayoutFacts layout = new LayoutFacts(cluster);
     layout.addNodes();
     layout.addReplicas();
+    layout.addRedundancy();
     layout.addMoves();
     layout.addPools();
     layout.addQuotas();
@@ -108,6 +110,14 @@ final class LayoutFacts {
                     .formatted(numbers, cluster.node(), health.text(), advice));
           }
         });
+  }
+
+  private void addRedundancy() {
+    List<String> obstacles = cluster.redundancy().stopObstacles();
+    facts.put(
+        StatusFacts.STOP_OBSTACLES,
+        obstacles.isEmpty() ? StatusFacts.SAFE : String.join("; ", obstacles));
+    list(StatusFacts.STOPPED_NODES, cluster.stoppedNodes().stream());
   }
 
   private void addMoves() {

@@ -65,7 +65,8 @@ public final class NodeCommand {
   static final class Drain extends Change {
     @Option(
         names = "--force",
-        description = "Drain the node even if some shards are left with too few replicas.")
+        description =
+            "Drain the node even if some shards are left with too few replicas, or depend on it for their majority.")
     boolean force;
 
     Drain(Terminal terminal) {
@@ -91,7 +92,7 @@ public final class NodeCommand {
       name = "maintenance",
       description = {
         "Move the leadership of all groups off a node, and keep it off.",
-        "Waits until the node leads no group. It keeps its replicas, and can then be stopped without an election."
+        "Waits until the node leads no group, at most for --timeout. It keeps its replicas, and can then be stopped without an election. Refuses if a group would have no up-to-date majority without it."
       })
   static final class Maintenance extends NodeAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node.")
@@ -110,6 +111,7 @@ public final class NodeCommand {
       if (!end) {
         Polling.await(
             terminal(),
+            timeout(),
             () -> {
               long led =
                   client.admin().map().pools().values().stream()

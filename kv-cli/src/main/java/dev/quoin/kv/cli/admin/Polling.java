@@ -2,8 +2,10 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.cli.command.Terminal;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +23,22 @@ final class Polling {
    * progress, because the work continues while nodes restart.
    */
   static void await(Terminal terminal, Supplier<@Nullable String> progress) {
+    await(terminal, ChronoUnit.FOREVER.getDuration(), progress);
+  }
+
+  /** Like {@link #await(Terminal, Supplier)}, but throws DEADLINE_EXCEEDED after a timeout. */
+  static void await(Terminal terminal, Duration timeout, Supplier<@Nullable String> progress) {
+    long beganNanos = System.nanoTime();
     String shown = "";
     long shownNanos = System.nanoTime() - REPORT_PERIOD.toNanos();
     for (String now = poll(progress); now != null; now = poll(progress)) {
+      if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0) {
+        throw new KvException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            Outcome.IN_DOUBT,
+            "stopped waiting: %s; the nodes keep trying, so repeat the command with a longer --timeout"
+                .formatted(now));
+      }
       if (!now.equals(shown) && System.nanoTime() - shownNanos >= REPORT_PERIOD.toNanos()) {
         terminal.err().println(now);
         shown = now;

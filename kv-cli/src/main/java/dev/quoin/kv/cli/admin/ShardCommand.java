@@ -7,18 +7,17 @@ import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.recovery.ShardRecovery;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
-import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,7 +57,7 @@ public final class ShardCommand {
         paramLabel = "NODE",
         split = ",",
         description =
-            "Confirm that these nodes, which do not respond, are stopped and not just cut off. --yes does not imply this.")
+            "Confirm that these nodes, which neither respond nor refuse connections, are stopped and not just cut off. --yes does not imply this.")
     List<String> stopped = List.of();
 
     Recover(Terminal terminal) {
@@ -68,48 +67,38 @@ public final class ShardCommand {
     @Override
     protected void run(KvClient client) throws IOException {
       ClusterStatus status = ClusterStatus.of(client.admin().map(), client.admin().replicas());
-      ClusterStatus.Group group = status.groups().get(number);
-      if (group == null && force) {
-        // Nothing lists a group of a split that has no replica left. The catalog checks the number.
-        group = new ClusterStatus.Group(number, "", List.of(), null, Map.of());
-      }
-      if (group == null || number == CatalogState.CATALOG_GROUP) {
+      ShardRecovery recovery = ShardRecovery.of(status, number, client.admin()::describe);
+      if ((recovery.group().pool().isEmpty() && !force) || number == CatalogState.CATALOG_GROUP) {
         throw KvException.notApplied(
             ErrorCode.NOT_FOUND, "group " + number + " is not a shard; see kv status");
       }
-      boolean isServing = !group.pool().isEmpty() && status.isServing(group);
-      List<String> responding =
-          group.members().stream().filter(group.replicas()::containsKey).toList();
-      // The map omits the replicas on replaced disks, so a majority of its members may be too few.
-      if (isServing
-          && responding.size() > group.members().size() / 2
-          && (group.leader() != null || responding.size() >= ClusterStatus.COPIES)) {
-        throw refusal("group " + number + " has a majority and needs no recovery");
+      String survivor = recovery.survivor();
+      recovery.checkSource(survivor, force);
+      if (survivor == null && !force) {
+        throw KvException.notApplied(
+            ErrorCode.UNAVAILABLE,
+            "no replica of group %s responds; start one of its nodes, or recreate the shard without its entries with --force"
+                .formatted(number));
       }
-      String survivor = survivor(client, group, responding);
+      boolean isServing = recovery.isServing();
       if (format != OutputFormat.JSON || !yes) {
-        report(status, group, isServing, survivor);
+        report(status, recovery.group(), isServing, survivor);
       }
-      // The replicas of an eventual shard hand their writes over when they return.
-      if (isServing && !new StatusFacts(client.describe()).isEventual(group.pool())) {
-        confirmStopped(
-            group.members().stream()
-                .filter(node -> status.silent().contains(node) && !stopped.contains(node))
-                .toList());
-      }
+      Set<String> confirmed = confirmStopped(recovery);
       String question =
           survivor == null
               ? "Give up the entries of group " + number + "?"
               : "Recover group " + number + " from " + survivor + "?";
       if (!yes && !Confirmation.ask(terminal(), question)) {
-        throw refusal("recovery canceled; answer yes or use --yes to proceed");
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED, "recovery canceled; answer yes or use --yes to proceed");
       }
       String done;
       if (survivor == null) {
-        client.admin().recreateGroup(number);
+        client.admin().recreateGroup(number, confirmed);
         done = "recreated group " + number;
       } else {
-        client.admin().recoverGroup(number, survivor);
+        client.admin().recoverGroup(number, survivor, confirmed, force);
         done = "recovered group " + number + " from " + survivor;
       }
       printer()
@@ -120,56 +109,20 @@ public final class ShardCommand {
                   : Map.of("recovered", number, "from", survivor));
     }
 
-    /** Returns the node with the most recent replica, or null if --force accepts having none. */
-    private @Nullable String survivor(
-        KvClient client, ClusterStatus.Group group, List<String> responding) {
-      // The log that Raft would elect is a voter's, with the highest term and then the most
-      // entries.
-      Comparator<ReplicaStatus> recency =
-          Comparator.<ReplicaStatus, Boolean>comparing(
-                  replica -> replica.role() != ReplicaStatus.Role.LEARNER)
-              .thenComparingInt(ReplicaStatus::term)
-              .thenComparingLong(ReplicaStatus::lastIndex);
-      String survivor =
-          responding.stream()
-              .max(Comparator.comparing(group.replicas()::get, recency))
-              .orElse(null);
-      if (force) {
-        return survivor;
-      } else if (survivor == null) {
-        throw KvException.notApplied(
-            ErrorCode.UNAVAILABLE,
-            "no replica of group %s responds; start one of its nodes, or recreate the shard without its entries with --force"
-                .formatted(number));
-      }
-      String unfilled = client.admin().describe(survivor).get(ClusterStatus.UNFILLED_FACT + number);
-      if (unfilled != null) {
-        throw refusal(unfilled + "; restore a backup, or accept that loss with --force");
-      }
-      return survivor;
-    }
-
-    /** No node can tell a stopped peer from one that still serves behind a partition. */
-    private void confirmStopped(List<String> nodes) throws IOException {
-      if (nodes.isEmpty()) {
-        return;
-      }
-      String names = String.join(",", nodes);
-      if (yes
-          || !Confirmation.ask(
+    /** Returns the nodes that the user knows to be stopped, or throws if others may be running. */
+    private Set<String> confirmStopped(ShardRecovery recovery) throws IOException {
+      Set<String> confirmed = new LinkedHashSet<>(stopped);
+      List<String> unknown = recovery.possiblyRunning(confirmed);
+      if (!unknown.isEmpty()
+          && !yes
+          && Confirmation.ask(
               terminal(),
-              "Have you checked that " + names + " are stopped, and not just cut off?")) {
-        throw refusal(
-            "group %s may still be serving on %s behind a network partition, and those writes would be lost; stop those nodes, and confirm it with --stopped %s"
-                .formatted(
-                    number,
-                    names,
-                    String.join(",", Stream.concat(stopped.stream(), nodes.stream()).toList())));
+              "Have you checked that %s are stopped, and not just cut off?"
+                  .formatted(String.join(",", unknown)))) {
+        confirmed.addAll(unknown);
       }
-    }
-
-    private static KvException refusal(String message) {
-      return KvException.notApplied(ErrorCode.CONDITION_FAILED, message);
+      recovery.checkStopped(confirmed);
+      return confirmed;
     }
 
     private void report(

@@ -32,9 +32,13 @@ public abstract class AdminCommand extends TerminalCommand implements Callable<I
     if (!(timeoutSeconds > 0) || timeoutSeconds > Integer.MAX_VALUE) {
       throw new UsageException("--timeout: " + timeoutSeconds + " (expected: > 0)");
     }
-    run(Duration.ofNanos((long) (timeoutSeconds * 1e9)));
+    run(timeout());
     terminal().out().flush();
     return 0;
+  }
+
+  protected final Duration timeout() {
+    return Duration.ofNanos((long) (timeoutSeconds * 1e9));
   }
 
   /** Runs the command, applying {@code timeout} to each request. */

@@ -2,16 +2,22 @@ package dev.quoin.kv.cli.admin;
 
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.dev.LocalNodes;
+import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,22 +169,49 @@ final class UpkeepCommandsTest {
       stopped.forEach(node -> nodes.stop(Integer.parseInt(node.substring(1)) - 1));
       assertThat(fail("upgrade check")).contains("not safe");
 
-      for (ShardMap.Shard shard : shards) {
-        if (shard.replicas().containsAll(stopped)) {
-          String recover = "shard recover " + shard.group();
-          Awaits.until("the question", () -> run(recover).out().contains("will be lost"));
-          assertThat(fail(recover + " --yes")).contains("partition", "--stopped");
-          assertThat(fail(recover + " --yes --force --stopped " + stopped.get(0)))
-              .contains("may still be serving on " + stopped.get(1));
-          String confirmed = recover + " --stopped " + String.join(",", stopped);
-          assertThat(fail(confirmed)).contains("--yes");
-          // The cluster refuses until it has noticed that the nodes are down.
-          Awaits.until(
-              "the recovery", () -> run(confirmed + " --yes").out().contains("recovered group"));
-        }
+      List<ShardMap.Shard> lost =
+          shards.stream().filter(shard -> shard.replicas().containsAll(stopped)).toList();
+      Awaits.until("both to refuse", () -> stoppedNodes(nodes).containsAll(stopped));
+
+      // A port that accepts connections but never responds is what a partition looks like.
+      Endpoint silent = map.nodes().get(stopped.get(1)).endpoints().get("peer");
+      try (ServerSocket unused =
+          new ServerSocket(silent.port(), 50, InetAddress.getByName(silent.host()))) {
+        Awaits.until("one to be silent", () -> !isStoppedForAnyNode(nodes, stopped));
+        refuseRecoveryWithoutConfirmation(nodes, lost.get(0), stopped);
+      }
+      // Both ports refuse connections again, which needs no confirmation.
+      for (ShardMap.Shard shard : lost) {
+        String recover = "shard recover --yes " + shard.group();
+        Awaits.until("the recovery", () -> run(recover).out().contains("recovered group"));
       }
       Awaits.until("all entries", () -> run("count").out().equals("20\n"));
     }
+  }
+
+  private static List<String> stoppedNodes(LocalNodes nodes) {
+    return List.of(nodes.client.describe().getOrDefault("stopped_nodes", "").split(",", -1));
+  }
+
+  /** Returns whether any running node still takes the second of two nodes to be stopped. */
+  private static boolean isStoppedForAnyNode(LocalNodes nodes, List<String> down) {
+    ClusterAdmin admin = nodes.client.admin();
+    return admin.map().nodes().keySet().stream()
+        .filter(node -> !down.contains(node))
+        .anyMatch(node -> new StatusFacts(admin.describe(node)).isStopped(down.get(1)));
+  }
+
+  private void refuseRecoveryWithoutConfirmation(
+      LocalNodes nodes, ShardMap.Shard shard, List<String> down) {
+    String recover = "shard recover " + shard.group();
+    String cause = "may still be serving on " + down.get(1) + " behind";
+    assertThat(fail(recover + " --yes")).contains(cause, "--stopped");
+    assertThat(fail(recover + " --yes --force --stopped " + down.get(0))).contains(cause);
+    assertThat(fail(recover + " --stopped " + down.get(1))).contains("use --yes");
+    String survivor =
+        shard.replicas().stream().filter(node -> !down.contains(node)).findFirst().orElseThrow();
+    assertThatThrownBy(() -> nodes.client.admin().recoverGroup(shard.group(), survivor))
+        .hasMessageContaining(cause);
   }
 
   @Test
@@ -194,6 +227,7 @@ final class UpkeepCommandsTest {
       assertThat(succeed("move list")).doesNotContainPattern("\\d");
       assertThat(succeed("move resume")).contains("OK");
       assertThat(fail("node maintenance n9")).contains("n9");
+      assertThat(fail("node maintenance n1 --timeout 1")).contains("majority without node n1");
       assertThat(fail("compact --node n9")).contains("n9");
       assertThat(nodes.client.admin().map().pools()).containsOnlyKeys("catalog", "default");
     }

@@ -32,9 +32,11 @@ final class CatalogOperations {
   private static final int MAX_SHARDS = 4096;
 
   private final Cluster cluster;
+  private final SafetyChecks safety;
   private final int valueLimitBytes;
 
-  CatalogOperations(Cluster cluster, int valueLimitBytes) {
+  CatalogOperations(Cluster cluster, SafetyChecks safety, int valueLimitBytes) {
+    this.safety = safety;
     this.cluster = cluster;
     this.valueLimitBytes = valueLimitBytes;
   }
@@ -162,13 +164,17 @@ final class CatalogOperations {
   }
 
   CompletableFuture<Answer> changeNode(RoutingContext routing, Request.ChangeNode change) {
-    return change(
-        routing,
-        switch (change.change()) {
-          case ADD -> new CatalogCommand.AdmitNode(change.node());
-          case DRAIN -> new CatalogCommand.DrainNode(change.node(), change.force());
-          case REMOVE -> new CatalogCommand.RemoveNode(change.node());
-        });
+    String node = change.node();
+    return switch (change.change()) {
+      case ADD -> change(routing, new CatalogCommand.AdmitNode(node));
+      case DRAIN ->
+          change.force()
+              ? change(routing, new CatalogCommand.DrainNode(node, true))
+              : safety
+                  .drain(node, routing.deadlineNanos())
+                  .thenCompose(safe -> change(routing, new CatalogCommand.DrainNode(node, false)));
+      case REMOVE -> change(routing, new CatalogCommand.RemoveNode(node));
+    };
   }
 
   CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
@@ -190,7 +196,11 @@ final class CatalogOperations {
       case CANCEL_SPLIT -> change(routing, new CatalogCommand.CancelSplit(target));
       case CANCEL_MOVE -> change(routing, new CatalogCommand.CancelMove(command.number()));
       case RESUME_MOVES -> change(routing, new CatalogCommand.ResumeMoves());
-      case BEGIN_MAINTENANCE -> change(routing, new CatalogCommand.SetMaintenance(target, true));
+      case BEGIN_MAINTENANCE ->
+          safety
+              .maintenance(target, deadline)
+              .thenCompose(
+                  safe -> change(routing, new CatalogCommand.SetMaintenance(target, true)));
       case END_MAINTENANCE -> change(routing, new CatalogCommand.SetMaintenance(target, false));
       case SET_QUOTA -> change(routing, new CatalogCommand.SetQuota(target, command.number()));
       case RECOVER_GROUP -> change(routing, recovery(command.number(), target));
@@ -263,7 +273,10 @@ final class CatalogOperations {
   }
 
   CompletableFuture<Answer> finishUpgrade(RoutingContext routing) {
-    return change(routing, new CatalogCommand.RaiseFeatureLevel(Feature.LATEST_LEVEL));
+    return safety
+        .finishUpgrade(routing.deadlineNanos())
+        .thenCompose(
+            safe -> change(routing, new CatalogCommand.RaiseFeatureLevel(Feature.LATEST_LEVEL)));
   }
 
   /** Commits and propagates a change, because the client's next request may go to any node. */

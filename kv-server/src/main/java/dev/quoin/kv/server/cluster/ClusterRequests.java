@@ -76,7 +76,9 @@ public final class ClusterRequests implements RequestService {
     this.cutovers = shards.cutovers();
     this.leases = new SplitLeases(cluster, cutovers);
     this.multiShard = new MultiShardOperations(shards);
-    this.catalog = new CatalogOperations(cluster, keyspaces.valueLimitBytes());
+    this.catalog =
+        new CatalogOperations(
+            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
     this.sessions = new SessionRegistration(shards, scheduler);
     this.rangeDeletions = new RangeDeletions(shards);
     this.transactions = new TransactionCoordinator(cluster, clock);

@@ -21,6 +21,15 @@ public record StatusFacts(Map<String, String> all) {
   /** Followed by a keyspace's name, the fact with the number of entries that the node evicted. */
   public static final String EVICTIONS = "evictions_";
 
+  /** The fact that says why no node may stop now, in phrases that "; " joins, or {@link #SAFE}. */
+  public static final String STOP_OBSTACLES = "stop_obstacles";
+
+  /** The value of {@link #STOP_OBSTACLES} if any one node may stop. */
+  public static final String SAFE = "none";
+
+  /** The fact that lists the nodes whose peer ports refuse connections. */
+  public static final String STOPPED_NODES = "stopped_nodes";
+
   /** The facts of a node that did not respond. */
   public static final StatusFacts NONE = new StatusFacts(Map.of());
 
@@ -62,6 +71,17 @@ public record StatusFacts(Map<String, String> all) {
         Integer.parseInt(all.getOrDefault("feature_level", "0")),
         Integer.parseInt(all.getOrDefault("cluster_feature_level", "0")),
         registered);
+  }
+
+  /** Returns why no node may stop now, or null if the node's release does not report that. */
+  public @Nullable List<String> stopObstacles() {
+    String text = all.get(STOP_OBSTACLES);
+    return text == null ? null : text.equals(SAFE) ? List.of() : List.of(text.split("; ", -1));
+  }
+
+  /** Returns whether a node is known to be stopped, as opposed to just not responding. */
+  public boolean isStopped(String node) {
+    return list(STOPPED_NODES).contains(node);
   }
 
   public Compaction compaction() {
