@@ -19,6 +19,7 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -74,6 +75,7 @@ final class SimulatedNode {
       SimulatedProcess process,
       FaultyFiles files,
       PeerTransport peers,
+      Node node,
       Cluster cluster,
       SimulatedServer server,
       Set<ErrorCode> injected) {}
@@ -135,7 +137,7 @@ final class SimulatedNode {
     }
   }
 
-  private void replaceDisk() {
+  void replaceDisk() {
     world.trace().say(name + " gets an empty disk");
     disk = new CrashableFiles();
     corrupted = false;
@@ -180,6 +182,7 @@ final class SimulatedNode {
             process,
             files,
             peers,
+            node,
             Objects.requireNonNull(node.cluster()),
             server,
             EnumSet.noneOf(ErrorCode.class));
@@ -284,6 +287,15 @@ final class SimulatedNode {
 
   boolean isRunning() {
     return running != null;
+  }
+
+  boolean isReady() {
+    return running != null && running.node.isReady();
+  }
+
+  /** Returns the facts with which the node describes itself. */
+  StatusFacts facts() {
+    return new StatusFacts(running().node.facts());
   }
 
   boolean isPaused() {

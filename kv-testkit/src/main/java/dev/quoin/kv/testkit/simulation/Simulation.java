@@ -35,8 +35,8 @@ import java.util.function.UnaryOperator;
  * on the seed, nodes join, leave, enter maintenance or are replaced, and a pool is split while
  * backups are taken. The simulation then reverts all faults, and checks that the clients' results
  * are consistent and that all replicas are equal. Some seeds also check, on a second cluster, that
- * the loss of one shard fails no call to another, that one sick replica fails no call, or that a
- * cluster fills up without failing.
+ * the loss of one shard fails no call to another, that one sick replica fails no call, that a
+ * cluster fills up without failing, or that a node may stop whenever the cluster says so.
  */
 public final class Simulation {
 
@@ -131,7 +131,7 @@ public final class Simulation {
     cluster.world().measure(reach);
     Outcome outcome = explained(cluster, seed, () -> run(cluster, scenario, seed));
     int clients = scenario.plainClients();
-    // The last two checks depend on the sizes and the file format of the mmap engine.
+    // The last three checks run on the mmap engine, and depend on its sizes and file format.
     boolean knowsEngine = clients > 0 && options.engine() instanceof MmapEngineFactory;
     if (clients > 0 && ShardOutage.runsIn(seed)) {
       VirtualCluster wide = ShardOutage.start(options, seed);
@@ -142,6 +142,9 @@ public final class Simulation {
     } else if (knowsEngine && SickReplica.runsIn(seed)) {
       VirtualCluster sick = SickReplica.start(seed);
       return plus(outcome, sick, () -> SickReplica.of(sick).run());
+    } else if (knowsEngine && ImpatientOperator.runsIn(seed)) {
+      VirtualCluster operated = ImpatientOperator.start(seed);
+      return plus(outcome, operated, () -> ImpatientOperator.of(operated).run());
     }
     return outcome;
   }
@@ -157,7 +160,7 @@ public final class Simulation {
   }
 
   /** Runs a check and closes its cluster. A failure gets the seed and the timeline. */
-  private static <T> T explained(VirtualCluster cluster, long seed, Supplier<T> check) {
+  static <T> T explained(VirtualCluster cluster, long seed, Supplier<T> check) {
     try {
       return check.get();
     } catch (RuntimeException | Error e) {
