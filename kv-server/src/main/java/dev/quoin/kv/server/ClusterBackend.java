@@ -162,6 +162,12 @@ final class ClusterBackend implements NodeBackend {
     facts.put("node_feature_levels", featureLevels(catalog));
     cluster.eventualPools().forEach((pool, status) -> facts.put(PoolMode.FACT + pool, status));
     facts.putAll(LayoutFacts.of(cluster));
+    List<String> awaited = readiness.isReady() ? List.of() : readiness.startObstacles();
+    if (!awaited.isEmpty()) {
+      facts.put(
+          ClusterStatus.NOTE_FACT + "starting_" + cluster.node(),
+          "node %s is not ready yet: %s".formatted(cluster.node(), String.join("; ", awaited)));
+    }
     cluster
         .warnings()
         .forEach((topic, warning) -> facts.put(ClusterStatus.WARNING_FACT + topic, warning));

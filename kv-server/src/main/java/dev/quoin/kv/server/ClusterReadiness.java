@@ -55,13 +55,16 @@ final class ClusterReadiness {
         || self.state() == CatalogState.NodeState.REMOVED) {
       return false;
     }
-    if (!hasBeenReady) {
-      if (!cluster.redundancy().startObstacles(cluster.node()).isEmpty()) {
-        return false;
-      }
-      hasBeenReady = true;
+    if (!startObstacles().isEmpty() || !servesAnyGroup(catalog, self)) {
+      return false;
     }
-    return servesAnyGroup(catalog, self);
+    hasBeenReady = true;
+    return true;
+  }
+
+  /** Returns what a starting node waits for, or nothing once it has been ready. */
+  List<String> startObstacles() {
+    return hasBeenReady ? List.of() : cluster.redundancy().startObstacles(cluster.node());
   }
 
   /** A node without replicas only forwards, and so depends on all groups alike. */

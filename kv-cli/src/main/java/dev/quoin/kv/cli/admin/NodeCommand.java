@@ -3,10 +3,13 @@ package dev.quoin.kv.cli.admin;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Request.NodeChange;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -109,6 +112,7 @@ public final class NodeCommand {
     protected void run(KvClient client) throws IOException {
       client.admin().setMaintenance(name, !end);
       if (!end) {
+        warnOfOthers(client);
         Polling.await(
             terminal(),
             timeout(),
@@ -120,11 +124,27 @@ public final class NodeCommand {
                       .count();
               return led == 0
                   ? null
-                  : "%s still leads %s groups; each needs another replica that is up to date"
+                  : "%s still leads %s groups; each needs another replica that is up to date and not in maintenance"
                       .formatted(name, led);
             });
       }
       printer().result("OK", Map.of("node", name, "maintenance", !end));
+    }
+
+    /** Not a refusal, because maintenance also serves to choose the nodes that lead. */
+    private void warnOfOthers(KvClient client) {
+      Set<String> others =
+          new StatusFacts(client.describe())
+              .withPrefix(ClusterStatus.NOTE_FACT + "maintenance_")
+              .keySet();
+      others.remove(name);
+      if (!others.isEmpty()) {
+        terminal()
+            .err()
+            .printf(
+                "warning: %s is safe to stop only while the other nodes in maintenance keep running: %s%n",
+                name, String.join(", ", others));
+      }
     }
   }
 }

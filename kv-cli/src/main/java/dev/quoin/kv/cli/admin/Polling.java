@@ -36,8 +36,7 @@ final class Polling {
         throw new KvException(
             ErrorCode.DEADLINE_EXCEEDED,
             Outcome.IN_DOUBT,
-            "stopped waiting: %s; the nodes keep trying, so repeat the command with a longer --timeout"
-                .formatted(now));
+            "stopped waiting, but the nodes keep trying: %s".formatted(now));
       }
       if (!now.equals(shown) && System.nanoTime() - shownNanos >= REPORT_PERIOD.toNanos()) {
         terminal.err().println(now);

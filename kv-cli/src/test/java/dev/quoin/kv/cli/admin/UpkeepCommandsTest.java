@@ -131,6 +131,8 @@ final class UpkeepCommandsTest {
           .hasSize(5);
 
       succeed("node maintenance n1");
+      assertThat(run("node maintenance n2").err()).contains("keep running: n1");
+      succeed("node maintenance n2 --end");
       assertThat(succeed("status")).contains("node n1 is in maintenance");
       nodes.stop(0);
       Awaits.until(

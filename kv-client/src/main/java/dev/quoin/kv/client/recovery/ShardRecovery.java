@@ -116,7 +116,7 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
     List<String> nodes = possiblyRunning(stopped);
     if (!nodes.isEmpty()) {
       throw refusal(
-          "group %s may still be serving on %s behind a network partition, and those writes would be lost; stop those nodes, and confirm it with --stopped %s"
+          "group %s may still be serving on %s behind a network partition, and those writes would be lost; stop those nodes, and confirm it with --stopped %s, or with the argument \"stopped\" in Java"
               .formatted(
                   group.number(),
                   String.join(",", nodes),

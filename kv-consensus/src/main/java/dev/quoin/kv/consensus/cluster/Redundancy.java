@@ -151,14 +151,12 @@ public final class Redundancy {
 
   /**
    * Returns what a starting node still owes its groups, or nothing once each of them can count on
-   * it, so that the next node may stop. The state of the other nodes does not matter.
+   * it, so that the next node may stop. Other nodes matter only if one of its groups has no leader.
    */
   public List<String> startObstacles(String node) {
     CatalogState.Node self = catalog.nodes().get(node);
     if (self == null || !isPresent(self.id())) {
       return List.of("the cluster has not registered its directory");
-    } else if (withoutMajority().contains(CatalogState.CATALOG_GROUP)) {
-      return List.of("it cannot reach a majority");
     } else if (present.values().stream().anyMatch(report -> report.epoch > catalog.epoch())) {
       return List.of("its catalog is out of date");
     }
@@ -170,9 +168,10 @@ public final class Redundancy {
     List<Voter> own = group.voters.stream().filter(it -> it.node().equals(self.name())).toList();
     for (Voter voter : own) {
       // A damaged or full replica still votes, and may be the best copy that its group has.
-      if (!voter.isHealthy()
-          && voter.health != ReplicaHealth.DAMAGED
-          && voter.health != ReplicaHealth.FULL) {
+      boolean votes = voter.health == ReplicaHealth.DAMAGED || voter.health == ReplicaHealth.FULL;
+      if (!voter.isHealthy() && lacksLeader(group)) {
+        return "no leader";
+      } else if (!voter.isHealthy() && !votes) {
         return describe(voter);
       }
     }
@@ -188,9 +187,7 @@ public final class Redundancy {
 
   /** Returns why a group has no replica to spare. */
   private String weakness(Group group) {
-    if (!catalog.isEventual(group.number)
-        && group.healthy() == 0
-        && present.values().stream().noneMatch(report -> report.leads.contains(group.number))) {
+    if (group.healthy() == 0 && lacksLeader(group)) {
       return "no leader";
     }
     return group.voters.stream()
@@ -198,6 +195,11 @@ public final class Redundancy {
         .map(this::describe)
         .findFirst()
         .orElse("fewer than " + Placement.COPIES + " copies");
+  }
+
+  private boolean lacksLeader(Group group) {
+    return !catalog.isEventual(group.number)
+        && present.values().stream().noneMatch(report -> report.leads.contains(group.number));
   }
 
   private String describe(Voter voter) {

@@ -314,7 +314,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         log.state().snapshot().index(),
         engine.diskBytes(),
         // Clients of earlier releases know no other reason not to count on a replica.
-        monitor.isBehind() || health().isSick());
+        transfer.isInFlight() || (leader != null && monitor.isBehind()) || health().isSick());
   }
 
   /** Returns the current state machine, for queries of its in-memory state. */

@@ -86,9 +86,11 @@ final class Call implements RequestService.Write {
     return nowNanos - arrivedNanos;
   }
 
-  void begin(long nowNanos) {
+  /** Marks the call as begun, or returns false if it has timed out and must not be executed. */
+  synchronized boolean begin(long nowNanos) {
     queuedNanos = nowNanos - arrivedNanos;
-    begun = true;
+    begun = !isAnswered;
+    return begun;
   }
 
   /** Returns an error if the call was cancelled or its deadline has passed, and otherwise null. */
@@ -132,7 +134,7 @@ final class Call implements RequestService.Write {
       responder.fail(
           new KvException(
               ErrorCode.DEADLINE_EXCEEDED,
-              Outcomes.ifUnknown(request.isWrite()),
+              Outcomes.ifUnknown(begun && request.isWrite()),
               "the deadline passed while the node was working on the request; if this recurs,"
                   + " check the node's disk and load"));
     }

@@ -264,12 +264,13 @@ public final class Dispatcher implements RequestHandler {
   /** Marks a call as begun, or rejects it and returns false. */
   private boolean begin(Call call, long now) {
     KvException refusal = refusal(call, now);
+    if (refusal == null && !call.begin(now)) {
+      refusal = new RejectedRequestException(ErrorCode.DEADLINE_EXCEEDED, "the call timed out");
+    }
     if (refusal != null) {
       call.fail(refusal);
-      return false;
     }
-    call.begin(now);
-    return true;
+    return refusal == null;
   }
 
   private @Nullable KvException refusal(Call call, long now) {

@@ -13,6 +13,8 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +50,7 @@ class DeadlinesTest {
 
     time.advance(Duration.ofMillis(400));
     assertThat(quick.hasEnded()).isTrue();
-    time.advance(Duration.ofMillis(2_000));
+    time.advance(Duration.ofSeconds(2));
     assertThat(slow.hasEnded()).isFalse();
     time.advance(Duration.ofMillis(300));
 
@@ -68,6 +70,23 @@ class DeadlinesTest {
     assertThat(dispatcher.requestsInFlight()).isZero();
     assertThat(responder.ends()).isEqualTo(1);
     assertThat(responder.answers()).isEmpty();
+  }
+
+  @Test
+  void writeThatIsQueuedBehindHungThreadsFailsAsNotAppliedAndNeverRuns() throws Exception {
+    service.pause();
+    List<FakeResponder> all = Stream.generate(FakeResponder::new).limit(12).toList();
+    all.forEach(it -> dispatcher.handle(RequestContext.until(time.nanos() + 1_000), PUT, it));
+    Awaits.until(() -> service.begun.get() + dispatcher.waiting() == all.size());
+
+    time.advance(Duration.ofSeconds(1));
+    service.resume();
+
+    Awaits.until(() -> dispatcher.requestsInFlight() == 0);
+    assertThat(all)
+        .filteredOn(it -> it.failure().outcome() == Outcome.NOT_APPLIED)
+        .isNotEmpty()
+        .hasSize(all.size() - service.executed.get());
   }
 
   @Test

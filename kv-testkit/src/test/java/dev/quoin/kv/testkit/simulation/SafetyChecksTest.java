@@ -93,6 +93,23 @@ class SafetyChecksTest {
   }
 
   @Test
+  void restartedNodeWhoseShardsServeIsReadyAlthoughTheCatalogHasNoMajority() {
+    try (VirtualCluster cluster = ClusterOperations.start(6, 1)) {
+      long shard = ClusterOperations.groups(cluster, ClusterOperations.POOL).get(0);
+      List<String> serving = ClusterOperations.holders(cluster, shard);
+      List<String> catalog = ClusterOperations.holders(cluster, CatalogState.CATALOG_GROUP);
+      assertThat(catalog).doesNotContainAnyElementsOf(serving);
+      catalog.forEach(cluster::kill);
+      String restarted = serving.get(0);
+      cluster.kill(restarted);
+      cluster.restart(restarted);
+      assertThat(cluster.node(restarted).facts().all()).containsKey("note_starting_" + restarted);
+
+      awaitReady(cluster, restarted);
+    }
+  }
+
+  @Test
   void onlyNodeCannotEnterMaintenanceButOneOfTwoCan() {
     try (VirtualCluster one = start(1);
         VirtualCluster two = start(2)) {
