@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.command;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.cluster.DamagedNodeException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -208,7 +209,9 @@ public final class Failures {
           case IN_USE -> "stop that process, or choose another directory or port";
           case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
-              "restore the data from a backup, or run 'kv verify' to list the damaged keys of a local store and 'kv salvage' to save the rest";
+              failure instanceof DamagedNodeException
+                  ? ""
+                  : "restore the data from a backup, or run 'kv verify' to list the damaged keys of a local store and 'kv salvage' to save the rest";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
               isConnectionError(failure)

@@ -25,8 +25,8 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
    * The log that Raft would elect is a voter's, with the highest term and then the most entries.
    */
   private static final Comparator<ReplicaStatus> RECENCY =
-      Comparator.<ReplicaStatus, Boolean>comparing(
-              replica -> replica.role() != ReplicaStatus.Role.LEARNER)
+      Comparator.<ReplicaStatus, Boolean>comparing(replica -> !lacksData(replica))
+          .thenComparing(replica -> replica.role() != ReplicaStatus.Role.LEARNER)
           .thenComparingInt(ReplicaStatus::term)
           .thenComparingLong(ReplicaStatus::lastIndex);
 
@@ -45,6 +45,11 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
             .map(node -> new StatusFacts(describe.apply(node)))
             .orElse(StatusFacts.NONE);
     return new ShardRecovery(status, group, facts);
+  }
+
+  /** Returns whether a replica has only its log, because its engine is waiting to be rebuilt. */
+  private static boolean lacksData(ReplicaStatus replica) {
+    return replica.catchingUp() && replica.appliedIndex() == 0 && replica.lastIndex() > 0;
   }
 
   private static List<String> responding(ClusterStatus.Group group) {
@@ -89,6 +94,11 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
       throw refusal("group " + group.number() + " has a majority and needs no recovery");
     }
     ReplicaStatus chosen = survivor == null ? null : group.replicas().get(survivor);
+    if (chosen != null && !facts.isEventual(group.pool()) && lacksData(chosen)) {
+      throw refusal(
+          "the replica of group %s on %s has lost its data; start another of the group's nodes, or stop this one and recreate the shard with --force"
+              .formatted(group.number(), survivor));
+    }
     if (force || chosen == null) {
       return;
     }

@@ -167,8 +167,11 @@ public final class Redundancy {
   private @Nullable String debt(CatalogState.Node self, Group group, Set<String> usable) {
     List<Voter> own = group.voters.stream().filter(it -> it.node().equals(self.name())).toList();
     for (Voter voter : own) {
-      // A damaged or full replica still votes, and may be the best copy that its group has.
-      boolean votes = voter.health == ReplicaHealth.DAMAGED || voter.health == ReplicaHealth.FULL;
+      // A full replica still votes. So does a damaged one, which is worth waiting for only if it
+      // can be rebuilt.
+      boolean votes =
+          voter.health == ReplicaHealth.FULL
+              || (voter.health == ReplicaHealth.DAMAGED && group.healthy() == 0);
       if (!voter.isHealthy() && lacksLeader(group)) {
         return "no leader";
       } else if (!voter.isHealthy() && !votes) {

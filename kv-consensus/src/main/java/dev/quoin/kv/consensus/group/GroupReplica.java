@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -92,7 +93,9 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.replica(),
                 parts.listener(),
                 parts.featureLevel()));
-    engine.follow(replica::appliedIndex);
+    engine.follow(
+        () -> replica.damage().isTotal() ? -1 : replica.appliedIndex(),
+        replica.damage()::recordRead);
     this.keys = (keyspace, key) -> replica.read(machine -> machine.get(keyspace, key) != null);
     this.history = new HistoryKeeper(spec.number(), replica.history(), parts, replicaDir.history());
     history.load();
@@ -114,21 +117,37 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /**
    * Opens or creates the replica. Blocks. The replica is inactive until {@link #start}.
    *
-   * @throws KvException if the engine cannot be opened; DAMAGED if the log or engine has lost data
+   * @param hasPeers whether other replicas exist, from which a damaged engine can be rebuilt
+   * @throws KvException if the engine cannot be opened; DAMAGED if it has lost data and has no
+   *     peers
    */
-  public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
+  public static GroupReplica open(
+      GroupSpec spec, GroupParts parts, boolean hasPeers, LeadershipListener leadership) {
     ReplicaDirectory replicaDir =
         ReplicaDirectory.open(
             parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
-    ReplicaEngine engine = new ReplicaEngine(replicaDir, parts.opener());
+    ReplicaEngine engine = null;
+    KvException damage = null;
     boolean opened = false;
     try {
-      parts.log().group(spec.number()).checkNoDataLost(engine.applied());
+      try {
+        engine = new ReplicaEngine(replicaDir, parts.opener());
+        parts.log().group(spec.number()).checkNoDataLost(engine.applied());
+      } catch (KvException e) {
+        if (!hasPeers || e.code() != ErrorCode.DAMAGED) {
+          throw e;
+        }
+        damage = e;
+      }
+      engine = engine != null ? engine : ReplicaEngine.standIn(replicaDir, parts.opener());
       GroupReplica replica = new GroupReplica(spec, parts, replicaDir, engine, leadership);
+      if (damage != null) {
+        replica.replica.startWithoutState(damage);
+      }
       opened = true;
       return replica;
     } finally {
-      if (!opened) {
+      if (!opened && engine != null) {
         engine.close();
       }
     }
@@ -297,7 +316,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   /** Returns the applied index, or -1 while the replica is waiting for a snapshot. */
   public long caughtUpIndex() {
-    return transfer.isInFlight() ? -1 : replica.appliedIndex();
+    return transfer.isInFlight() ? -1 : engine.applied();
   }
 
   public ReplicaStatus status() {
@@ -310,7 +329,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         member.term(),
         log.lastIndex(),
         replica.committedIndex(),
-        replica.appliedIndex(),
+        Math.max(0, engine.applied()),
         log.state().snapshot().index(),
         engine.diskBytes(),
         // Clients of earlier releases know no other reason not to count on a replica.

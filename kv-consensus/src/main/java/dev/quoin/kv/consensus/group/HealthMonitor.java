@@ -114,6 +114,11 @@ public final class HealthMonitor {
     return healthy;
   }
 
+  /** Returns whether other voters are a majority, even if this replica counts as a voter too. */
+  private boolean isMajority(List<String> others) {
+    return others.size() > (member.currentVoters().otherNodes().size() + 1) / 2;
+  }
+
   /**
    * Returns the other nodes that must have room for a write. A move gives way if its learner runs
    * short, and a stalled voter would not apply the deletes that make room. Cheap.
@@ -137,6 +142,7 @@ public final class HealthMonitor {
     ReplicaHealth health = health();
     List<String> healthy = healthyPeers();
     replica.damage().setRepairable(!healthy.isEmpty());
+    transfer.setDispensable(isMajority(healthy));
     if (!healthy.isEmpty() && (health.isSick() || (isBehind() && !member.leads()))) {
       replica.rejectWaitingReads();
     }

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotInstall;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * the last one failed, or if the leader's log now starts after the state that was fetched.
  *
  * <p>A damaged replica is rebuilt in the same way, from a full copy. It keeps its log and its old
- * engine until the copy is verified, so a rebuild never reduces the number of good copies.
+ * engine until the copy is verified, so a rebuild never reduces the number of good copies. Only if
+ * the disk cannot hold both does a replica discard its old data first, and only while a healthy
+ * majority exists without it.
  */
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
@@ -36,6 +39,9 @@ final class StateTransfer {
 
   /** How long a damaged replica then applies entries again, so that its log can be truncated. */
   private static final Duration REBUILD_PAUSE = Duration.ofSeconds(30);
+
+  /** How far a second copy stays from the point at which writes are rejected. */
+  private static final long WRITE_MARGIN_BYTES = 32L << 20;
 
   private final GroupSpec spec;
   private final GroupParts parts;
@@ -57,6 +63,7 @@ final class StateTransfer {
   private @Nullable SnapshotInstall install;
 
   private volatile boolean stopped;
+  private volatile boolean isDispensable;
 
   StateTransfer(
       GroupSpec spec, GroupParts parts, ReplicaEngine engine, GroupMember member, Replica replica) {
@@ -117,6 +124,11 @@ final class StateTransfer {
     }
   }
 
+  /** Sets whether a healthy majority exists without this replica. */
+  void setDispensable(boolean now) {
+    isDispensable = now;
+  }
+
   /** Cancels any transfer, and blocks until it no longer accesses the replica's directory. */
   void stop() {
     SnapshotInstall last;
@@ -150,17 +162,29 @@ final class StateTransfer {
             parts.throttle(),
             scheduler,
             parts.snapshots(),
-            index);
+            // An engine that has lost its data still needs what the log has released.
+            Math.max(index, parts.log().group(spec.number()).state().applied()),
+            policy());
     if (register(attempt)) {
       (replica.damage().cause() == null ? attempt.begin() : attempt.beginFullCopy())
           .whenComplete(
               (applied, failure) -> {
                 parts.admission().releaseCopy(indexBytes);
-                ended(peer, applied, failure);
+                ended(attempt, peer, applied, failure);
               });
     } else {
       parts.admission().releaseCopy(indexBytes);
     }
+  }
+
+  private SnapshotInstall.Policy policy() {
+    return new SnapshotInstall.Policy(
+        parts.featureLevel().getAsInt() >= Feature.STREAMED_COPIES.level(),
+        mayDiscard() ? parts.diskSpace().reserveBytes() + WRITE_MARGIN_BYTES : 0);
+  }
+
+  private boolean mayDiscard() {
+    return isDispensable && engine.hasData();
   }
 
   /**
@@ -178,7 +202,8 @@ final class StateTransfer {
     return others.stream().map(NodeId::name).toList();
   }
 
-  private void ended(String peer, @Nullable Long applied, @Nullable Throwable failure) {
+  private void ended(
+      SnapshotInstall attempt, String peer, @Nullable Long applied, @Nullable Throwable failure) {
     if (stopped) {
       return;
     }
@@ -200,13 +225,25 @@ final class StateTransfer {
           Long.toString(spec.number()),
           peer,
           failure == null ? "" : failure.getMessage());
-      // A lack of space lasts, and each attempt costs the peer a checkpoint.
+      // A lack of space lasts, and each attempt costs the peer a snapshot.
       boolean lacksSpace =
           failure != null
               && Futures.unwrap(failure) instanceof KvException known
               && known.code() == ErrorCode.NO_SPACE;
-      pause(lacksSpace && failures.get() >= MAX_FAILURES ? NO_SPACE_PAUSE : PAUSE);
+      if (lacksSpace && mayDiscard() && attempt.fitsInPlaceOfOldData()) {
+        discard();
+      } else {
+        pause(lacksSpace && failures.get() >= MAX_FAILURES ? NO_SPACE_PAUSE : PAUSE);
+      }
     }
+  }
+
+  private void discard() {
+    KvException why =
+        KvException.notApplied(
+            ErrorCode.NO_SPACE, "it has discarded its old data to make room for a current copy");
+    failures.set(0);
+    var unused = replica.abandon(why, engine::discard).thenRun(() -> pause(PAUSE));
   }
 
   private void pause(Duration time) {

@@ -188,7 +188,7 @@ public final class GroupLog {
           ErrorCode.DAMAGED,
           "group %s: the engine ends at entry %s but had synced entry %s, so its files were lost or"
                   .formatted(group, applied, durable)
-              + " replaced; restart the node with an empty data directory");
+              + " replaced");
     }
   }
 

@@ -17,9 +17,10 @@ import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.trace.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -53,9 +54,6 @@ final class Applier {
 
   private static final long MAX_POSTPONED_NANOS = 100_000_000;
 
-  private record Replacement(
-      long index, Supplier<KeyspaceStateMachine> other, CompletableFuture<Void> done) {}
-
   private final ReplicaLog log;
   private final AppliedWaiters waiters;
   private final ChangeHistory history;
@@ -68,12 +66,14 @@ final class Applier {
   private final ApplyQueue queue;
   private final SerialTask turns;
   private final SerialTask syncs;
-  private final AtomicReference<@Nullable Replacement> replacement = new AtomicReference<>();
   private final AtomicLong unsyncedBytes = new AtomicLong();
   private final StalledEntries stalled = new StalledEntries();
   private final Damage damage = new Damage();
   private final EntryTraces traces;
   private final IntSupplier pendingCommands;
+
+  /** The tasks that need the engine to themselves. They run between two batches. */
+  private final Queue<Runnable> exclusive = new ConcurrentLinkedQueue<>();
 
   /** Held while the engine is being synced or replaced. */
   private final Object engineLock = new Object();
@@ -165,13 +165,49 @@ final class Applier {
 
   /** Implements {@link Replica#replace}. */
   CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
+    return betweenBatches(
+        () -> {
+          if (applied < index || (applied == index && damage.cause() != null)) {
+            adopt(other);
+          }
+        });
+  }
+
+  /** Implements {@link Replica#abandon}. */
+  CompletableFuture<Void> abandon(KvException why, Runnable release) {
+    return betweenBatches(
+        () -> {
+          loseState(why);
+          release.run();
+        });
+  }
+
+  /** Stops using the state until it is replaced. Only for turns, or before the first. */
+  void loseState(KvException why) {
+    damage.recordTotal(why);
+    machine = null;
+  }
+
+  private CompletableFuture<Void> betweenBatches(Runnable task) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    replacement.set(new Replacement(index, other, done));
+    exclusive.add(
+        () -> {
+          synchronized (engineLock) {
+            if (stopped) {
+              return;
+            }
+            task.run();
+          }
+          waiters.reached(applied);
+          done.complete(null);
+        });
     turns.run();
     return done;
   }
 
-  /** Returns the state machine, or null while it is being replaced and after {@link #stop}. */
+  /**
+   * Returns the state machine, or null while it is lost or being replaced, and after {@link #stop}.
+   */
   @Nullable KeyspaceStateMachine machine() {
     return machine;
   }
@@ -250,13 +286,9 @@ final class Applier {
       return;
     }
     try {
-      Replacement next = replacement.getAndSet(null);
-      KeyspaceStateMachine before = machine;
-      if (next != null) {
-        if (before != null && !postponed.isEmpty()) {
-          apply(before, List.of());
-        }
-        replaceNow(next);
+      for (Runnable task = exclusive.poll(); task != null; task = exclusive.poll()) {
+        writePostponed();
+        task.run();
       }
       KeyspaceStateMachine target = machine;
       if (target != null && apply(target, next(applied + postponed.size() + 1))) {
@@ -267,6 +299,13 @@ final class Applier {
       }
     } catch (RuntimeException | Error e) {
       fail(e);
+    }
+  }
+
+  private void writePostponed() {
+    KeyspaceStateMachine target = machine;
+    if (target != null) {
+      apply(target, List.of());
     }
   }
 
@@ -458,19 +497,6 @@ final class Applier {
                   ErrorCode.UNAVAILABLE,
                   "the write was committed, but this replica failed to apply it"));
     }
-  }
-
-  private void replaceNow(Replacement next) {
-    synchronized (engineLock) {
-      if (stopped) {
-        return;
-      }
-      if (applied < next.index() || (applied == next.index() && damage.cause() != null)) {
-        adopt(next.other());
-      }
-    }
-    waiters.reached(applied);
-    next.done().complete(null);
   }
 
   private void adopt(Supplier<KeyspaceStateMachine> other) {

@@ -14,6 +14,7 @@ public final class Damage {
   private volatile boolean isRepairable;
   private volatile boolean isInTheWay;
   private volatile boolean isRepairing;
+  private volatile boolean isTotal;
 
   /** Returns the latest corruption that was found, or null if the engine is intact. */
   public @Nullable KvException cause() {
@@ -40,7 +41,7 @@ public final class Damage {
   /**
    * Like {@link #record}, for a read. There an I/O error means a bad sector or a truncated file.
    */
-  boolean recordRead(KvException failure) {
+  public boolean recordRead(KvException failure) {
     if (!isUnreadable(failure)) {
       return false;
     }
@@ -75,11 +76,26 @@ public final class Damage {
     isInTheWay = true;
   }
 
+  /** Records that none of the data may be used. */
+  void recordTotal(KvException why) {
+    isTotal = true;
+    isInTheWay = true;
+    cause = why;
+  }
+
+  /**
+   * Returns whether none of the data may be read or copied, even if no other replica is healthy.
+   */
+  public boolean isTotal() {
+    return isTotal;
+  }
+
   boolean pausesApplying() {
     return cause != null && (isInTheWay || isRepairing);
   }
 
   void clear() {
+    isTotal = false;
     isInTheWay = false;
     cause = null;
   }

@@ -243,7 +243,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private static KvException replaced(@Nullable KvException cause) {
-    String why = "the replica is closed or is installing a snapshot";
+    String why = "the replica is closed, or is waiting for a snapshot or installing it";
     return new KvException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, why, cause);
   }
 
@@ -348,6 +348,23 @@ public final class Replica implements AutoCloseable {
    */
   public CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
     return applier.replace(index, other);
+  }
+
+  /**
+   * Stops using the state between two batches. Until it is replaced, the replica counts as damaged
+   * and neither applies entries nor serves reads.
+   *
+   * @param release runs on the apply thread once the engine is out of use. If it fails, the replica
+   *     fails
+   * @return a future that completes after {@code release}, or never if the replica stops
+   */
+  public CompletableFuture<Void> abandon(KvException why, Runnable release) {
+    return applier.abandon(why, release);
+  }
+
+  /** Like {@link #abandon}, for a replica that has not received any entry yet. */
+  public void startWithoutState(KvException why) {
+    applier.loseState(why);
   }
 
   /** Returns whether this replica is the leader, has a watch, or has served a read recently. */

@@ -93,6 +93,11 @@ public final class DiskSpace {
     return new Fullness.Use(used, total - reserve, reserve - MIN_FREE_BYTES);
   }
 
+  /** Returns the free space below which writes that add data are rejected. */
+  public long reserveBytes() {
+    return use().headroomBytes() + MIN_FREE_BYTES;
+  }
+
   /** Returns whether the log should reuse its files rather than grow. */
   public boolean isScarce() {
     return usable < PLENTY_BYTES;

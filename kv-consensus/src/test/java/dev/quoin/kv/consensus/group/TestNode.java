@@ -145,7 +145,8 @@ final class TestNode implements GroupPeers, AutoCloseable {
             SnapshotListener.NONE,
             () -> Feature.LATEST_LEVEL);
     replica =
-        GroupReplica.open(new GroupSpec(1, "default", id, MEMBERS), parts, (leader, term) -> {});
+        GroupReplica.open(
+            new GroupSpec(1, "default", id, MEMBERS), parts, false, (leader, term) -> {});
     nodes.put(id.name(), this);
   }
 

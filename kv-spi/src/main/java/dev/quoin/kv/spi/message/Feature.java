@@ -45,7 +45,9 @@ public enum Feature {
   /** A prepared transaction commits as it was prepared, despite an expiry or a split in between. */
   EXACT_PREPARES(14, 0, "exact prepares"),
   /** A step of a range deletion or of a purge ends after reading a fixed number of bytes. */
-  BOUNDED_DELETIONS(15, 0, "bounded deletions");
+  BOUNDED_DELETIONS(15, 0, "bounded deletions"),
+  /** Full copies of a replica as a stream of entries. Earlier senders can omit a dropped table. */
+  STREAMED_COPIES(15, 0, "streamed copies");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -198,14 +198,18 @@ public final class HostedGroups implements AutoCloseable {
             replaced.close();
           }
           first.write(spec);
-          open(spec);
+          open(spec, spec.originalMembers().size() > 1);
         });
   }
 
   private void open(long group, CatalogState.Group known, NodeId member) {
     GroupSpec spec = spec(group, known, member);
     CatalogState now = state;
-    run(group, now.isEventual(group) ? () -> eventual.open(spec, now) : () -> open(spec));
+    run(
+        group,
+        now.isEventual(group)
+            ? () -> eventual.open(spec, now)
+            : () -> open(spec, known.replicas().size() > 1));
   }
 
   private boolean isOpen(long group) {
@@ -240,8 +244,9 @@ public final class HostedGroups implements AutoCloseable {
             });
   }
 
-  private void open(GroupSpec spec) {
-    GroupReplica replica = GroupReplica.open(spec, parts, leaderships.apply(spec.number()));
+  private void open(GroupSpec spec, boolean hasPeers) {
+    GroupReplica replica =
+        GroupReplica.open(spec, parts, hasPeers, leaderships.apply(spec.number()));
     replicas.put(spec.number(), replica);
     var unused =
         replica

@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.ClusterTime;
+import dev.quoin.kv.consensus.cluster.DamagedNodeException;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Redundancy;
@@ -156,7 +157,11 @@ public final class ClusterNode implements Cluster {
    *     version than Quoin needs
    */
   public static Cluster start(ClusterOptions options, ClusterParts parts) {
-    return new ClusterNode(options, parts);
+    try {
+      return new ClusterNode(options, parts);
+    } catch (KvException e) {
+      throw DamagedNodeException.explain(e);
+    }
   }
 
   /**
@@ -190,7 +195,7 @@ public final class ClusterNode implements Cluster {
   }
 
   private void fail(Throwable why) {
-    KvException known = Failure.of(why);
+    KvException known = DamagedNodeException.explain(Failure.of(why));
     KvException fatal =
         new KvException(
             known.code(),

@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves incremental transfers. Opens an engine snapshot for each requester, and closes it after a
+ * Serves transfers of entries. Opens an engine snapshot for each requester, and closes it after a
  * period without reads. Thread-safe; blocks on disk I/O.
  */
 final class DifferenceSource {
@@ -109,7 +109,15 @@ final class DifferenceSource {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND, "the snapshot has no table " + location.table());
     }
-    DifferencePage page = read(state.snapshot, table, location);
+    DifferencePage page;
+    try {
+      page = read(state.snapshot, table, location);
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.DAMAGED && state.engine.equals(origin.engine())) {
+        origin.damaged(e);
+      }
+      throw e;
+    }
     // A snapshot may lose a table that is dropped, and must not pass it off as empty. This then
     // fails with NOT_FOUND, and the receiver starts over.
     var unused = state.engine.get(table, Bytes.utf8("any key"));

@@ -13,13 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incremental snapshot transfer, for a replica that already has most of the data. Checkpoints
- * the local engine and updates the copy to the peer's state, table by table and page by page.
+ * A transfer of the peer's live entries, table by table and page by page. An incremental one
+ * updates a checkpoint of the local engine. A full one is the difference from an empty engine.
  */
 final class DifferenceTransfer extends Transfer {
   /** Bytes that are only compared, not sent, count one quarter toward the throttle. */
   private static final int READ_SHARE = 4;
 
+  private final boolean isIncremental;
   private @Nullable StorageEngine incoming;
 
   /** This field and the next are accessed only by the running step. */
@@ -27,16 +28,26 @@ final class DifferenceTransfer extends Transfer {
 
   private long transferred;
 
-  DifferenceTransfer(Parts parts, Consumer<Throwable> onFailure) {
+  DifferenceTransfer(Parts parts, boolean isIncremental, Consumer<Throwable> onFailure) {
     super(parts, onFailure);
+    this.isIncremental = isIncremental;
   }
 
   @Override
   void start() throws IOException {
     Path directory = parts.engine().home().clearIncoming();
+    if (!isIncremental) {
+      open(
+          () -> parts.peer().compare(parts.index()),
+          difference -> {
+            checkIndex(difference.index());
+            checkRoomForCopy(difference.bytes());
+            new PageWalker(openIncoming(directory), difference, 0).next(0);
+          });
+      return;
+    }
     parts.engine().checkpoint(directory);
-    StorageEngine local = parts.engine().opener().open(directory);
-    incoming = local;
+    StorageEngine local = openIncoming(directory);
     long since = KeyspaceStateMachine.open(local, StoreLayout.unlogged(local)).appliedIndex();
     open(
         () -> parts.peer().compare(parts.index()),
@@ -44,6 +55,12 @@ final class DifferenceTransfer extends Transfer {
           check(local, difference);
           new PageWalker(local, difference, since).next(0);
         });
+  }
+
+  private StorageEngine openIncoming(Path directory) {
+    StorageEngine opened = parts.engine().opener().open(directory);
+    incoming = opened;
+    return opened;
   }
 
   private void check(StorageEngine local, Difference difference) {
@@ -71,7 +88,7 @@ final class DifferenceTransfer extends Transfer {
       this.local = local;
       this.difference = difference;
       this.since = since;
-      this.writer = new DifferenceWriter(local, StoreLayout.unlogged(local));
+      this.writer = new DifferenceWriter(local, StoreLayout.unlogged(local), isIncremental);
       this.tables = difference.tables().iterator();
     }
 
@@ -99,7 +116,8 @@ final class DifferenceTransfer extends Transfer {
       compared += page.bytes();
       transferred += page.transferredBytes();
       parts.listener().compared(compared, difference.bytes(), transferred);
-      next((int) (page.transferredBytes() + page.bytes() / READ_SHARE));
+      long onlyCompared = Math.max(0, page.bytes() - page.transferredBytes());
+      next((int) (page.transferredBytes() + onlyCompared / READ_SHARE));
     }
   }
 

@@ -33,11 +33,17 @@ final class DifferenceWriter {
 
   private final StorageEngine engine;
   private final Durability durability;
+  private final boolean hasOlderState;
 
-  /** Creates a writer, which needs exclusive use of the engine. */
-  DifferenceWriter(StorageEngine engine, Durability durability) {
+  /**
+   * Creates a writer, which needs exclusive use of the engine.
+   *
+   * @param hasOlderState false if the engine is empty
+   */
+  DifferenceWriter(StorageEngine engine, Durability durability, boolean hasOlderState) {
     this.engine = engine;
     this.durability = durability;
+    this.hasOlderState = hasOlderState;
   }
 
   /** Drops tables that the newer state does not have. */
@@ -57,7 +63,9 @@ final class DifferenceWriter {
   void write(DifferencePage.Location location, DifferencePage page) {
     Table table = engine.table(location.table());
     try (WriteBatch batch = engine.newBatch()) {
-      deleteRemovedKeys(table, range(location.after(), page.end()), page, batch);
+      if (hasOlderState || !page.kept().isEmpty()) {
+        deleteRemovedKeys(table, range(location.after(), page.end()), page, batch);
+      }
       for (Stored entry : page.written()) {
         batch.put(table, entry.key(), entry.value());
         flush(batch, BATCH_BYTES);

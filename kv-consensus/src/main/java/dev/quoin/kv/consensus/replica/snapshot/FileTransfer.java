@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A full snapshot transfer, which downloads the files of a checkpoint chunk by chunk. */
+/**
+ * A full snapshot transfer that downloads the files of a checkpoint chunk by chunk. It serves where
+ * a {@link DifferenceTransfer} cannot; see {@link SnapshotInstall}.
+ */
 final class FileTransfer extends Transfer {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,254}");
 
@@ -56,7 +59,7 @@ final class FileTransfer extends Transfer {
     }
     manifest = opened;
     Path incoming = home.clearIncoming();
-    home.checkRoom(opened.bytes());
+    checkRoomForCopy(opened.bytes());
     files.createDirectories(incoming);
     next();
   }

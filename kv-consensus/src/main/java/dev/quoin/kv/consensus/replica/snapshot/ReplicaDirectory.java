@@ -19,6 +19,7 @@ import java.nio.file.Path;
  *   current       names the active engine-N; replaced atomically
  *   engine-N      the active engine
  *   engine-N+1    a snapshot that is being received
+ *   engine-blank  an empty stand-in for an active engine that does not open
  *   snapshot-M    a checkpoint that is being sent
  * </pre>
  *
@@ -32,7 +33,7 @@ public final class ReplicaDirectory {
   private static final String DELETED_SUFFIX = ".gone";
 
   /** The disk space that a snapshot leaves free for the active engine and the log. */
-  private static final long MIN_FREE_BYTES = 64L << 20;
+  static final long MIN_FREE_BYTES = 64L << 20;
 
   private final FileStore files;
   private final Path root;
@@ -70,6 +71,11 @@ public final class ReplicaDirectory {
     return root.resolve(ENGINE + number);
   }
 
+  /** Returns the directory of an empty engine that stands in for the active one. */
+  Path blank() {
+    return root.resolve(ENGINE + "blank");
+  }
+
   /** Returns the history file. The "current" prefix makes older releases delete it too. */
   public Path history() {
     return root.resolve(CURRENT.toUtf8() + "-history");
@@ -105,6 +111,7 @@ public final class ReplicaDirectory {
       Path old = engine();
       number = next;
       remove(old);
+      remove(blank());
     } catch (IOException e) {
       throw KvException.inDoubt(
           ErrorCode.IO_ERROR, "cannot switch to the received snapshot in " + root, e);
@@ -162,14 +169,16 @@ public final class ReplicaDirectory {
     files.delete(home);
   }
 
-  /** Throws NO_SPACE unless a snapshot can take this much more of the disk. */
-  void checkRoom(long bytes) throws IOException {
+  /**
+   * Throws NO_SPACE unless {@code minFreeBytes} remain after a snapshot has taken {@code bytes}.
+   */
+  void checkRoom(long bytes, long minFreeBytes) throws IOException {
     long usable = files.usableBytes(root);
-    if (usable - bytes < MIN_FREE_BYTES) {
+    if (usable - bytes < minFreeBytes) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
           "not enough disk space for a snapshot in %s: it needs %s more MiB, %s MiB are free, and %s MiB must stay free"
-              .formatted(root, bytes >> 20, usable >> 20, MIN_FREE_BYTES >> 20));
+              .formatted(root, bytes >> 20, usable >> 20, minFreeBytes >> 20));
     }
   }
 

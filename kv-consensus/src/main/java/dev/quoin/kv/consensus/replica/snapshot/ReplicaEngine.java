@@ -9,11 +9,12 @@ import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Holds a replica's engine, which a received snapshot can replace. Thread-safe; only the apply
- * thread calls {@link #adopt}.
+ * thread calls {@link #adopt} and {@link #discard}.
  */
 public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable {
   /** Opens storage engines of one type. */
@@ -27,20 +28,40 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private volatile StorageEngine engine;
   private volatile KeyspaceStateMachine machine;
   private volatile LongSupplier applied;
+  private volatile Consumer<KvException> onDamage = cause -> {};
   private volatile long diskBytes;
+
+  /** Whether an empty engine stands in for the active one, whose files remain. */
+  private volatile boolean isStandIn;
 
   /** Opens the active engine and its state machine, or throws KvException. */
   public ReplicaEngine(ReplicaDirectory home, Opener opener) {
+    this(home, opener, false);
+  }
+
+  private ReplicaEngine(ReplicaDirectory home, Opener opener, boolean isStandIn) {
     this.home = home;
     this.opener = opener;
-    this.engine = opener.open(home.engine());
+    this.isStandIn = isStandIn;
+    this.engine = opener.open(isStandIn ? home.blank() : home.engine());
     this.machine = machineOf(engine);
     this.applied = () -> machine.appliedIndex();
   }
 
-  /** Sets the source of the applied index, because the replica may reopen its state machine. */
-  public void follow(LongSupplier appliedIndex) {
+  /** Opens an empty engine instead of the active one, which stays until a snapshot replaces it. */
+  public static ReplicaEngine standIn(ReplicaDirectory home, Opener opener) {
+    return new ReplicaEngine(home, opener, true);
+  }
+
+  /**
+   * Connects the engine to its replica, which may reopen the state machine.
+   *
+   * @param appliedIndex returns the applied index, or -1 while the data must not be copied
+   * @param damaged receives the damage that a transfer to another replica finds
+   */
+  public void follow(LongSupplier appliedIndex, Consumer<KvException> damaged) {
     applied = appliedIndex;
+    onDamage = damaged;
   }
 
   private KeyspaceStateMachine machineOf(StorageEngine opened) {
@@ -88,9 +109,43 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   public KeyspaceStateMachine adopt() {
     engine.close();
     home.adopt();
+    isStandIn = false;
     engine = opener.open(home.engine());
     machine = machineOf(engine);
     return machine;
+  }
+
+  /** Replaces the engine with an empty one, atomically. No transfer may be running. */
+  public void discard() {
+    try {
+      home.clearIncoming();
+    } catch (IOException e) {
+      throw ReplicaDirectory.failed(home.incoming(), e);
+    }
+    adopt();
+  }
+
+  /** Returns whether {@link #discard} would free any space. */
+  public boolean hasData() {
+    return isStandIn || machine.appliedIndex() > 0;
+  }
+
+  /** Returns whether a copy of this size would fit after {@link #discard}. */
+  boolean hasRoomInPlaceOfData(long bytes) {
+    try {
+      // The size of an engine that does not open is unknown.
+      return isStandIn
+          || home.files().usableBytes(home.engine()) - ReplicaDirectory.MIN_FREE_BYTES
+              >= bytes - diskBytes();
+    } catch (IOException e) {
+      // The next transfer reports the problem.
+      return false;
+    }
+  }
+
+  @Override
+  public void damaged(KvException cause) {
+    onDamage.accept(cause);
   }
 
   ReplicaDirectory home() {
@@ -111,7 +166,8 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     if (!engine.capabilities().contains(Capability.LINKED_CHECKPOINT)) {
       EngineStatistics size = engine.statistics();
       try {
-        home.checkRoom(Math.max(0, size.diskBytes() - size.pendingBytes()));
+        home.checkRoom(
+            Math.max(0, size.diskBytes() - size.pendingBytes()), ReplicaDirectory.MIN_FREE_BYTES);
       } catch (IOException e) {
         throw ReplicaDirectory.failed(target, e);
       }

@@ -4,20 +4,33 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One attempt to fetch a snapshot from another replica of the group. It tries an incremental
- * transfer if this replica has data, and otherwise, or if that fails, copies the files. Parts are
+ * transfer if this replica has data, and otherwise, or if that fails, a full one. Parts are
  * requested one at a time, throttled and written straight to disk, and the result is fully
  * verified. The active engine is untouched until {@link ReplicaEngine#adopt}. A failed attempt has
  * no effect, and the next one starts from scratch.
  *
+ * <p>A full transfer streams the live entries. It copies the engine's files only if the peer may be
+ * too old for that, or if the peer's snapshot has lost a dropped table, which a checkpoint cannot.
+ *
  * <p>Runs on the scheduler.
  */
 public final class SnapshotInstall implements AutoCloseable {
+  /**
+   * The rules of an attempt.
+   *
+   * @param streams whether a full transfer may stream entries
+   * @param minFreeBytes the disk space to leave free, or 0 for no more than any transfer leaves
+   */
+  public record Policy(boolean streams, long minFreeBytes) {}
+
   private final Transfer.Parts parts;
-  private final Transfer copy;
-  private final Transfer difference;
+  private final Transfer incremental;
+  private final Transfer stream;
+  private final Transfer files;
 
   /**
    * Prepares to fetch a snapshot that covers at least {@code index} and is to replace {@code
@@ -29,12 +42,22 @@ public final class SnapshotInstall implements AutoCloseable {
       Throttle throttle,
       Scheduler scheduler,
       SnapshotListener listener,
-      long index) {
+      long index,
+      Policy policy) {
     this.parts =
         new Transfer.Parts(
-            engine, peer, throttle, scheduler, listener, index, new CompletableFuture<>());
-    this.copy = new FileTransfer(parts, parts.done()::completeExceptionally);
-    this.difference = new DifferenceTransfer(parts, this::fallBackToCopy);
+            engine,
+            peer,
+            throttle,
+            scheduler,
+            listener,
+            index,
+            policy,
+            new AtomicLong(),
+            new CompletableFuture<>());
+    this.files = new FileTransfer(parts, parts.done()::completeExceptionally);
+    this.stream = new DifferenceTransfer(parts, false, this::streamFailed);
+    this.incremental = new DifferenceTransfer(parts, true, this::fallBackToCopy);
   }
 
   /**
@@ -44,16 +67,16 @@ public final class SnapshotInstall implements AutoCloseable {
    *     peer's failure, DAMAGED, NO_SPACE, IO_ERROR or CLOSED
    */
   public CompletableFuture<Long> begin() {
-    if (parts.engine().applied() == 0) {
+    if (parts.engine().applied() <= 0) {
       return beginFullCopy();
     }
-    difference.begin();
+    incremental.begin();
     return parts.done();
   }
 
   /** Like {@link #begin}, but reuses nothing of the local engine. */
   public CompletableFuture<Long> beginFullCopy() {
-    copy.begin();
+    (parts.policy().streams() ? stream : files).begin();
     return parts.done();
   }
 
@@ -62,10 +85,24 @@ public final class SnapshotInstall implements AutoCloseable {
     return parts.done().isDone();
   }
 
+  /** Returns whether the peer's state is known to fit on the disk once the old data is gone. */
+  public boolean fitsInPlaceOfOldData() {
+    long bytes = parts.copyBytes().get();
+    return bytes > 0 && parts.engine().hasRoomInPlaceOfData(bytes);
+  }
+
   private void fallBackToCopy(Throwable why) {
     if (!parts.done().isDone()) {
       parts.listener().copying(why);
-      copy.begin();
+      var unused = beginFullCopy();
+    }
+  }
+
+  private void streamFailed(Throwable why) {
+    if (why instanceof KvException known && known.code() == ErrorCode.NOT_FOUND) {
+      files.begin();
+    } else {
+      parts.done().completeExceptionally(why);
     }
   }
 
@@ -79,7 +116,8 @@ public final class SnapshotInstall implements AutoCloseable {
         .done()
         .completeExceptionally(
             KvException.notApplied(ErrorCode.CLOSED, "the snapshot transfer was cancelled"));
-    difference.end();
-    copy.end();
+    incremental.end();
+    stream.end();
+    files.end();
   }
 }

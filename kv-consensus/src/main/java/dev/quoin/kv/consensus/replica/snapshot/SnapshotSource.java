@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a replica's snapshots to other replicas. Full transfers share one engine checkpoint, which
- * is deleted after a period without reads. Incremental transfers use {@link DifferenceSource}.
+ * Serves a replica's snapshots to other replicas. Transfers of entries use {@link
+ * DifferenceSource}. Transfers of files share one engine checkpoint, which is deleted after a
+ * period without reads.
  *
  * <p>Thread-safe. Checkpoints are created and read on the platform's scheduler.
  */
@@ -37,6 +38,9 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
 
     /** Returns the active engine. */
     StorageEngine engine();
+
+    /** Reports that the active engine has failed with DAMAGED. */
+    void damaged(KvException cause);
   }
 
   private final ReplicaDirectory home;

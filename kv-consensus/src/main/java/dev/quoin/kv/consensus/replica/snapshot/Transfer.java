@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,6 +26,7 @@ abstract class Transfer {
    *
    * @param engine the engine to be replaced
    * @param index the minimum index that the snapshot must cover
+   * @param copyBytes receives the size of the peer's state, once a full copy is attempted
    * @param done completes with the snapshot's applied index once it is verified and durable;
    *     completing it externally cancels the transfer
    */
@@ -35,6 +37,8 @@ abstract class Transfer {
       Scheduler scheduler,
       SnapshotListener listener,
       long index,
+      SnapshotInstall.Policy policy,
+      AtomicLong copyBytes,
       CompletableFuture<Long> done) {}
 
   interface PartHandler<T> {
@@ -80,7 +84,7 @@ abstract class Transfer {
     Duration delay = Duration.ofNanos(parts.throttle().take(bytes));
     Step next =
         () -> {
-          parts.engine().home().checkRoom(0);
+          checkRoom(0);
           send(request, handler, MAX_ATTEMPTS);
         };
     parts.scheduler().schedule(() -> step(next), delay);
@@ -181,5 +185,16 @@ abstract class Transfer {
           "the peer's snapshot ends at entry %s, but must cover entry %s"
               .formatted(offered, parts.index()));
     }
+  }
+
+  /** Throws NO_SPACE unless the disk has room for a full copy of this size. */
+  final void checkRoomForCopy(long bytes) throws IOException {
+    parts.copyBytes().set(bytes);
+    checkRoom(bytes);
+  }
+
+  private void checkRoom(long bytes) throws IOException {
+    long minFreeBytes = Math.max(ReplicaDirectory.MIN_FREE_BYTES, parts.policy().minFreeBytes());
+    parts.engine().home().checkRoom(bytes, minFreeBytes);
   }
 }

@@ -32,8 +32,10 @@ class InstallCrashTest {
   }
 
   /** Installs a snapshot, and returns whether that finished before the power was lost. */
-  private static boolean install(TestEngine kind, CrashableFiles files, SnapshotNode ahead) {
+  private static boolean install(
+      TestEngine kind, CrashableFiles files, SnapshotNode ahead, boolean streams) {
     try (SnapshotNode node = new SnapshotNode(kind, files, ROOT)) {
+      node.policy = new SnapshotInstall.Policy(streams, 0);
       CompletableFuture<Long> done = SnapshotNode.transfer(ahead, node, 40);
       if (done.isCompletedExceptionally()) {
         assertThat(files.isLost()).isTrue();
@@ -47,11 +49,18 @@ class InstallCrashTest {
     return !files.isLost();
   }
 
-  /** A replica at index 3 copies files; one at index 30 receives only the difference. */
+  /** A replica at index 3 makes a full copy; one at index 30 receives only the difference. */
   @ParameterizedTest
-  @CsvSource({"REFERENCE, 3, 1", "REFERENCE, 30, 1", "MMAP, 3, 4", "MMAP, 30, 4"})
-  void crashDuringASnapshotInstallLeavesTheOldOrTheNewState(TestEngine kind, long old, int step)
-      throws IOException {
+  @CsvSource({
+    "REFERENCE, 3, 1, false",
+    "REFERENCE, 3, 1, true",
+    "REFERENCE, 30, 1, true",
+    "MMAP, 3, 4, false",
+    "MMAP, 3, 4, true",
+    "MMAP, 30, 4, true"
+  })
+  void crashDuringASnapshotInstallLeavesTheOldOrTheNewState(
+      TestEngine kind, long old, int step, boolean streams) throws IOException {
     try (SnapshotNode ahead =
         new SnapshotNode(kind, Platform.system().files(), directory.resolve("a"))) {
       ahead.valueBytes = 1_000;
@@ -63,7 +72,7 @@ class InstallCrashTest {
       for (int at = random.nextInt(step) + 1; !whole; at += step) {
         CrashableFiles files = before(kind, old);
         files.losePowerAt(files.operations() + at);
-        whole = install(kind, files, ahead);
+        whole = install(kind, files, ahead, streams);
         CrashableFiles later =
             random.nextBoolean() ? files.afterKill() : files.afterPowerLoss(random.nextLong());
         try (SnapshotNode node = new SnapshotNode(kind, later, ROOT)) {

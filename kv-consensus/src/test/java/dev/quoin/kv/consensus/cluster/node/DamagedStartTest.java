@@ -1,0 +1,91 @@
+package dev.quoin.kv.consensus.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that start with an engine that was damaged while they were stopped. */
+class DamagedStartTest {
+  @TempDir Path directory;
+
+  private static Path engine(TestCluster cluster, String node) {
+    return cluster.directory(node).resolve("groups/1/engine-1");
+  }
+
+  private static void corruptData(Path engine) throws IOException {
+    try (Stream<Path> files = Files.list(engine)) {
+      for (Path file : files.toList()) {
+        byte[] content = Files.readAllBytes(file);
+        if (content.length > 100) {
+          Arrays.fill(content, 20, content.length - 40, (byte) 0x55);
+          Files.write(file, content);
+        }
+      }
+    }
+  }
+
+  private static void write(TestCluster cluster) throws Exception {
+    cluster.startAll();
+    cluster.awaitLeaders();
+    cluster.putAll("n1", "first");
+    assertThat(cluster.getAll("n1")).containsOnly("first");
+  }
+
+  @Test
+  void engineThatDoesNotOpenIsRebuiltWhileTheNodeRuns() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 2)) {
+      write(cluster);
+      cluster.stop("n1");
+      corruptData(engine(cluster, "n1"));
+
+      Cluster restarted = cluster.start("n1");
+
+      assertThat(cluster.getAll("n2")).containsOnly("first");
+      Awaits.until(() -> !Files.exists(engine(cluster, "n1")));
+      Awaits.until(() -> restarted.replicaHealth().isEmpty());
+      assertThat(restarted.failure()).isNotDone();
+      assertThat(cluster.getAll("n1")).containsOnly("first");
+      assertThat(engine(cluster, "n1").resolveSibling("engine-blank")).doesNotExist();
+    }
+  }
+
+  @Test
+  void damagedFilesStayWhileNoOtherReplicaIsHealthy() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 1)) {
+      write(cluster);
+      Stream.of("n1", "n2", "n3").forEach(cluster::stop);
+      corruptData(engine(cluster, "n1"));
+
+      Cluster alone = cluster.start("n1");
+
+      Awaits.until(() -> alone.replicaHealth().get(1L) == ReplicaHealth.DAMAGED);
+      assertThat(engine(cluster, "n1")).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
+  void soleReplicaStopsItsNodeAndNamesTheProcedure() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
+      write(cluster);
+      cluster.stop("n1");
+      corruptData(engine(cluster, "n1"));
+
+      KvException failure = cluster.start("n1").failure().get(20, TimeUnit.SECONDS);
+
+      assertThat(failure.code()).isEqualTo(ErrorCode.DAMAGED);
+      assertThat(failure).hasMessageContaining("restart it with an empty one");
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.quoin.kv.consensus.replica.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.replica.TestEngine;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StreamedCopyTest {
+  @TempDir Path directory;
+
+  private SnapshotNode node(TestEngine kind, String name) {
+    SnapshotNode node = new SnapshotNode(kind, Platform.system().files(), directory.resolve(name));
+    node.policy = new SnapshotInstall.Policy(true, 0);
+    return node;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void emptyReplicaIsFilledWithoutACheckpointOnTheSender(TestEngine kind) {
+    try (SnapshotNode sender = node(kind, "a");
+        SnapshotNode empty = node(kind, "b")) {
+      sender.apply(1, 200);
+
+      assertThat(SnapshotNode.transfer(sender, empty, 200)).isCompletedWithValue(200L);
+
+      assertThat(sender.source.hasCheckpoint()).isFalse();
+      assertThat(empty.engine.adopt().sessions()).isEqualTo(5);
+      assertThat(empty.content()).isEqualTo(sender.content());
+    }
+  }
+
+  @Test
+  void damagedLiveEntryFailsTheCopyAndIsReportedOnTheSender() {
+    try (SnapshotNode sender = node(TestEngine.MMAP, "a");
+        SnapshotNode empty = node(TestEngine.MMAP, "b")) {
+      sender.apply(1, 20);
+      List<KvException> reported = new ArrayList<>();
+      sender.engine.follow(() -> 20, reported::add);
+      StorageEngine engine = sender.engine.engine();
+      engine.put(engine.table("d1"), Bytes.utf8("k7"), Bytes.utf8("noise"), Durability.BUFFERED);
+
+      assertThat(SnapshotNode.transfer(sender, empty, 20)).isCompletedExceptionally();
+
+      assertThat(reported).extracting(KvException::code).containsExactly(ErrorCode.DAMAGED);
+    }
+  }
+
+  @Test
+  void filesAreCopiedIfTheSendersSnapshotLosesATable() {
+    try (SnapshotNode sender = node(TestEngine.MMAP, "a");
+        SnapshotNode empty = node(TestEngine.MMAP, "b")) {
+      sender.apply(1, 20);
+      EncodingPeer peer = new EncodingPeer(sender.source);
+      peer.pageFault =
+          page -> {
+            throw KvException.notApplied(ErrorCode.NOT_FOUND, "the table was dropped");
+          };
+
+      CompletableFuture<Long> done = empty.install(peer, 20).begin();
+      SnapshotNode.settle(sender, empty);
+
+      assertThat(done).isCompletedWithValue(20L);
+      assertThat(sender.source.hasCheckpoint()).isTrue();
+    }
+  }
+
+  @Test
+  void replicaWithoutRoomForASecondCopyIsFilledAfterItDiscardsItsData() {
+    try (SnapshotNode sender = node(TestEngine.MMAP, "a");
+        SnapshotNode stale = node(TestEngine.MMAP, "b")) {
+      sender.apply(1, 60);
+      stale.apply(1, 50);
+      stale.policy = new SnapshotInstall.Policy(true, Long.MAX_VALUE);
+      SnapshotInstall refused = stale.install(sender.source, 60);
+      CompletableFuture<Long> done = refused.begin();
+      SnapshotNode.settle(sender, stale);
+      assertThat(done).isCompletedExceptionally();
+      assertThat(refused.fitsInPlaceOfOldData()).isTrue();
+
+      stale.engine.discard();
+      assertThat(stale.engine.hasData()).isFalse();
+      assertThat(stale.content()).isEmpty();
+
+      stale.policy = new SnapshotInstall.Policy(true, 0);
+      assertThat(SnapshotNode.transfer(sender, stale, 60)).isCompletedWithValue(60L);
+      stale.engine.adopt();
+      assertThat(stale.content()).isEqualTo(sender.content());
+    }
+  }
+}
