@@ -6,6 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.LenientCursor;
 import dev.quoin.kv.core.operation.Result;
@@ -155,7 +156,7 @@ final class LockedView implements WriteView {
   }
 
   private @Nullable Bytes stored(Bytes key) {
-    Bytes stored = store.engine.get(keyspace.table(), key);
+    Bytes stored = VerifiedLookup.get(store.engine, keyspace.table(), key);
     missing = stored == null ? key : null;
     return stored;
   }

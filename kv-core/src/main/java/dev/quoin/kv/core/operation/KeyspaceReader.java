@@ -11,6 +11,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -56,19 +57,19 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
 
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
   public @Nullable Entry get(Bytes key, long now) {
-    Bytes stored = engine.get(table, key);
+    Bytes stored = VerifiedLookup.get(engine, table, key);
     return stored == null ? null : unexpired(key, stored, now);
   }
 
   /** Returns an entry even if it has expired, or null if it is absent. */
   public @Nullable StoredEntry stored(Bytes key) {
-    Bytes stored = engine.get(table, key);
+    Bytes stored = VerifiedLookup.get(engine, table, key);
     return stored == null ? null : StoredEntry.decode(name, key, stored);
   }
 
   /** Like {@link #get}, but also returns the entry's expiry. */
   public Response.Found found(Bytes key, long now) {
-    Bytes stored = engine.get(table, key);
+    Bytes stored = VerifiedLookup.get(engine, table, key);
     Entry entry = stored == null ? null : unexpired(key, stored, now);
     return stored == null || entry == null
         ? Response.Found.NOTHING
@@ -76,7 +77,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   }
 
   public Response.Lifetime lifetime(Bytes key, long now) {
-    Bytes stored = engine.get(table, key);
+    Bytes stored = VerifiedLookup.get(engine, table, key);
     ValueHeader header = stored == null ? null : ValueHeader.decode(name, key, stored);
     return header == null || isExpired(header, now)
         ? Response.Lifetime.NOTHING
@@ -97,7 +98,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     try (Snapshot snapshot = engine.snapshot()) {
       for (Bytes key : keys) {
         check(++examined, checkDeadline);
-        Bytes stored = snapshot.get(table, key);
+        Bytes stored = VerifiedLookup.get(engine, snapshot, table, key);
         Entry entry = stored == null ? null : unexpired(key, stored, now);
         if (stored == null || entry == null) {
           continue;
@@ -160,7 +161,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
 
   /** Returns whether a key has an expired entry that is not yet deleted. */
   public boolean hasExpired(Bytes key, long now) {
-    Bytes stored = engine.get(table, key);
+    Bytes stored = VerifiedLookup.get(engine, table, key);
     return stored != null && isExpired(ValueHeader.decode(name, key, stored), now);
   }
 

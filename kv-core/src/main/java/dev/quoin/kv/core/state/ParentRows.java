@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.CopyPage.Position;
 import dev.quoin.kv.core.operation.CopyPage.Row;
@@ -129,7 +130,8 @@ final class ParentRows {
       return count(0);
     }
     int before = rows.size();
-    boolean hasRoom = add(new Row(table, key, engine.get(tables.copied(table), key)), index);
+    boolean hasRoom =
+        add(new Row(table, key, VerifiedLookup.get(engine, tables.copied(table), key)), index);
     if (rows.size() > before) {
       repeated.add(name);
     }

@@ -4,9 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.entry.ExpiryIndex;
-import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -39,9 +38,7 @@ public final class Scrub {
         continue;
       }
       // Not every engine has checksums of its own.
-      boolean hasHeaders =
-          StoreLayout.isKeyspace(table.name())
-              && !table.name().equals(StoreLayout.table(ExpiryIndex.KEYSPACE));
+      boolean hasHeaders = VerifiedLookup.hasHeaders(table);
       KeyRange range = new KeyRange(order == 0 ? from : null, null);
       try (Cursor cursor = engine.scan(table, ScanRange.forward(range))) {
         while (cursor.next()) {

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.CopyPage;
@@ -158,7 +159,7 @@ final class Tables {
   /** Returns an entry even if it has expired, or null if it is absent. Creates no table. */
   @Nullable StoredEntry stored(int keyspace, Bytes key) {
     Table table = has(keyspace) ? of(keyspace) : null;
-    Bytes stored = table == null ? null : engine.get(table, key);
+    Bytes stored = table == null ? null : VerifiedLookup.get(engine, table, key);
     return table == null || stored == null ? null : StoredEntry.decode(table.name(), key, stored);
   }
 
