@@ -23,7 +23,7 @@ shards: 3
 engine: mmap
 clusterDomain: cluster.local
 
-# One volume per node. Kubernetes does not allow these values to change later.
+# One volume per node. The class cannot change later. For a new size, see docs/guides/deploy.md.
 storage:
   size: 10Gi
   # Empty means the default storage class.

@@ -155,3 +155,11 @@ secret: {secretName: {{ quote .secret }}}
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The API server refuses a new size in a StatefulSet, so an existing one keeps its own. */}}
+{{- define "quoin.volumeSize" -}}
+{{- $name := include "quoin.name" . }}
+{{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $claim := dig "spec" "volumeClaimTemplates" list $existing | first | default dict }}
+{{- dig "spec" "resources" "requests" "storage" .Values.storage.size $claim }}
+{{- end }}

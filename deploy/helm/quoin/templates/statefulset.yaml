@@ -195,4 +195,4 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ quote .Values.storage.size }}
+            storage: {{ include "quoin.volumeSize" . | quote }}

@@ -146,6 +146,18 @@ class ChartTest {
   }
 
   @Test
+  void existingStatefulSetKeepsItsVolumeSize() throws IOException {
+    String larger = "storage: {size: 50Gi}";
+    assertThat(render(larger)).isNotEqualTo(render(""));
+
+    Path chart = directory.resolve("installed");
+    Manifests.copyChart(
+        chart, "spec: {volumeClaimTemplates: [{spec: {resources: {requests: {storage: 10Gi}}}}]}");
+
+    assertThat(Manifests.render(chart, directory, larger)).isEqualTo(render(""));
+  }
+
+  @Test
   void helmMaintenanceModeRendersIdlePodsWithoutProbesOrJobs() throws IOException {
     Manifests chart = render(EVERYTHING + "maintenance: true");
     assertThat(chart.container().getCommand()).startsWith("sh");
