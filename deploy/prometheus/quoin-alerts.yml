@@ -270,6 +270,25 @@ groups:
           description: >-
             Healthy replicas serve in their place, but their shards tolerate one failure fewer. Run
             kv status, and see entry 2 of the runbook.
+      - alert: QuoinReplicasDiffer
+        expr: increase(quoin_raft_differences_total[1h]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has found that the replicas of a shard differ"
+          description: >-
+            A replica that differs from the majority is rebuilt. The node's log names it; see entry
+            16 of the runbook.
+      - alert: QuoinUnrepaired
+        expr: quoin_raft_unrepaired > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has found a fault that is not repaired"
+          description: >-
+            Replicas differ without a majority, or an eventual replica has damaged entries. Run kv
+            status, which names the shard and the entry of the runbook.
       - alert: QuoinBackgroundFails
         expr: increase(quoin_storage_background_failures_total[10m]) > 0
         labels:

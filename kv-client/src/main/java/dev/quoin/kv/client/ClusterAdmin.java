@@ -231,12 +231,24 @@ public final class ClusterAdmin {
    * Starts compacting the engines of a cluster node. {@link #describe} shows whether it still does.
    */
   public void compact(String node) {
+    administerNode(node, Request.Action.COMPACT);
+  }
+
+  /**
+   * Has a node start comparing the replicas of all Raft shards, and rebuild those that differ from
+   * their majority. The facts {@code comparison_*} of {@link #describe} show its progress.
+   */
+  public void compareReplicas(String node) {
+    administerNode(node, Request.Action.COMPARE_REPLICAS);
+  }
+
+  private void administerNode(String node, Request.Action action) {
     var unused =
         Calls.await(
             callNode(
                 find(node),
                 timeoutNanos,
-                new Request.Administer(Request.Action.COMPACT, "", 0),
+                new Request.Administer(action, "", 0),
                 Response.Done.class,
                 done -> done));
   }

@@ -40,6 +40,7 @@ public final class ClusterMetrics implements ClusterListener {
   private final Timer readRounds;
   private final DistributionSummary commands;
   private final Counter leaderChanges;
+  private final Counter differences;
   private final Counter repairedEntries;
   private final Counter repairBytes;
 
@@ -57,6 +58,10 @@ public final class ClusterMetrics implements ClusterListener {
     this.leaderChanges =
         Counter.builder(PREFIX + "leader.changes")
             .description("Leader changes seen by replicas on this node")
+            .register(registry);
+    this.differences =
+        Counter.builder(PREFIX + "differences")
+            .description("Comparisons by this node that found replicas of a shard to differ")
             .register(registry);
     this.repairedEntries =
         Counter.builder("quoin.eventual.repaired.entries")
@@ -109,6 +114,10 @@ public final class ClusterMetrics implements ClusterListener {
                 "Replicas on this node that are stalled, damaged or out of disk space",
                 cached ->
                     cluster.replicaHealth().values().stream().filter(ReplicaHealth::isSick).count())
+            .add(
+                "unrepaired",
+                "Shards in which the scrub of this node has found a fault that no rebuild repairs",
+                cached -> cluster.findings().size())
             .add(
                 "commit.lag",
                 "Largest number of entries that a replica has appended but not seen committed",
@@ -294,5 +303,10 @@ public final class ClusterMetrics implements ClusterListener {
   @Override
   public void readRound(int reads, long nanos) {
     readRounds.record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void replicasDiffer(long group) {
+    differences.increment();
   }
 }

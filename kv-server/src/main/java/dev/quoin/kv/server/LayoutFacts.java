@@ -2,8 +2,11 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ComparisonProgress;
+import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.spi.internal.ComparisonFacts;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
@@ -16,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +44,7 @@ final class LayoutFacts {
     LayoutFacts layout = new LayoutFacts(cluster);
     layout.addNodes();
     layout.addReplicas();
+    layout.addComparison();
     layout.addRedundancy();
     layout.addMoves();
     layout.addPools();
@@ -110,6 +115,28 @@ final class LayoutFacts {
                     .formatted(numbers, cluster.node(), health.text(), advice));
           }
         });
+  }
+
+  private void addComparison() {
+    cluster.findings().forEach((group, finding) -> warn("scrub_" + group, finding));
+    cluster.comparison().ifPresent(this::addProgress);
+  }
+
+  private void addProgress(ComparisonProgress progress) {
+    Map<Long, String> differing = new TreeMap<>();
+    Map<Long, String> incomplete = new TreeMap<>();
+    progress
+        .verdicts()
+        .forEach(
+            (group, verdict) -> {
+              if (verdict.kind() != Verdict.Kind.EQUAL) {
+                (verdict.kind() == Verdict.Kind.INCOMPLETE ? incomplete : differing)
+                    .put(group, verdict.detail());
+              }
+            });
+    new ComparisonFacts(
+            progress.verdicts().size(), progress.shards(), progress.bytes(), differing, incomplete)
+        .write(facts);
   }
 
   private void addRedundancy() {

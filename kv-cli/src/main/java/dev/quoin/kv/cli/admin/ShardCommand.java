@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "shard",
     mixinStandardHelpOptions = true,
-    description = "Recover a shard that has lost its majority.",
+    description = "Compare the replicas of shards, or recover a shard that has lost its majority.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = ShardCommand.Recover.class)
+    subcommands = {CompareCommand.class, ShardCommand.Recover.class})
 public final class ShardCommand {
   @Command(
       name = "recover",

@@ -38,6 +38,11 @@ public interface ClusterAdministration {
         KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster does not support splits"));
   }
 
+  /** Starts comparing the replicas of all Raft shards. See {@link ClusterReports#comparison}. */
+  default void compareReplicas() {
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster does not compare replicas");
+  }
+
   /** Returns the view of the whole cluster that backups read. */
   default Export export() {
     throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster does not support backups");

@@ -35,6 +35,9 @@ public interface ClusterListener {
    */
   default void repaired(long group, String node, int entries, long bytes) {}
 
+  /** Called when a comparison that this node runs finds that the replicas of a shard differ. */
+  default void replicasDiffer(long group) {}
+
   /** Called after a quorum round, with the number of linearizable reads that shared it. */
   default void readRound(int reads, long nanos) {}
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,16 @@ public interface ClusterReports {
   /** Returns the replicas on this node that are not healthy, by group. */
   default Map<Long, ReplicaHealth> replicaHealth() {
     return Map.of();
+  }
+
+  /** Returns the faults that this node's scrub has found and no rebuild repairs, by group. */
+  default Map<Long, String> findings() {
+    return Map.of();
+  }
+
+  /** Returns the progress of the latest comparison that this node was asked for, if any. */
+  default Optional<ComparisonProgress> comparison() {
+    return Optional.empty();
   }
 
   /** Returns how full this node and each live peer is, by name. Earlier releases report nothing. */

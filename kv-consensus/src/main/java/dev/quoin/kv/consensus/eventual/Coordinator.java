@@ -314,14 +314,18 @@ public final class Coordinator {
     return Futures.unwrap(failure) instanceof KvException why && why.code() == ErrorCode.DAMAGED;
   }
 
-  /** Repairs damaged local entries from a quorum read, and repeats the query. */
+  /** Answers a query from a quorum read, and repairs the damaged local entries with its result. */
   private CompletableFuture<ReadResult> repairDamaged(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
     return find(own, own.configuration(), query.keyspace(), keys, deadlineNanos)
+        .thenApply(found -> newest(found, keys.size()))
         .thenCompose(
-            found ->
-                own.store(present(newest(found, keys.size())))
-                    .thenApply(done -> readNow(own, query, deadlineNanos)));
+            newest -> {
+              List<Cell> cells = present(newest);
+              CompletableFuture<?> stored =
+                  cells.isEmpty() ? CompletableFuture.completedFuture(null) : own.store(cells);
+              return stored.thenApply(done -> new ReadResult(0, toResponse(query, newest)));
+            });
   }
 
   private static List<Cell> present(List<@Nullable Cell> cells) {

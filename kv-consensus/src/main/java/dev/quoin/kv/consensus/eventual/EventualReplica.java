@@ -378,8 +378,11 @@ public final class EventualReplica implements AutoCloseable {
     purgeBefore = hybridTime;
   }
 
-  /** Schedules a rebuild of the digest, which seems not to match the stored entries. */
-  void rebuildDigest() {
+  /**
+   * Schedules a rebuild of the digest, which seems not to match the stored entries. The new one
+   * omits damaged entries, so anti-entropy fetches them again.
+   */
+  public void rebuildDigest() {
     isDigestSuspect = true;
   }
 

@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -308,6 +309,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   @Override
   public SnapshotPeer snapshots() {
     return snapshots;
+  }
+
+  @Override
+  public ComparedReplica compared() {
+    return new ReplicaDigests(parts.platform(), replica, monitor);
   }
 
   private boolean hasState(long index) {

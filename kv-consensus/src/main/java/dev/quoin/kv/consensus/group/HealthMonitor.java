@@ -114,6 +114,11 @@ public final class HealthMonitor {
     return healthy;
   }
 
+  /** Returns whether a healthy majority exists without this replica. */
+  boolean isDispensable() {
+    return isMajority(healthyPeers());
+  }
+
   /** Returns whether other voters are a majority, even if this replica counts as a voter too. */
   private boolean isMajority(List<String> others) {
     return others.size() > (member.currentVoters().otherNodes().size() + 1) / 2;

@@ -11,16 +11,16 @@ public final class Kind {
   /** Gets the read index for a linearizable read from a group's leader. */
   public static final int READ_INDEX = 3;
 
-  /** Opens a snapshot of a replica for a full transfer. */
+  /** Opens a snapshot of a replica for a transfer of files. */
   public static final int SNAPSHOT_OPEN = 4;
 
   /** Reads a chunk of a snapshot. */
   public static final int SNAPSHOT_READ = 5;
 
-  /** Opens a snapshot of a replica for an incremental transfer. */
+  /** Opens a snapshot of a replica for a transfer of entries. */
   public static final int DIFFERENCE_OPEN = 6;
 
-  /** Reads a page of an incremental transfer. */
+  /** Reads a page of a transfer of entries. */
   public static final int DIFFERENCE_PAGE = 7;
 
   /** Like {@link #SUBMIT}, with the command's trace context. */
@@ -84,6 +84,12 @@ public final class Kind {
    * Gets a node's free disk space, the size of its replicas, and the writes that it has admitted.
    */
   public static final int USAGE = 31;
+
+  /** Gets the digest of a range of a Raft replica at one log index. */
+  public static final int DIGEST = 32;
+
+  /** Has a Raft replica rebuilt that differs from the majority. */
+  public static final int REBUILD = 33;
 
   private Kind() {}
 }

@@ -2,6 +2,8 @@ package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
@@ -55,4 +57,9 @@ public interface LocalShard {
 
   /** Returns the source of this replica's snapshots. */
   SnapshotPeer snapshots();
+
+  /** Returns this replica as a party to comparisons. Throws UNSUPPORTED for an eventual shard. */
+  default ComparedReplica compared() {
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "only Raft replicas are compared");
+  }
 }

@@ -203,34 +203,56 @@ public final class ShardCalls implements GroupPeers {
     return new SnapshotPeer() {
       @Override
       public CompletableFuture<SnapshotManifest> open(long index) {
-        return callSnapshot(Kind.SNAPSHOT_OPEN, number(index), OPEN_NANOS, SnapshotCodec::manifest);
+        return callWithin(
+            node, group, Kind.SNAPSHOT_OPEN, number(index), OPEN_NANOS, SnapshotCodec::manifest);
       }
 
       @Override
       public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
         Bytes body = SnapshotCodec.encode(location);
-        return callSnapshot(Kind.SNAPSHOT_READ, body, PART_NANOS, SnapshotCodec::chunk);
+        return callWithin(node, group, Kind.SNAPSHOT_READ, body, PART_NANOS, SnapshotCodec::chunk);
       }
 
       @Override
       public CompletableFuture<Difference> compare(long index) {
-        return callSnapshot(
-            Kind.DIFFERENCE_OPEN, number(index), PART_NANOS, DifferenceCodec::difference);
+        return callWithin(
+            node,
+            group,
+            Kind.DIFFERENCE_OPEN,
+            number(index),
+            PART_NANOS,
+            DifferenceCodec::difference);
       }
 
       @Override
       public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
         Bytes body = DifferenceCodec.encode(location);
-        return callSnapshot(Kind.DIFFERENCE_PAGE, body, PART_NANOS, DifferenceCodec::page);
-      }
-
-      private <T> CompletableFuture<T> callSnapshot(
-          int kind, Bytes body, long timeoutNanos, Function<Bytes, T> decode) {
-        ShardRequest request = ShardRequest.of(group, timeoutNanos, body);
-        long deadlineNanos = clock.nanos() + timeoutNanos;
-        return call(node, kind, request, deadlineNanos, Outcome.NOT_APPLIED, decode);
+        return callWithin(
+            node, group, Kind.DIFFERENCE_PAGE, body, PART_NANOS, DifferenceCodec::page);
       }
     };
+  }
+
+  /** Returns a client for comparing the group's replica on another node. */
+  public ComparedReplica compared(String node, long group) {
+    return new ComparedReplica() {
+      @Override
+      public CompletableFuture<Reply> digest(Request request) {
+        return callWithin(node, group, Kind.DIGEST, request.encode(), PART_NANOS, Reply::decode);
+      }
+
+      @Override
+      public CompletableFuture<Void> rebuild() {
+        return callWithin(node, group, Kind.REBUILD, Bytes.EMPTY, PART_NANOS, response -> response)
+            .thenAccept(response -> {});
+      }
+    };
+  }
+
+  private <T> CompletableFuture<T> callWithin(
+      String node, long group, int kind, Bytes body, long timeoutNanos, Function<Bytes, T> decode) {
+    ShardRequest request = ShardRequest.of(group, timeoutNanos, body);
+    return call(node, kind, request, clock.nanos() + timeoutNanos, Outcome.NOT_APPLIED, decode);
   }
 
   /**

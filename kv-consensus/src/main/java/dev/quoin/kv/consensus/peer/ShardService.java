@@ -54,6 +54,7 @@ public final class ShardService {
     ShardService service = new ShardService(calls, shards);
     service.serveCommands(clock);
     service.serveSnapshots();
+    service.serveComparisons();
     calls.serve(
         Kind.STANDINGS,
         (from, input) -> CompletableFuture.completedFuture(service.standings(input)));
@@ -166,6 +167,19 @@ public final class ShardService {
         Kind.DIFFERENCE_PAGE,
         (state, location) ->
             state.page(DifferenceCodec.location(location)).thenApply(DifferenceCodec::encode));
+  }
+
+  private void serveComparisons() {
+    serve(
+        Kind.DIGEST,
+        (shard, request) ->
+            shard
+                .compared()
+                .digest(ComparedReplica.Request.decode(request.body()))
+                .thenApply(ComparedReplica.Reply::encode));
+    serve(
+        Kind.REBUILD,
+        (shard, request) -> shard.compared().rebuild().thenApply(done -> Bytes.EMPTY));
   }
 
   private void serveSnapshot(int kind, SnapshotHandler handler) {

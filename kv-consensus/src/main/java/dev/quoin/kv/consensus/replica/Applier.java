@@ -10,6 +10,7 @@ import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -17,6 +18,7 @@ import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.trace.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -69,6 +71,7 @@ final class Applier {
   private final AtomicLong unsyncedBytes = new AtomicLong();
   private final StalledEntries stalled = new StalledEntries();
   private final Damage damage = new Damage();
+  private final Freezes freezes = new Freezes();
   private final EntryTraces traces;
   private final IntSupplier pendingCommands;
 
@@ -173,6 +176,16 @@ final class Applier {
         });
   }
 
+  /** Implements {@link Replica#freezeAt}. */
+  CompletableFuture<Optional<FrozenState>> freezeAt(long index, long deadlineNanos) {
+    CompletableFuture<Optional<FrozenState>> state = freezes.add(index, deadlineNanos);
+    if (stopped) {
+      freezes.endAll();
+    }
+    turns.run();
+    return state;
+  }
+
   /** Implements {@link Replica#abandon}. */
   CompletableFuture<Void> abandon(KvException why, Runnable release) {
     return betweenBatches(
@@ -244,6 +257,7 @@ final class Applier {
 
   /** Applies the entries that no caller is waiting for, and starts an engine sync if one is due. */
   void tick(long nowNanos) {
+    freezes.expire(nowNanos);
     boolean isPostponed =
         postponedIndex > applied && nowNanos - postponedAtNanos < MAX_POSTPONED_NANOS;
     if (queue.last() > (isPostponed ? postponedIndex : applied)) {
@@ -261,6 +275,7 @@ final class Applier {
       machine = null;
     }
     history.close();
+    freezes.endAll();
     failPending();
   }
 
@@ -290,15 +305,28 @@ final class Applier {
         writePostponed();
         task.run();
       }
+      serveFreezes();
       KeyspaceStateMachine target = machine;
       if (target != null && apply(target, next(applied + postponed.size() + 1))) {
         turns.run();
       }
+      serveFreezes();
       if (damage.pausesApplying()) {
         failQueued(damage.tryElsewhere());
       }
     } catch (RuntimeException | Error e) {
       fail(e);
+    }
+  }
+
+  private void serveFreezes() {
+    if (freezes.first(0) <= applied + postponed.size()) {
+      writePostponed();
+      KeyspaceStateMachine target = machine;
+      // A batch that has failed may have left records of the expiry index behind.
+      if (target != null && !isStalled() && !damage.pausesApplying()) {
+        freezes.serve(target);
+      }
     }
   }
 
@@ -457,7 +485,7 @@ final class Applier {
     }
     List<Committed> batch = new ArrayList<>();
     List<Committed> skipped = new ArrayList<>();
-    long last = queue.last();
+    long last = Math.min(queue.last(), freezes.first(from));
     long bytes = 0;
     for (long index = from;
         index <= last && batch.size() < MAX_BATCH_ENTRIES && bytes < MAX_BATCH_BYTES;

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -360,6 +361,14 @@ public final class Replica implements AutoCloseable {
    */
   public CompletableFuture<Void> abandon(KvException why, Runnable release) {
     return applier.abandon(why, release);
+  }
+
+  /**
+   * Returns the state at exactly one log index, which the caller must close. The future is empty if
+   * the replica has passed that index, or does not reach it by the deadline.
+   */
+  public CompletableFuture<Optional<FrozenState>> freezeAt(long index, long deadlineNanos) {
+    return applier.freezeAt(index, deadlineNanos);
   }
 
   /** Like {@link #abandon}, for a replica that has not received any entry yet. */

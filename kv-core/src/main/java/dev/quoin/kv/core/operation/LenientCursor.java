@@ -7,7 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * too. The entries after a damaged one are read at a later point in time.
  */
 public final class LenientCursor implements Cursor {
-  private final StorageEngine engine;
+  private final StorageReader engine;
   private final Table table;
   private final ScanRange range;
 
@@ -28,7 +28,7 @@ public final class LenientCursor implements Cursor {
   private Bytes value = Bytes.EMPTY;
   private @Nullable KvException damage;
 
-  public LenientCursor(StorageEngine engine, Table table, ScanRange range) {
+  public LenientCursor(StorageReader engine, Table table, ScanRange range) {
     if (range.reverse()) {
       throw new IllegalArgumentException("the scan must be ascending");
     }
@@ -103,6 +103,11 @@ public final class LenientCursor implements Cursor {
       throw damage;
     }
     return value;
+  }
+
+  /** Returns the stored value, which is empty if the engine rejects it. */
+  public Bytes valueOrEmpty() {
+    return damage == null ? value : Bytes.EMPTY;
   }
 
   /** Returns the length of the stored value, or 0 if it was not read. */

@@ -6,7 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.core.operation.LenientCursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -181,9 +181,9 @@ public final class ContentPages implements AutoCloseable {
   private boolean scan(StorageReader reader, Position from, Predicate<Cell> visitor) {
     Table table = engine.table(StoreLayout.table(from.keyspace()));
     KeyRange range = from.key().isEmpty() ? KeyRange.all() : KeyRange.atLeast(from.key());
-    try (Cursor cursor = reader.scan(table, ScanRange.forward(range))) {
+    try (LenientCursor cursor = new LenientCursor(reader, table, ScanRange.forward(range))) {
       while (cursor.next()) {
-        if (!visitor.test(new Cell(from.keyspace(), cursor.key(), cursor.value()))) {
+        if (!visitor.test(new Cell(from.keyspace(), cursor.key(), cursor.valueOrEmpty()))) {
           return true;
         }
       }

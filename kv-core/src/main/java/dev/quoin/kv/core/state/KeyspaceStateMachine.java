@@ -473,6 +473,11 @@ public final class KeyspaceStateMachine {
     return scrub.step(engine, tables.permanent());
   }
 
+  /** Returns the state at {@link #appliedIndex}. Only for the applying thread. */
+  public FrozenState freeze() {
+    return new FrozenState(engine, tables);
+  }
+
   /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     checkServing();

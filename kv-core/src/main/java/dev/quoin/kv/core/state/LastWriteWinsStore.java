@@ -2,6 +2,7 @@ package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -12,6 +13,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.StaleRecords;
+import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.state.RecentWrites.LastWrite;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -162,7 +164,10 @@ public final class LastWriteWinsStore {
           // mark.
           greatest = Math.max(greatest, header.index());
           int order = last == null ? -1 : last.compareTo(header, cell.stored());
-          if (last == null || order < 0) {
+          // The cache does not know that the stored copy of the same write is damaged.
+          boolean repairs =
+              order == 0 && known != null && known.batch() != batchNumber && read(cell) == null;
+          if (last == null || order < 0 || repairs) {
             long weight = weight(hash, header, cell.stored());
             if (table == null || keyspace != cell.keyspace()) {
               keyspace = cell.keyspace();
@@ -204,13 +209,33 @@ public final class LastWriteWinsStore {
 
   /** Returns the stored write of a cell's key, or null if it is absent or damaged. */
   private @Nullable LastWrite read(Cell cell) {
-    Bytes stored = engine.get(tables.of(cell.keyspace()), cell.key());
+    Bytes stored = storedOrEmpty(tables.of(cell.keyspace()), cell.key());
     if (stored == null) {
       return null;
     }
     Cell existing = new Cell(cell.keyspace(), cell.key(), stored);
     ValueHeader header = existing.intactHeader();
     return header == null ? null : LastWrite.of(existing, header, weight(existing), 0);
+  }
+
+  /** Returns a stored value, an empty one if the engine rejects it as damaged, or null. */
+  private @Nullable Bytes storedOrEmpty(Table table, Bytes key) {
+    try {
+      return engine.get(table, key);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      return Bytes.EMPTY;
+    }
+  }
+
+  /** Returns an entry, or null if it is absent or damaged. Its repair indexes it again. */
+  private @Nullable StoredEntry intact(int keyspace, Bytes key) {
+    Bytes stored = tables.has(keyspace) ? storedOrEmpty(tables.of(keyspace), key) : null;
+    return stored == null || new Cell(keyspace, key, stored).intactHeader() == null
+        ? null
+        : StoredEntry.decode(StoreLayout.table(keyspace), key, stored);
   }
 
   /** Adds a tombstone or an expiring entry to the expiry index, so that a sweep visits it. */
@@ -258,7 +283,7 @@ public final class LastWriteWinsStore {
 
   /** Returns whether a key has a cell, even a tombstone or a damaged one. */
   public boolean contains(int keyspace, Bytes key) {
-    return tables.has(keyspace) && engine.get(tables.of(keyspace), key) != null;
+    return tables.has(keyspace) && storedOrEmpty(tables.of(keyspace), key) != null;
   }
 
   /**
@@ -310,7 +335,7 @@ public final class LastWriteWinsStore {
   }
 
   private void removeStale(Table records, long millis) {
-    List<Bytes> found = stale.next(engine, records, tables::stored, millis, RECORDS_PER_STEP);
+    List<Bytes> found = stale.next(engine, records, this::intact, millis, RECORDS_PER_STEP);
     if (!found.isEmpty()) {
       try (WriteBatch batch = engine.newBatch()) {
         found.forEach(record -> batch.delete(records, record));
@@ -342,7 +367,7 @@ public final class LastWriteWinsStore {
 
   private void sweep(ExpiryIndex.Place place, long now, long known, WriteBatch batch) {
     Table table = tables.of(place.keyspace());
-    Bytes stored = engine.get(table, place.key());
+    Bytes stored = storedOrEmpty(table, place.key());
     Cell cell = new Cell(place.keyspace(), place.key(), stored == null ? Bytes.EMPTY : stored);
     ValueHeader header = cell.intactHeader();
     if (header == null || !header.isExpiredAt(now)) {
@@ -373,6 +398,11 @@ public final class LastWriteWinsStore {
   /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     return tables.export(keyspace, from, sinceMillis);
+  }
+
+  /** Runs one step of a scrub, as {@link KeyspaceStateMachine#scrub} does. */
+  public boolean scrub(Scrub scrub) {
+    return scrub.step(engine, tables.permanent());
   }
 
   /** Starts rebuilding the digest, after damage has made it differ from the stored entries. */

@@ -204,6 +204,10 @@ final class CatalogOperations {
       case END_MAINTENANCE -> change(routing, new CatalogCommand.SetMaintenance(target, false));
       case SET_QUOTA -> change(routing, new CatalogCommand.SetQuota(target, command.number()));
       case RECOVER_GROUP -> change(routing, recovery(command.number(), target));
+      case COMPARE_REPLICAS -> {
+        cluster.compareReplicas();
+        yield CompletableFuture.completedFuture(Answer.of(Response.Done.INSTANCE));
+      }
       case COMPACT ->
           throw KvException.notApplied(
               ErrorCode.UNSUPPORTED, "this node does not compact on request");

@@ -470,7 +470,9 @@ public sealed interface Request {
      */
     RECOVER_GROUP,
     /** Starts compacting the engines of the node that receives the request. */
-    COMPACT
+    COMPACT,
+    /** Has the node that receives the request start comparing the replicas of all Raft shards. */
+    COMPARE_REPLICAS
   }
 
   /**

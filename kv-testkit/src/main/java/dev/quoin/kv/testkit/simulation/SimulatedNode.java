@@ -257,6 +257,12 @@ final class SimulatedNode {
       public void ledBy(long group, @Nullable String leader, int term) {
         world.invariants().ledBy(name, group, leader, term);
       }
+
+      @Override
+      public void replicasDiffer(long group) {
+        String finding = name + " finds that the replicas of group " + group + " differ";
+        world.invariants().broken(finding, new AssertionError(finding));
+      }
     };
   }
 

@@ -40,4 +40,9 @@ record GuardedClusterListener(ClusterListener listener, ListenerGuard guard)
   public void readRound(int reads, long nanos) {
     guard.tell(() -> listener.readRound(reads, nanos));
   }
+
+  @Override
+  public void replicasDiffer(long group) {
+    guard.tell(() -> listener.replicasDiffer(group));
+  }
 }

@@ -95,6 +95,8 @@ public final class Replication implements AutoCloseable {
   private final EventualGroups eventual;
   private final HostedGroups groups;
   private final FullnessMeter meter;
+  private final Comparisons comparisons;
+  private final Scrubber scrubber;
   private volatile @Nullable CatalogReplica catalog;
 
   private Replication(
@@ -170,12 +172,18 @@ public final class Replication implements AutoCloseable {
               new SpaceReclaimer(parts, physical, groups)::step,
               context.failed());
       opened.add(reclaimer::close);
-      PeriodicTask scrubber =
-          PeriodicTask.start(
+      this.comparisons =
+          new Comparisons(
+              options.node(),
+              context.view()::state,
+              groups,
+              context.shards(),
               given.platform().scheduler(),
-              new Scrubber(groups, given.platform().clock())::step,
-              context.failed());
-      opened.add(scrubber::close);
+              listener);
+      this.scrubber = new Scrubber(groups, eventual, comparisons, given.platform().clock());
+      opened.add(
+          PeriodicTask.start(given.platform().scheduler(), scrubber::step, context.failed())
+              ::close);
       complete = true;
     } finally {
       if (!complete) {
@@ -402,6 +410,15 @@ public final class Replication implements AutoCloseable {
   /** Measures how full this node is, if that is due. May block. Must not be called concurrently. */
   public void measure() {
     meter.measureIfDue();
+  }
+
+  public Comparisons comparisons() {
+    return comparisons;
+  }
+
+  /** Returns the faults that the scrub has found and no rebuild repairs, as sentences by group. */
+  public Map<Long, String> findings() {
+    return scrubber.findings();
   }
 
   public HostedGroups groups() {

@@ -1,15 +1,24 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Verdict;
+import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.replica.Damage;
 import dev.quoin.kv.core.state.Scrub;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads this node's Raft replicas in the background, one after another, so that damage is found and
- * repaired while the other copies are still intact. Not thread-safe.
+ * Reads this node's replicas in the background, one after another, so that damage is found and
+ * repaired while the other copies are still intact. It also compares the replicas of the shards
+ * that this node leads. Only {@link #findings} is thread-safe.
  */
 final class Scrubber {
   private static final Duration FIRST_DELAY = Duration.ofSeconds(10);
@@ -27,7 +36,10 @@ final class Scrubber {
   private static final System.Logger LOG = System.getLogger(Scrubber.class.getName());
 
   private final HostedGroups groups;
+  private final EventualGroups eventual;
+  private final Comparisons comparisons;
   private final Clock clock;
+  private final Map<Long, String> findings = new ConcurrentSkipListMap<>();
 
   private boolean hasStarted;
   private long roundBeganNanos;
@@ -39,9 +51,19 @@ final class Scrubber {
   private Scrub scrub = new Scrub();
   private @Nullable KvException damageBefore;
 
-  Scrubber(HostedGroups groups, Clock clock) {
+  /** The comparison that follows the pass over the current group, once it has begun. */
+  private @Nullable CompletableFuture<Verdict> comparison;
+
+  Scrubber(HostedGroups groups, EventualGroups eventual, Comparisons comparisons, Clock clock) {
     this.groups = groups;
+    this.eventual = eventual;
+    this.comparisons = comparisons;
     this.clock = clock;
+  }
+
+  /** Returns what the latest passes have found and no rebuild repairs, as sentences by group. */
+  Map<Long, String> findings() {
+    return Collections.unmodifiableMap(findings);
   }
 
   /** Runs one step and returns the delay until the next. Blocks. */
@@ -52,21 +74,75 @@ final class Scrubber {
     }
     long began = clock.nanos();
     roundBeganNanos = current == NO_GROUP ? began : roundBeganNanos;
-    for (GroupReplica replica : groups.all()) {
-      long group = replica.member().group().id();
+    Set<Long> hosted = groups.engines().keySet();
+    findings.keySet().retainAll(hosted);
+    for (long group : hosted) {
       if (group > finished) {
+        GroupReplica replica = groups.get(group);
         if (group != current) {
           current = group;
           scrub = new Scrub();
-          damageBefore = replica.replica().damage().cause();
+          comparison = null;
+          damageBefore = replica == null ? null : replica.replica().damage().cause();
         }
-        finished = isComplete(replica) ? group : finished;
+        finished = (replica == null ? stepEventual() : step(replica)) ? group : finished;
         return pause(MIN_STEP_PAUSE, STEP_PAUSE_FACTOR * (clock.nanos() - began));
       }
     }
     finished = NO_GROUP;
     current = NO_GROUP;
     return pause(MIN_ROUND_PAUSE, ROUND_PAUSE_FACTOR * (began - roundBeganNanos));
+  }
+
+  /** Returns whether the pass over a Raft replica and its comparison are complete. */
+  private boolean step(GroupReplica replica) {
+    if (comparison == null) {
+      if (!isComplete(replica)) {
+        return false;
+      } else if (!replica.member().leads()) {
+        findings.remove(current);
+        return true;
+      }
+      comparison = comparisons.compare(current, MIN_STEP_PAUSE, bytes -> {});
+    }
+    Verdict verdict = comparison.getNow(null);
+    if (verdict != null && verdict.kind() == Verdict.Kind.UNDECIDED) {
+      findings.put(current, verdict.detail());
+    } else if (verdict != null && verdict.kind() != Verdict.Kind.INCOMPLETE) {
+      findings.remove(current);
+    }
+    return verdict != null;
+  }
+
+  /** Returns whether the pass over an eventual replica is complete. */
+  private boolean stepEventual() {
+    for (EventualReplica replica : eventual.all()) {
+      if (replica.group() == current) {
+        return step(replica);
+      }
+    }
+    return true;
+  }
+
+  private boolean step(EventualReplica replica) {
+    try {
+      boolean isComplete = replica.store().scrub(scrub);
+      if (isComplete) {
+        findings.remove(current);
+      }
+      return isComplete;
+    } catch (KvException e) {
+      // Any other failure means that the replica is being closed.
+      if (Damage.isUnreadable(e)) {
+        String finding =
+            "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas; if this warning stays, see entry 2 of docs/guides/operations.md"
+                .formatted(current, replica.member().name());
+        LOG.log(System.Logger.Level.WARNING, finding, e);
+        findings.put(current, finding);
+        replica.rebuildDigest();
+      }
+      return true;
+    }
   }
 
   private boolean isComplete(GroupReplica replica) {

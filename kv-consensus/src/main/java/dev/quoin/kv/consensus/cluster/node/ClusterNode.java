@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.ClusterTime;
+import dev.quoin.kv.consensus.cluster.ComparisonProgress;
 import dev.quoin.kv.consensus.cluster.DamagedNodeException;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Failure;
@@ -50,6 +51,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -390,6 +392,23 @@ public final class ClusterNode implements Cluster {
   @Override
   public Map<Long, ReplicaHealth> replicaHealth() {
     return upkeep.replicaHealth();
+  }
+
+  @Override
+  public Map<Long, String> findings() {
+    return status(joined -> joined.replication().findings(), Map.of());
+  }
+
+  @Override
+  public void compareReplicas() {
+    joined().replication().comparisons().compareAll();
+  }
+
+  @Override
+  public Optional<ComparisonProgress> comparison() {
+    return status(
+        joined -> Optional.ofNullable(joined.replication().comparisons().progress()),
+        Optional.empty());
   }
 
   @Override

@@ -1,0 +1,66 @@
+package dev.quoin.kv.consensus.group;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.peer.ComparedReplica;
+import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.core.state.FrozenState;
+import dev.quoin.kv.core.state.FrozenState.Digest;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The local replica's part in comparisons. Thread-safe and non-blocking. */
+record ReplicaDigests(Platform platform, Replica replica, HealthMonitor monitor)
+    implements ComparedReplica {
+  /** How long a request waits for its index, which an idle group may never reach. */
+  private static final Duration REACH_TIMEOUT = Duration.ofSeconds(2);
+
+  @Override
+  public CompletableFuture<Reply> digest(Request request) {
+    ReplicaHealth health = monitor.health();
+    if (health != ReplicaHealth.HEALTHY) {
+      return unavailable("the replica is " + health.text());
+    } else if (request.index() == 0) {
+      return CompletableFuture.completedFuture(new Reply(replica.committedIndex(), null));
+    }
+    return replica
+        .freezeAt(request.index(), platform.clock().nanos() + REACH_TIMEOUT.toNanos())
+        .thenApplyAsync(
+            state -> {
+              Digest digest = state.isEmpty() ? null : compute(state.get(), request);
+              return new Reply(replica.committedIndex(), digest);
+            },
+            platform.scheduler()::execute);
+  }
+
+  private @Nullable Digest compute(FrozenState state, Request request) {
+    try (state) {
+      // Reading through the replica records any damage.
+      return replica.read(machine -> state.digest(request.from()));
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return null; // a keyspace was dropped, and the caller tries a later index
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> rebuild() {
+    if (!monitor.isDispensable()) {
+      return unavailable("the other replicas are no healthy majority");
+    }
+    KvException why =
+        KvException.notApplied(
+            ErrorCode.DAMAGED, "its entries differ from those of the other replicas");
+    var unused = replica.abandon(why, () -> {});
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private static <T> CompletableFuture<T> unavailable(String why) {
+    return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, why));
+  }
+}
