@@ -128,7 +128,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         ReplicaDirectory.open(
             parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
     ReplicaEngine engine = null;
-    KvException damage = null;
+    KvException damage =
+        hasPeers && replicaDir.isMarkedAsDiffering() ? ReplicaDigests.difference() : null;
     boolean opened = false;
     try {
       try {
@@ -313,7 +314,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   @Override
   public ComparedReplica compared() {
-    return new ReplicaDigests(parts.platform(), replica, monitor);
+    return new ReplicaDigests(parts.platform(), replica, replicaDir, monitor);
   }
 
   private boolean hasState(long index) {

@@ -64,7 +64,8 @@ public final class HealthMonitor {
   /** Returns the replica's current health. Cheap enough to call for every read. */
   ReplicaHealth health() {
     if (replica.damage().cause() != null) {
-      return ReplicaHealth.DAMAGED;
+      // A replica that applies nothing must not limit writes, which a stalled one does not.
+      return transfer.cannotBeFilled() ? ReplicaHealth.STALLED : ReplicaHealth.DAMAGED;
     } else if (replica.isStalledOnDisk() || !parts.diskSpace().hasRoom(1)) {
       return ReplicaHealth.FULL;
     } else if (isStalled()) {
@@ -151,7 +152,7 @@ public final class HealthMonitor {
     if (!healthy.isEmpty() && (health.isSick() || (isBehind() && !member.leads()))) {
       replica.rejectWaitingReads();
     }
-    boolean isDamaged = health == ReplicaHealth.DAMAGED;
+    boolean isDamaged = replica.damage().cause() != null;
     damagedSinceNanos = wasDamaged ? damagedSinceNanos : parts.platform().clock().nanos();
     wasDamaged = isDamaged;
     // A leader must keep applying, so it is rebuilt once it has handed over.

@@ -4,16 +4,19 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.FrozenState.Digest;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The local replica's part in comparisons. Thread-safe and non-blocking. */
-record ReplicaDigests(Platform platform, Replica replica, HealthMonitor monitor)
+record ReplicaDigests(
+    Platform platform, Replica replica, ReplicaDirectory directory, HealthMonitor monitor)
     implements ComparedReplica {
   /** How long a request waits for its index, which an idle group may never reach. */
   private static final Duration REACH_TIMEOUT = Duration.ofSeconds(2);
@@ -53,11 +56,26 @@ record ReplicaDigests(Platform platform, Replica replica, HealthMonitor monitor)
     if (!monitor.isDispensable()) {
       return unavailable("the other replicas are no healthy majority");
     }
-    KvException why =
-        KvException.notApplied(
-            ErrorCode.DAMAGED, "its entries differ from those of the other replicas");
-    var unused = replica.abandon(why, () -> {});
+    var unused = replica.abandon(difference(), this::mark);
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns the damage of a replica that differs from the majority. */
+  static KvException difference() {
+    return KvException.notApplied(
+        ErrorCode.DAMAGED, "its entries differ from those of the other replicas");
+  }
+
+  private void mark() {
+    try {
+      directory.markAsDiffering();
+    } catch (IOException e) {
+      System.getLogger(ReplicaDigests.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot record that a replica differs; do not restart this node until it is rebuilt",
+              e);
+    }
   }
 
   private static <T> CompletableFuture<T> unavailable(String why) {

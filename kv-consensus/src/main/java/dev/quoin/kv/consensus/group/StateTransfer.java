@@ -65,6 +65,9 @@ final class StateTransfer {
   private volatile boolean stopped;
   private volatile boolean isDispensable;
 
+  /** Whether the failures have reached their limit since the last success. A pause keeps it set. */
+  private volatile boolean keepsFailing;
+
   StateTransfer(
       GroupSpec spec, GroupParts parts, ReplicaEngine engine, GroupMember member, Replica replica) {
     this.spec = spec;
@@ -104,6 +107,11 @@ final class StateTransfer {
   /** Returns whether the replica is waiting for a snapshot that it repeatedly fails to fetch. */
   boolean isFailing() {
     return isInFlight() && failures.get() >= MAX_FAILURES;
+  }
+
+  /** Returns whether the replica has no usable data, and repeatedly fails to fetch any. */
+  boolean cannotBeFilled() {
+    return keepsFailing && replica.damage().isTotal();
   }
 
   /**
@@ -179,12 +187,17 @@ final class StateTransfer {
 
   private SnapshotInstall.Policy policy() {
     return new SnapshotInstall.Policy(
-        parts.featureLevel().getAsInt() >= Feature.STREAMED_COPIES.level(),
+        hasStreamedCopies(),
         mayDiscard() ? parts.diskSpace().reserveBytes() + WRITE_MARGIN_BYTES : 0);
   }
 
+  private boolean hasStreamedCopies() {
+    return parts.featureLevel().getAsInt() >= Feature.STREAMED_COPIES.level();
+  }
+
+  /** An earlier release, to which the node could still be rolled back, needs the engine's data. */
   private boolean mayDiscard() {
-    return isDispensable && engine.hasData();
+    return isDispensable && engine.hasData() && hasStreamedCopies();
   }
 
   /**
@@ -209,6 +222,7 @@ final class StateTransfer {
     }
     if (applied != null) {
       failures.set(0);
+      keepsFailing = false;
       LOG.log(
           System.Logger.Level.INFO,
           "group {0}: installing a snapshot from {1} that covers entries up to {2}",
@@ -218,7 +232,9 @@ final class StateTransfer {
       var unused = replica.replace(applied, engine::adopt).thenRun(() -> inFlight.set(false));
     } else {
       failedAtNanos = parts.platform().clock().nanos();
-      failures.incrementAndGet();
+      if (failures.incrementAndGet() >= MAX_FAILURES) {
+        keepsFailing = true;
+      }
       LOG.log(
           System.Logger.Level.WARNING,
           "group {0}: could not fetch a snapshot from {1}, will retry: {2}",

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * forwarded. Thread-safe and non-blocking. Futures fail with {@link KvException}.
  */
 public final class ShardCalls implements GroupPeers {
-  /** The timeout for opening a snapshot, which may copy all data. A retry reuses the copy. */
+  /** The timeout for opening a snapshot, which may read all data. A retry reuses that work. */
   private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private static final long PART_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -220,7 +220,7 @@ public final class ShardCalls implements GroupPeers {
             group,
             Kind.DIFFERENCE_OPEN,
             number(index),
-            PART_NANOS,
+            OPEN_NANOS,
             DifferenceCodec::difference);
       }
 

@@ -91,7 +91,9 @@ final class Scrubber {
     }
     finished = NO_GROUP;
     current = NO_GROUP;
-    return pause(MIN_ROUND_PAUSE, ROUND_PAUSE_FACTOR * (began - roundBeganNanos));
+    // Only another pass ends a finding.
+    return pause(
+        MIN_ROUND_PAUSE, findings.isEmpty() ? ROUND_PAUSE_FACTOR * (began - roundBeganNanos) : 0);
   }
 
   /** Returns whether the pass over a Raft replica and its comparison are complete. */
@@ -135,7 +137,7 @@ final class Scrubber {
       // Any other failure means that the replica is being closed.
       if (Damage.isUnreadable(e)) {
         String finding =
-            "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas; if this warning stays, see entry 2 of docs/guides/operations.md"
+            "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas; if the next scrub logs this again, see entry 2 of docs/guides/operations.md"
                 .formatted(current, replica.member().name());
         LOG.log(System.Logger.Level.WARNING, finding, e);
         findings.put(current, finding);

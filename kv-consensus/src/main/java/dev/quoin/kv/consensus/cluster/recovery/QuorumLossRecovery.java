@@ -191,9 +191,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     long latest = 0;
     if (!holders.isEmpty()) {
       Path copy = scratch.resolve(Long.toString(number));
-      try (StorageEngine original = storage.open(holders.get(0).directory().engine(number))) {
-        original.checkpoint(copy);
-      }
+      copyEngine(number, holders, mode, copy);
       StorageEngine engine = storage.open(copy);
       opened.add(engine::close);
       engines.put(number, engine);
@@ -218,6 +216,31 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
             members,
             group.replicas().size(),
             HybridLogicalClock.millis(latest)));
+  }
+
+  /**
+   * Copies the first engine that opens and that the best log continues. A replica that is being
+   * rebuilt may have the best log, and no data.
+   */
+  private void copyEngine(long group, List<Disk> holders, PoolMode mode, Path copy) {
+    GroupLogView best = new GroupLogView(holders.get(0).log().group(group));
+    KvException first = null;
+    for (Disk disk : holders) {
+      try (StorageEngine original = storage.open(disk.directory().engine(group))) {
+        if (mode == PoolMode.RAFT) {
+          best.checkFollows(
+              KeyspaceStateMachine.open(original, StoreLayout.unlogged(original)).appliedIndex());
+        }
+        original.checkpoint(copy);
+        return;
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.DAMAGED) {
+          throw e;
+        }
+        first = first == null ? e : first;
+      }
+    }
+    throw Objects.requireNonNull(first);
   }
 
   private long applyLog(StorageEngine engine, GroupLog log) {

@@ -162,8 +162,9 @@ final class DifferenceSource {
     boolean add(Bytes key, Bytes value) {
       Stored entry = new Stored(key, value);
       bytes += entry.bytes();
-      if (versioned
-          && ValueHeader.decode(location.table(), key, value).index() <= location.since()) {
+      ValueHeader header = versioned ? ValueHeader.decode(location.table(), key, value) : null;
+      // An empty receiver also lacks the imported records that have index 0.
+      if (header != null && location.since() > 0 && header.index() <= location.since()) {
         int checksum = ValueHeader.checksum(value);
         for (int shift = 24; shift >= 0; shift -= 8) {
           kept.octet(checksum >>> shift);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
  *
  * <pre>
  *   current       names the active engine-N; replaced atomically
+ *   current-N-differs  marks engine-N as different from the majority
  *   engine-N      the active engine
  *   engine-N+1    a snapshot that is being received
  *   engine-blank  an empty stand-in for an active engine that does not open
@@ -76,6 +77,21 @@ public final class ReplicaDirectory {
     return root.resolve(ENGINE + "blank");
   }
 
+  /** Returns the file that marks the active engine as different from the other replicas. */
+  private Path differenceMark() {
+    return root.resolve(CURRENT.toUtf8() + "-" + number + "-differs");
+  }
+
+  /** Returns whether a comparison has found that the active engine differs from the majority. */
+  public boolean isMarkedAsDiffering() {
+    return files.exists(differenceMark());
+  }
+
+  /** Durably marks the active engine as different from the majority, until it is replaced. */
+  public void markAsDiffering() throws IOException {
+    files.replace(differenceMark(), new byte[0]);
+  }
+
   /** Returns the history file. The "current" prefix makes older releases delete it too. */
   public Path history() {
     return root.resolve(CURRENT.toUtf8() + "-history");
@@ -109,9 +125,13 @@ public final class ReplicaDirectory {
       ByteBuffer fields = ByteBuffer.allocate(Long.BYTES).putLong(next);
       files.replace(root.resolve(CURRENT.toUtf8()), MetaRecord.seal(CURRENT, fields).toByteArray());
       Path old = engine();
+      Path mark = differenceMark();
       number = next;
       remove(old);
       remove(blank());
+      if (files.exists(mark)) {
+        files.delete(mark);
+      }
     } catch (IOException e) {
       throw KvException.inDoubt(
           ErrorCode.IO_ERROR, "cannot switch to the received snapshot in " + root, e);

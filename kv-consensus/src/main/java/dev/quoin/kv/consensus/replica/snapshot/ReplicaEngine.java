@@ -23,6 +23,9 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     StorageEngine open(Path directory);
   }
 
+  /** The free space that switching to another engine needs before it deletes the old one. */
+  private static final long SWITCH_BYTES = 4L << 20;
+
   private final ReplicaDirectory home;
   private final Opener opener;
   private volatile StorageEngine engine;
@@ -133,10 +136,10 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   /** Returns whether a copy of this size would fit after {@link #discard}. */
   boolean hasRoomInPlaceOfData(long bytes) {
     try {
+      long usable = home.files().usableBytes(home.engine());
       // The size of an engine that does not open is unknown.
-      return isStandIn
-          || home.files().usableBytes(home.engine()) - ReplicaDirectory.MIN_FREE_BYTES
-              >= bytes - diskBytes();
+      return usable >= SWITCH_BYTES
+          && (isStandIn || usable - ReplicaDirectory.MIN_FREE_BYTES >= bytes - diskBytes());
     } catch (IOException e) {
       // The next transfer reports the problem.
       return false;

@@ -85,7 +85,9 @@ public final class SnapshotInstall implements AutoCloseable {
     return parts.done().isDone();
   }
 
-  /** Returns whether the peer's state is known to fit on the disk once the old data is gone. */
+  /**
+   * Returns whether this node lacked room for the peer's state, but has it without its old data.
+   */
   public boolean fitsInPlaceOfOldData() {
     long bytes = parts.copyBytes().get();
     return bytes > 0 && parts.engine().hasRoomInPlaceOfData(bytes);

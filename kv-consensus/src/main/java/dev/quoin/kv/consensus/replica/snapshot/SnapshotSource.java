@@ -48,6 +48,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   private final Platform platform;
   private final SnapshotListener listener;
   private final DifferenceSource differences;
+  private final StructureCheck structure;
 
   @GuardedBy("this")
   private @Nullable CompletableFuture<SnapshotManifest> creating;
@@ -70,6 +71,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     this.platform = platform;
     this.listener = listener;
     this.differences = new DifferenceSource(origin, platform);
+    this.structure = new StructureCheck(origin, platform);
   }
 
   @Override
@@ -155,11 +157,15 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
 
   @Override
   public CompletableFuture<Difference> compare(long index) {
-    return async(
-        () -> {
-          checkApplied(index);
-          return differences.open();
-        });
+    return async(() -> checkApplied(index))
+        .thenCompose(applied -> structure.passed())
+        .thenCompose(
+            passed ->
+                async(
+                    () -> {
+                      checkApplied(index);
+                      return differences.open();
+                    }));
   }
 
   @Override

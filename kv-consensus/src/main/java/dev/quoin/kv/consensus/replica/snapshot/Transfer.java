@@ -26,7 +26,7 @@ abstract class Transfer {
    *
    * @param engine the engine to be replaced
    * @param index the minimum index that the snapshot must cover
-   * @param copyBytes receives the size of the peer's state, once a full copy is attempted
+   * @param copyBytes receives the size of a full copy for which this node has no room
    * @param done completes with the snapshot's applied index once it is verified and durable;
    *     completing it externally cancels the transfer
    */
@@ -56,6 +56,9 @@ abstract class Transfer {
 
   final Parts parts;
   private final Consumer<Throwable> onFailure;
+
+  /** The size of the peer's state in a full transfer, once known. Only for the running step. */
+  private long copyBytes;
 
   /** Prepares a transfer. If it fails, {@code onFailure} runs on the scheduler. */
   Transfer(Parts parts, Consumer<Throwable> onFailure) {
@@ -189,12 +192,17 @@ abstract class Transfer {
 
   /** Throws NO_SPACE unless the disk has room for a full copy of this size. */
   final void checkRoomForCopy(long bytes) throws IOException {
-    parts.copyBytes().set(bytes);
+    copyBytes = bytes;
     checkRoom(bytes);
   }
 
   private void checkRoom(long bytes) throws IOException {
     long minFreeBytes = Math.max(ReplicaDirectory.MIN_FREE_BYTES, parts.policy().minFreeBytes());
-    parts.engine().home().checkRoom(bytes, minFreeBytes);
+    try {
+      parts.engine().home().checkRoom(bytes, minFreeBytes);
+    } catch (KvException noSpace) {
+      parts.copyBytes().set(copyBytes);
+      throw noSpace;
+    }
   }
 }

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,43 @@ class DamagedStartTest {
 
       assertThat(failure.code()).isEqualTo(ErrorCode.DAMAGED);
       assertThat(failure).hasMessageContaining("restart it with an empty one");
+    }
+  }
+
+  @Test
+  void replicaThatWasFoundToDifferIsStillRebuiltAfterARestart() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 1)) {
+      write(cluster);
+      cluster.stop("n1");
+      Path home = engine(cluster, "n1").getParent();
+      ReplicaDirectory.open(Platform.system().files(), home).markAsDiffering();
+
+      Cluster restarted = cluster.start("n1");
+
+      Awaits.until(() -> !Files.exists(engine(cluster, "n1")));
+      Awaits.until(() -> restarted.replicaHealth().isEmpty());
+      assertThat(home).isDirectoryNotContaining("glob:**differs");
+    }
+  }
+
+  @Test
+  void recoveryFromStoppedNodesPassesOverAnEngineThatDoesNotOpen() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 1)) {
+      write(cluster);
+      List<String> nodes = List.of("n1", "n2", "n3");
+      nodes.forEach(cluster::stop);
+      corruptData(engine(cluster, "n1"));
+      corruptData(engine(cluster, "n2"));
+
+      try (QuorumLossRecovery recovery =
+          new QuorumLossRecovery(
+              nodes.stream().map(cluster::directory).toList(),
+              Files.createDirectory(directory.resolve("scratch")),
+              Platform.system(),
+              cluster.parts().log(),
+              name -> cluster.parts().engine())) {
+        assertThat(recovery.findings()).singleElement().matches(found -> found.latestMillis() > 0);
+      }
     }
   }
 }
