@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ final class Freezes {
   /** Serves the requests for the machine's applied index, and ends those that it has passed. */
   void serve(KeyspaceStateMachine machine) {
     long applied = machine.appliedIndex();
-    for (Request request : requests) {
+    for (Request request : List.copyOf(requests)) {
       if (request.index <= applied && requests.remove(request)) {
         try {
           request.state.complete(
@@ -60,7 +61,10 @@ final class Freezes {
   }
 
   private void end(Predicate<Request> which) {
-    for (Request request : requests) {
+    if (requests.isEmpty()) {
+      return; // the usual case on every tick
+    }
+    for (Request request : List.copyOf(requests)) {
       if (which.test(request) && requests.remove(request)) {
         request.state.complete(Optional.empty());
       }

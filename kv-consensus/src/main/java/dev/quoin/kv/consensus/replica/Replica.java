@@ -244,7 +244,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private static KvException replaced(@Nullable KvException cause) {
-    String why = "the replica is closed, or is waiting for a snapshot or installing it";
+    String why = "the replica is closed, has no usable data or is installing a snapshot";
     return new KvException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, why, cause);
   }
 

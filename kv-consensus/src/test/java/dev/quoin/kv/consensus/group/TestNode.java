@@ -241,13 +241,17 @@ final class TestNode implements GroupPeers, AutoCloseable {
     return new SnapshotPeer() {
       @Override
       public CompletableFuture<SnapshotManifest> open(long index) {
+        return begin(source -> source.open(index));
+      }
+
+      private <T> CompletableFuture<T> begin(Function<SnapshotPeer, CompletableFuture<T>> request) {
         TestNode other = nodes.get(node);
         if (other != null && other.rejectsSnapshots) {
           other.rejectedSnapshots.incrementAndGet();
           return CompletableFuture.failedFuture(
               KvException.notApplied(ErrorCode.UNSUPPORTED, "snapshots are disabled"));
         }
-        return call(node, replica -> replica.snapshots().open(index));
+        return call(node, replica -> request.apply(replica.snapshots()));
       }
 
       @Override
@@ -257,7 +261,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
 
       @Override
       public CompletableFuture<Difference> compare(long index) {
-        return call(node, other -> other.snapshots().compare(index));
+        return begin(source -> source.compare(index));
       }
 
       @Override
