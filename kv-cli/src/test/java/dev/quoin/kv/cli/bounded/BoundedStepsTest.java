@@ -118,7 +118,8 @@ class BoundedStepsTest {
   }
 
   private static long newEntries(Keyspace pages) {
-    return IntStream.range(0, 2_000).filter(i -> pages.get(utf8("new" + i)).isPresent()).count();
+    // With LMDB, the lookup of an absent key next to the damaged entry would fail.
+    return pages.count(KeyRange.prefix(utf8("new")));
   }
 
   private void createDamagedCache(String engine) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
@@ -45,6 +46,10 @@ class DamagedStartTest {
     cluster.awaitLeaders();
     cluster.putAll("n1", "first");
     assertThat(cluster.getAll("n1")).containsOnly("first");
+    // A node that restarts alone finds its replicas in this file.
+    CatalogFile saved =
+        new CatalogFile(Platform.system().files(), cluster.directory("n1").resolve("catalog"));
+    Awaits.until(() -> saved.load().isBootstrapped());
   }
 
   @Test
