@@ -86,6 +86,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
 
   private record Call(
       Peer peer,
+      int kind,
       boolean isProcessKnown,
       long sentAtNanos,
       long deadlineNanos,
@@ -220,7 +221,8 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
           "too many calls to other nodes are in flight (limit: " + MAX_CALLS + ")");
     }
     long id = ids.incrementAndGet();
-    Call call = new Call(peer, peer.processId != 0, now, deadlineNanos, new CompletableFuture<>());
+    Call call =
+        new Call(peer, kind, peer.processId != 0, now, deadlineNanos, new CompletableFuture<>());
     calls.put(id, call);
     if (closed || !send(peer, new CallMessage(CallMessage.REQUEST, id, kind, request))) {
       calls.remove(id);
@@ -292,12 +294,23 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
 
   @Override
   public void received(String node, long group, Bytes payload) {
+    received(node, payload, () -> {});
+  }
+
+  /**
+   * Handles a message, and runs {@code active} first unless it belongs to a comparison of replicas.
+   * Those recur in the background, and would keep an idle cluster awake.
+   */
+  public void received(String node, Bytes payload, Runnable active) {
     CallMessage message;
     try {
       message = CallMessage.decode(payload);
     } catch (KvException e) {
       LOG.log(System.Logger.Level.WARNING, "dropping an unreadable message from {0}: {1}", node, e);
       return;
+    }
+    if (!isComparison(message)) {
+      active.run();
     }
     Peer peer = peers.get(node);
     if (peer != null) {
@@ -324,6 +337,14 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     } else {
       call.response().completeExceptionally(remoteFailure(node, message.toException()));
     }
+  }
+
+  private boolean isComparison(CallMessage message) {
+    if (message.type() == CallMessage.RESPONSE) {
+      Call call = calls.get(message.id());
+      return call != null && call.kind() == Kind.DIGEST;
+    }
+    return message.type() == CallMessage.REQUEST && message.kind() == Kind.DIGEST;
   }
 
   /** Maps a peer's CLOSED to UNAVAILABLE, so that the caller tries another node. */

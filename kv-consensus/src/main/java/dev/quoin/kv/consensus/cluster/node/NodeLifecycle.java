@@ -211,10 +211,7 @@ final class NodeLifecycle implements AutoCloseable {
         .channels()
         .connect(
             ChannelRouter.calls(clusterId),
-            (node, channel, message) -> {
-              context.active().run();
-              created.peers().received(node, channel, message);
-            });
+            (node, channel, message) -> created.peers().received(node, message, context.active()));
     context.peerNodes().use(created);
     context
         .peerNodes()
