@@ -60,7 +60,15 @@ final class RunbookTest {
 
   @Test
   void everyRunbookEntryHasATest() {
-    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(15);
+    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(16);
+  }
+
+  /** {@code DifferingReplicasTest} in kv-cli causes the differences, on each engine. */
+  @Test
+  void documentedProcedureComparesTheReplicas() throws Exception {
+    open(16, "");
+    repeatNext(result -> result.code() == 0 && result.text().contains("are equal"));
+    assertDone();
   }
 
   @Test

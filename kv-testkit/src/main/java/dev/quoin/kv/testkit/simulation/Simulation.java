@@ -261,6 +261,8 @@ public final class Simulation {
     cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
     if (backups != null) { // The last write of the replayer ends within its timeout.
       cluster.run(Duration.ofSeconds(1));
+      // A write that a fault has delayed may still take effect.
+      cluster.until("the delayed calls to arrive", cluster.world().peerFaults()::isDrained);
       backups.end();
     }
     cluster.join();
