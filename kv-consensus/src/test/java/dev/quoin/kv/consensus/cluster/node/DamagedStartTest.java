@@ -2,13 +2,18 @@ package dev.quoin.kv.consensus.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
@@ -31,14 +36,19 @@ class DamagedStartTest {
 
   private static void corruptData(Path engine) throws IOException {
     try (Stream<Path> files = Files.list(engine)) {
-      for (Path file : files.toList()) {
-        byte[] content = Files.readAllBytes(file);
-        if (content.length > 100) {
-          Arrays.fill(content, 20, content.length - 40, (byte) 0x55);
-          Files.write(file, content);
-        }
-      }
+      Path journal = files.filter(file -> file.endsWith("journal")).findFirst().orElseThrow();
+      byte[] content = Files.readAllBytes(journal);
+      assertThat(content).hasSizeGreaterThan(100);
+      Arrays.fill(content, 20, content.length - 40, (byte) 0x55);
+      Files.write(journal, content);
     }
+  }
+
+  private static boolean hasEntry(Cluster node) {
+    Query get = new Query.Get(1, Bytes.utf8("k"));
+    ReadResult read =
+        node.shard(1).read(get, Consistency.EVENTUAL, 0, TestCluster.deadline()).join();
+    return ((Response.Found) read.response()).entry() != null;
   }
 
   private static void write(TestCluster cluster) throws Exception {
@@ -46,6 +56,11 @@ class DamagedStartTest {
     cluster.awaitLeaders();
     cluster.putAll("n1", "first");
     assertThat(cluster.getAll("n1")).containsOnly("first");
+    // The read may have been forwarded, but the tests need the entry in every engine.
+    Awaits.until(
+        () ->
+            cluster.nodes.values().stream()
+                .allMatch(node -> node.replicaHealth().isEmpty() && hasEntry(node)));
     // A node that restarts alone finds its replicas in this file.
     CatalogFile saved =
         new CatalogFile(Platform.system().files(), cluster.directory("n1").resolve("catalog"));
