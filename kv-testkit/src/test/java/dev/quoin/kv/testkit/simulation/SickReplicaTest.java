@@ -56,6 +56,13 @@ class SickReplicaTest {
   }
 
   @Test
+  void followerThatLosesItsLeaderWhileItsSyncsHangForwardsReads() {
+    try (VirtualCluster cluster = SickReplica.start(8959)) {
+      assertThat(SickReplica.of(cluster).run()).isPositive();
+    }
+  }
+
+  @Test
   void twoDamagedReplicasAreRebuiltFromTheThird() {
     try (VirtualCluster cluster = start(3, 1)) {
       fill(cluster.client().keyspace(Kv.DEFAULT_KEYSPACE), 20);

@@ -319,13 +319,16 @@ public final class RoutedShard implements Shard {
    * Returns the node that should serve a read instead of this one. Returns null if there is none,
    * or if it would do no better than the local replica.
    */
-  private @Nullable String otherReader(boolean isLinearizable, boolean hasLocal) {
+  private @Nullable String otherReader(boolean isLinearizable, @Nullable GroupReplica local) {
     String leader = leader();
-    if (isLinearizable && !leadsHere() && (leader == null || !isSick(leader))) {
+    // An unknown leader normally means an election, but a sick replica may just not hear from it.
+    boolean needsLeader =
+        leader == null ? local == null || !local.health().isSick() : !isSick(leader);
+    if (isLinearizable && !leadsHere() && needsLeader) {
       return leader;
     }
     String healthy = healthyReplica();
-    if (healthy != null || hasLocal) {
+    if (healthy != null || local != null) {
       return healthy;
     }
     return isLinearizable ? leader : replicas.get().stream().findFirst().orElse(null);
@@ -357,7 +360,7 @@ public final class RoutedShard implements Shard {
     boolean isLinearizable = consistency == Consistency.LINEARIZABLE;
     boolean servesHere =
         local != null && local.canServe(consistency) && !(isLinearizable && isCutOff(local));
-    String node = servesHere ? null : otherReader(isLinearizable, local != null);
+    String node = servesHere ? null : otherReader(isLinearizable, local);
     if (local != null && node == null) {
       CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
       return local.replica().damage().isRepairable()
