@@ -40,8 +40,11 @@ final class StateTransfer {
   /** How long a damaged replica then applies entries again, so that its log can be truncated. */
   private static final Duration REBUILD_PAUSE = Duration.ofSeconds(30);
 
-  /** How far a second copy stays from the point at which writes are rejected. */
-  private static final long WRITE_MARGIN_BYTES = 32L << 20;
+  /**
+   * How far a second copy stays from the point at which writes are rejected. The free space is
+   * checked between pages, and one page may make an engine allocate a file of 64 MiB.
+   */
+  private static final long WRITE_MARGIN_BYTES = 96L << 20;
 
   private final GroupSpec spec;
   private final GroupParts parts;

@@ -46,6 +46,7 @@ final class DifferenceTransfer extends Transfer {
           });
       return;
     }
+    checkRoom(0);
     parts.engine().checkpoint(directory);
     StorageEngine local = openIncoming(directory);
     long since = KeyspaceStateMachine.open(local, StoreLayout.unlogged(local)).appliedIndex();

@@ -196,7 +196,8 @@ abstract class Transfer {
     checkRoom(bytes);
   }
 
-  private void checkRoom(long bytes) throws IOException {
+  /** Throws NO_SPACE unless {@code bytes} fit beside the space that must stay free. */
+  final void checkRoom(long bytes) throws IOException {
     long minFreeBytes = Math.max(ReplicaDirectory.MIN_FREE_BYTES, parts.policy().minFreeBytes());
     try {
       parts.engine().home().checkRoom(bytes, minFreeBytes);
