@@ -21,10 +21,10 @@ module dev.quoin.kv.server {
   exports dev.quoin.kv.server;
   exports dev.quoin.kv.server.access;
   exports dev.quoin.kv.server.backup;
-  exports dev.quoin.kv.server.cluster;
   exports dev.quoin.kv.server.config;
   exports dev.quoin.kv.server.dispatch;
 
+  uses dev.quoin.kv.spi.consensus.ConsensusFactory;
   uses dev.quoin.kv.spi.log.PhysicalLogFactory;
   uses dev.quoin.kv.spi.storage.StorageEngineFactory;
   uses dev.quoin.kv.spi.transport.PeerTransportFactory;

@@ -1,6 +1,6 @@
 /**
- * The service provider interfaces of Quoin: storage engines, physical logs, transports, and the
- * runtime that supplies them with time, threads, randomness and files.
+ * The service provider interfaces of Quoin: storage engines, physical logs, transports, consensus,
+ * and the runtime that supplies them with time, threads, randomness and files.
  *
  * <p>To write an engine, start at {@link dev.quoin.kv.spi.storage.StorageEngine}. To write a
  * transport, start at {@link dev.quoin.kv.spi.transport.ServerTransport}.
@@ -14,6 +14,7 @@ module dev.quoin.kv.spi {
 
   exports dev.quoin.kv.spi.backup;
   exports dev.quoin.kv.spi.codec;
+  exports dev.quoin.kv.spi.consensus;
   exports dev.quoin.kv.spi.event;
   exports dev.quoin.kv.spi.lease;
   exports dev.quoin.kv.spi.log;
@@ -82,6 +83,7 @@ module dev.quoin.kv.spi {
   opens dev.quoin.kv.spi.internal.serialization;
   opens dev.quoin.kv.spi.internal.wiring;
 
+  uses dev.quoin.kv.spi.consensus.ConsensusFactory;
   uses dev.quoin.kv.spi.log.PhysicalLogFactory;
   uses dev.quoin.kv.spi.storage.StorageEngineFactory;
   uses dev.quoin.kv.spi.transport.PeerTransportFactory;

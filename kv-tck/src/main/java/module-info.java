@@ -10,6 +10,7 @@ module dev.quoin.kv.tck {
 
   exports dev.quoin.kv.tck;
   exports dev.quoin.kv.tck.api;
+  exports dev.quoin.kv.tck.consensus;
   exports dev.quoin.kv.tck.fault;
   exports dev.quoin.kv.tck.history;
   exports dev.quoin.kv.tck.reference;
@@ -18,6 +19,7 @@ module dev.quoin.kv.tck {
 
   opens dev.quoin.kv.tck;
   opens dev.quoin.kv.tck.api;
+  opens dev.quoin.kv.tck.consensus;
   opens dev.quoin.kv.tck.replication;
   opens dev.quoin.kv.tck.transport;
 }

@@ -49,6 +49,16 @@ final class ArchitectureTest {
   }
 
   @Test
+  void consensusIsUsedThroughItsSpi() {
+    Rules.consensusIsUsedThroughItsSpi().check(classes);
+  }
+
+  @Test
+  void serverUsesOnlyTheFacadeOfTheCluster() {
+    Rules.serverUsesOnlyTheFacadeOfTheCluster().check(classes);
+  }
+
+  @Test
   void guiceIsUsedOnlyByGuiceModulesAndTheServer() {
     Rules.guiceIsUsedOnlyByGuiceModulesAndTheServer().check(classes);
   }

@@ -56,6 +56,20 @@ final class Rules {
           "io.netty..",
           List.of("dev.quoin.kv.resp..", "dev.quoin.kv.transport.netty..", "dev.quoin.kv.http.."));
 
+  /** What the server may use besides the package {@code consensus.cluster}. */
+  private static final Set<String> CLUSTER_FACADE =
+      Set.of(
+          "ClusterNode",
+          "ClusterRequests",
+          "ClusterImport",
+          "NodeStorage",
+          "RouteChanges",
+          "CatalogState",
+          "Lineage",
+          "Split",
+          "Move",
+          "Fullness");
+
   private static final String GUICE = "com.google.inject..";
   private static final String MICROMETER = "io.micrometer..";
 
@@ -121,6 +135,39 @@ final class Rules {
         .dependOnClassesThat()
         .resideInAPackage(library)
         .as(library + " is seen by " + owner.name() + " only")
+        .allowEmptyShould(true);
+  }
+
+  /**
+   * Only its adapter uses MicroRaft, and only the simulation, which drives its loop, the adapter.
+   */
+  static ArchRule consensusIsUsedThroughItsSpi() {
+    String adapter = "dev.quoin.kv.consensus.raft..";
+    return noClasses()
+        .that()
+        .resideInAPackage("dev.quoin.kv..")
+        .and()
+        .resideOutsideOfPackages(adapter, "dev.quoin.kv.testkit.simulation", "dev.quoin.kv.bench..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(adapter, "io.microraft..")
+        .allowEmptyShould(true);
+  }
+
+  /** The server starts a cluster node and reads its state, but uses none of its machinery. */
+  static ArchRule serverUsesOnlyTheFacadeOfTheCluster() {
+    return noClasses()
+        .that()
+        .resideInAPackage("dev.quoin.kv.server..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("dev.quoin.kv.consensus..")
+                .and(
+                    describe(
+                        "are not the cluster's interfaces, entry points or reports",
+                        type ->
+                            !type.getPackageName().equals("dev.quoin.kv.consensus.cluster")
+                                && !CLUSTER_FACADE.contains(outermost(type)))))
         .allowEmptyShould(true);
   }
 

@@ -48,6 +48,7 @@ final class TypeSurface {
           "dev.quoin.kv.core",
           "dev.quoin.kv.core.session",
           "dev.quoin.kv.consensus.cluster",
+          "dev.quoin.kv.consensus.raft",
           "dev.quoin.kv.backup",
           "dev.quoin.kv.storage.mmap",
           "dev.quoin.kv.storage.mmap.log",

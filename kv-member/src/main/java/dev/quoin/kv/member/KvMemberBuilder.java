@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeBuilder;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -41,6 +42,7 @@ public final class KvMemberBuilder {
   private List<MemberAddress> members = List.of();
   private @Nullable String bindHost;
   private long memoryBytes;
+  private Consumer<NodeBuilder> nodeOptions = node -> {};
   private Consumer<KvClientBuilder> clientOptions = client -> {};
 
   KvMemberBuilder() {}
@@ -130,6 +132,16 @@ public final class KvMemberBuilder {
   }
 
   /**
+   * Chooses the node's engine, log, consensus, transports, platform and listeners, as in {@code
+   * node(it -> it.engine(new RocksEngineFactory()))}. The member supplies the node's settings; use
+   * {@link #setting} for those.
+   */
+  public KvMemberBuilder node(Consumer<NodeBuilder> options) {
+    nodeOptions = nodeOptions.andThen(options);
+    return this;
+  }
+
+  /**
    * Sets the node's engine, log, transports, platform and listeners. The default is {@link
    * NodeParts#discovered()}, with the mmap engine and the Netty transport.
    */
@@ -163,11 +175,11 @@ public final class KvMemberBuilder {
    * @throws KvException as for {@link Node#start(NodeConfig, NodeParts)}
    */
   public KvMember start() {
-    return start(parts == null ? NodeParts.discovered() : parts, () -> null);
+    return start(parts == null ? Node.builder() : Node.builder().parts(parts), () -> null);
   }
 
   /** {@code bound} supplies the client's transport if this builder has none, or returns null. */
-  KvMember start(NodeParts nodeParts, Supplier<@Nullable ClientTransport> bound) {
+  KvMember start(NodeBuilder nodes, Supplier<@Nullable ClientTransport> bound) {
     AtomicBoolean closed = new AtomicBoolean();
     Closers closers = new Closers();
     closers.add(() -> closed.set(true));
@@ -176,10 +188,11 @@ public final class KvMemberBuilder {
       Path data = required(directory, "directory");
       MemberMemory.acquire(memoryBytes);
       closers.add(MemberMemory::release);
-      Node node = startNode(self, data, nodeParts);
+      nodeOptions.accept(nodes);
+      Node node = startNode(self, data, nodes);
       closers.add(node::close);
       DirectoryCheck.check(node, members);
-      Platform platform = nodeParts.platform();
+      Platform platform = node.platform();
       ClientTransport given = clientTransport == null ? bound.get() : clientTransport;
       ListenerConfig listener = listener(node.config());
       ClientTransport transport = given == null ? netty(node.config(), listener, platform) : given;
@@ -227,9 +240,9 @@ public final class KvMemberBuilder {
                         .formatted(own, members.stream().map(MemberAddress::name).toList())));
   }
 
-  private Node startNode(MemberAddress self, Path data, NodeParts nodeParts) {
+  private Node startNode(MemberAddress self, Path data, NodeBuilder nodes) {
     try {
-      return Node.start(settings.config(self, data, members, bindHost), nodeParts);
+      return nodes.settings(settings.of(self, data, members, bindHost)).start();
     } catch (KvException e) {
       throw new KvException(
           e.code(),

@@ -6,8 +6,8 @@ import com.google.inject.Provider;
 import com.google.inject.multibindings.OptionalBinder;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.NodeBuilder;
 import dev.quoin.kv.server.NodeModule;
-import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import java.util.Optional;
@@ -37,11 +37,11 @@ public final class KvMemberModule extends AbstractModule {
     }
     install(new NodeModule());
     OptionalBinder.newOptionalBinder(binder(), ClientTransport.class);
-    Provider<NodeParts> parts = getProvider(NodeParts.class);
+    Provider<NodeBuilder> node = getProvider(NodeBuilder.class);
     Provider<Optional<ClientTransport>> transport = getProvider(new Key<>() {});
     // Not a Guice singleton, which Stage.PRODUCTION would create eagerly.
     Provider<KvMember> member =
-        new Once<>(() -> builder.start(parts.get(), () -> transport.get().orElse(null)))::get;
+        new Once<>(() -> builder.start(node.get(), () -> transport.get().orElse(null)))::get;
     Provider<KvClient> client = () -> member.get().kv();
     bind(KvMember.class).toProvider(member);
     bind(KvClient.class).toProvider(client);

@@ -2,7 +2,7 @@ package dev.quoin.kv.member;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -58,7 +58,7 @@ final class MemberSettings {
     tls.put(PEER + ".tls.ca", ca.toString());
   }
 
-  NodeConfig config(
+  NodeSettings of(
       MemberAddress self, Path directory, List<MemberAddress> members, @Nullable String bindHost) {
     Map<String, String> all = new HashMap<>(tls);
     all.put("quoin.cluster.heartbeat", HEARTBEAT);
@@ -72,7 +72,7 @@ final class MemberSettings {
     // The QUOIN_ variables are the application's. A backup target may need the others.
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(variable -> variable.startsWith("QUOIN_"));
-    return NodeConfig.of(all, "the member's settings", environment);
+    return NodeSettings.of(all, "the member's settings", environment);
   }
 
   /** Returns a node's message without the settings that the user of a member cannot set. */

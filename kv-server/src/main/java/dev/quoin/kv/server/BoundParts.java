@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import com.google.inject.Binding;
+import com.google.inject.CreationException;
 import com.google.inject.Guice;
 import com.google.inject.Injector;
 import com.google.inject.Key;
@@ -8,7 +9,9 @@ import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.name.Named;
+import com.google.inject.spi.Element;
 import com.google.inject.spi.ElementSource;
+import com.google.inject.spi.Elements;
 import com.google.inject.spi.HasDependencies;
 import com.google.inject.util.Modules;
 import com.google.inject.util.Types;
@@ -16,9 +19,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
-import dev.quoin.kv.server.config.ClusterConfig;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
+import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -32,14 +35,20 @@ import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Reads the parts of a node from a Guice injector, by the rules that {@link NodeModule} lists. */
 final class BoundParts {
-  private static final System.Logger LOG = System.getLogger(NodeModule.class.getName());
+  private static final Map<Class<?>, String> LAYERS =
+      Map.of(
+          StorageEngineFactory.class, "engine",
+          PhysicalLogFactory.class, "log",
+          ServerTransportFactory.class, "transport",
+          PeerTransportFactory.class, "peer transport",
+          ConsensusFactory.class, "consensus");
 
   private final Injector injector;
 
@@ -48,61 +57,77 @@ final class BoundParts {
   }
 
   /** Returns the parts that modules bind in an injector that exists only for one node. */
-  static NodeParts of(NodeConfig config, Module... modules) {
-    Module all = Modules.override(new NodeModule()).with(modules);
-    BoundParts bound = new BoundParts(Guice.createInjector(Stage.PRODUCTION, all));
+  static BoundParts of(Module... modules) {
+    BoundParts bound = new BoundParts(createInjector(modules));
     bound.checkNoOtherStore();
-    for (Binding<?> listener : bound.bindings(ClusterListener.class)) {
-      if (config.cluster() == null) {
-        throw Choices.needsCluster(source(listener), "replication to listen to");
-      }
-    }
-    NodeParts parts = bound.parts();
-    bound.warnOfUnused(Choices.apply(config, parts));
-    return parts;
+    return bound;
   }
 
+  /** Reports two modules that choose the same layer like any other contradiction. */
+  private static Injector createInjector(Module... modules) {
+    try {
+      return Guice.createInjector(
+          Stage.PRODUCTION, Modules.override(new NodeModule()).with(modules));
+    } catch (CreationException e) {
+      Map<Key<?>, String> sources = new HashMap<>();
+      for (Element element : Elements.getElements(Stage.TOOL, modules)) {
+        if (element instanceof Binding<?> binding) {
+          String layer = LAYERS.get(binding.getKey().getTypeLiteral().getRawType());
+          String other = sources.putIfAbsent(binding.getKey(), source(binding));
+          if (layer != null && other != null && !other.equals(source(binding))) {
+            throw Layer.bothChoose(other, source(binding), layer);
+          }
+        }
+      }
+      throw e;
+    }
+  }
+
+  void addTo(NodeBuilder node) {
+    add(node.engines, StorageEngineFactory.class, StorageEngine.class);
+    add(node.logs, PhysicalLogFactory.class, PhysicalLog.class);
+    add(node.transports, ServerTransportFactory.class, ServerTransport.class);
+    add(node.peers, PeerTransportFactory.class, PeerTransport.class);
+    add(node.consensus, ConsensusFactory.class, Consensus.class);
+    listeners(DispatchListener.class).forEach(node::dispatchListener);
+    listeners(StorageListener.class).forEach(node::storageListener);
+    node.clusterListeners.addAll(listeners(ClusterListener.class));
+    bindings(ClusterListener.class).forEach(it -> node.clusterListenerSource = source(it));
+    bindings(Platform.class).forEach(it -> node.platform(it.getProvider().get()));
+    bindings(Tracer.class).forEach(it -> node.tracer(it.getProvider().get()));
+  }
+
+  /** Returns the same components as a record. */
   NodeParts parts() {
-    List<DispatchListener> listeners = new ArrayList<>(set(DispatchListener.class));
-    bindings(DispatchListener.class).forEach(it -> listeners.add(it.getProvider().get()));
-    NodeParts found =
-        NodeParts.discovered(
-            injector.getInstance(Platform.class),
-            set(StorageEngineFactory.class),
-            set(ServerTransportFactory.class),
-            listeners,
-            injector.getInstance(StorageListener.class));
-    NodeParts parts =
-        found.with(
-            found.engines(),
-            found.transports(),
-            Stream.concat(set(PhysicalLogFactory.class).stream(), found.logs().stream()).toList(),
-            Stream.concat(set(PeerTransportFactory.class).stream(), found.peerTransports().stream())
-                .toList());
-    for (var it : factories(StorageEngineFactory.class, StorageEngine.class)) {
-      parts = parts.useEngine(it.getProvider().get(), source(it));
-    }
-    for (var it : factories(PhysicalLogFactory.class, PhysicalLog.class)) {
-      parts = parts.useLog(it.getProvider().get(), source(it));
-    }
-    for (var it : factories(ServerTransportFactory.class, ServerTransport.class)) {
-      parts = parts.useTransport(it.getProvider().get(), source(it));
-    }
-    for (var it : factories(PeerTransportFactory.class, PeerTransport.class)) {
-      parts = parts.usePeerTransport(it.getProvider().get(), source(it));
-    }
-    if (!set(ClusterListener.class).isEmpty()) {
+    NodeBuilder node = Node.builder();
+    addTo(node);
+    Layer.Chosen<?> consensus = node.consensus.chosen();
+    if (consensus != null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "a Multibinder of ClusterListener would have no effect; bind one ClusterListener directly");
+          "%s would have no effect: it chooses a consensus, which NodeParts cannot hold; inject NodeBuilder instead"
+              .formatted(consensus.source()));
     }
-    for (var it : bindings(ClusterListener.class)) {
-      parts = parts.listener(it.getProvider().get());
-    }
-    for (var it : bindings(Tracer.class)) {
-      parts = parts.tracer(it.getProvider().get());
-    }
-    return parts;
+    return new NodeParts(
+        node.platform(),
+        node.engines.all(),
+        node.transports.all(),
+        node.logs.all(),
+        node.peers.all(),
+        node.dispatchListeners,
+        node.storageListener(),
+        node.clusterListener());
+  }
+
+  private <L> List<L> listeners(Class<L> type) {
+    List<L> listeners = new ArrayList<>(set(type));
+    bindings(type).forEach(it -> listeners.add(it.getProvider().get()));
+    return listeners;
+  }
+
+  private <F> void add(Layer<F> layer, Class<F> factory, Class<?> product) {
+    layer.offer(set(factory));
+    factories(factory, product).forEach(it -> layer.choose(source(it), it.getProvider().get()));
   }
 
   /** Returns the bindings of a factory, and rejects a module that binds only its product. */
@@ -137,40 +162,6 @@ final class BoundParts {
 
   private static boolean isStore(Key<?> key) {
     return Kv.class.isAssignableFrom(key.getTypeLiteral().getRawType());
-  }
-
-  /** Not an error, because a program may offer several factories for its users to select from. */
-  private void warnOfUnused(NodeConfig config) {
-    warnOfUnused(
-        set(StorageEngineFactory.class),
-        StorageEngineFactory::name,
-        List.of(config.store().engine()),
-        "quoin.store.engine");
-    warnOfUnused(
-        set(ServerTransportFactory.class),
-        ServerTransportFactory::name,
-        config.listeners().stream().map(listener -> listener.transport()).toList(),
-        "quoin.listeners.*.transport");
-    ClusterConfig cluster = config.cluster();
-    warnOfUnused(
-        set(PeerTransportFactory.class),
-        PeerTransportFactory::name,
-        cluster == null ? List.of() : List.of(cluster.peerTransport()),
-        "quoin.cluster.peer.transport");
-  }
-
-  private static <F> void warnOfUnused(
-      Set<F> offered, Function<F, String> name, List<String> used, String setting) {
-    List<String> names = offered.stream().map(name).toList();
-    if (!names.isEmpty() && names.stream().noneMatch(used::contains)) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "a Multibinder makes {0} available, but the node uses {1}; set {2}, or bind the factory"
-              + " directly",
-          names,
-          used,
-          setting);
-    }
   }
 
   /** Returns the bindings of a type that have no annotation, or that of one of Quoin's modules. */

@@ -1,7 +1,5 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +23,7 @@ final class Choice<T> extends AbstractList<T> {
   Choice(String source, String layer, T chosen, List<T> available) {
     Choice<T> earlier = in(available);
     if (earlier != null) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "%s and %s both choose the %s of the node; remove one of them"
-              .formatted(earlier.source, source, layer));
+      throw Layer.bothChoose(earlier.source, source, layer);
     }
     this.source = source;
     all.add(chosen);

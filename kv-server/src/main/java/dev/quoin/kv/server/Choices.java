@@ -6,15 +6,23 @@ import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.config.StoreConfig;
-import dev.quoin.kv.spi.internal.DefaultValues;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,68 +31,179 @@ import org.jspecify.annotations.Nullable;
  * replaces a default. It never overrides a setting that the user wrote, and is never ignored.
  */
 final class Choices {
-  private Choices() {}
+  private static final String CONSENSUS = "quoin.cluster.consensus";
+  private static final String PEER_TRANSPORT = "quoin.cluster.peer.transport";
+
+  private static final System.Logger LOG = System.getLogger(NodeModule.class.getName());
+
+  private final NodeSettings settings;
+  private final NodeBuilder code;
+
+  /** The layers that are not available, so that a check can report all of them. */
+  private final List<KvException> missing = new ArrayList<>();
+
+  Choices(NodeSettings settings, NodeBuilder code) {
+    this.settings = settings;
+    this.code = code;
+  }
 
   /**
-   * Returns the configuration in effect.
+   * Returns the configuration in effect, and its factories.
    *
-   * @throws KvException INVALID_ARGUMENT if a choice contradicts a setting or would have no effect
+   * @throws KvException INVALID_ARGUMENT if a choice contradicts a setting or would have no effect,
+   *     or if a layer is not available. Further such layers are its suppressed exceptions
    */
-  static NodeConfig apply(NodeConfig config, NodeParts parts) {
+  Components resolve() {
+    NodeConfig config = config();
+    StorageEngineFactory engine =
+        find(
+            () ->
+                code.engines.named(
+                    "quoin.store.engine", config.store().engine(), StorageEngineFactory::name));
+    Map<String, ServerTransportFactory> transports = new HashMap<>();
+    for (ListenerConfig it : config.listeners()) {
+      transports.put(
+          it.name(),
+          find(
+              () ->
+                  code.transports.named(
+                      settingOf(it), it.transport(), ServerTransportFactory::name)));
+    }
+    Supplier<PhysicalLogFactory> log = new Once<>(this::log);
+    ClusterConfig cluster = config.cluster();
+    Components.OfCluster layers = cluster == null ? null : layersOf(cluster, log);
+    if (engine == null || !missing.isEmpty()) {
+      missing.subList(1, missing.size()).forEach(missing.get(0)::addSuppressed);
+      throw missing.get(0);
+    }
+    warnOfUnused(config);
+    return new Components(
+        config,
+        code.platform(),
+        engine,
+        transports,
+        (directory, platform) -> log.get().open(directory, platform),
+        layers,
+        List.copyOf(code.dispatchListeners),
+        code.storageListener(),
+        code.clusterListener());
+  }
+
+  private Components.@Nullable OfCluster layersOf(
+      ClusterConfig cluster, Supplier<PhysicalLogFactory> log) {
+    find(log);
+    PeerTransportFactory peers =
+        find(
+            () ->
+                code.peers.named(
+                    PEER_TRANSPORT, cluster.peerTransport(), PeerTransportFactory::name));
+    String name =
+        agreed(
+            code.consensus, ConsensusFactory::name, "consensus", CONSENSUS, settings.consensus());
+    ConsensusFactory consensus =
+        find(() -> code.consensus.named(CONSENSUS, name, ConsensusFactory::name));
+    return peers == null || consensus == null ? null : new Components.OfCluster(peers, consensus);
+  }
+
+  private <F> @Nullable F find(Supplier<F> lookup) {
+    try {
+      return lookup.get();
+    } catch (KvException e) {
+      missing.add(e);
+      return null;
+    }
+  }
+
+  private PhysicalLogFactory log() {
+    return code.logs.all().stream()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                KvException.notApplied(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "quoin.cluster requires a replication log, but none is on the class path; add"
+                        + " kv-log"));
+  }
+
+  private NodeConfig config() {
+    NodeConfig config = settings.config();
     ClusterConfig cluster = config.cluster();
     if (cluster == null) {
-      checkStandalone(parts);
+      checkStandalone();
     }
     return new NodeConfig(
         config.name(),
         config.clusterId(),
-        cluster == null ? null : cluster(cluster, Choice.in(parts.peerTransports())),
-        store(config.store(), config.backup(), parts),
+        cluster == null ? null : cluster(cluster),
+        store(config.store(), config.backup()),
         config.sessions(),
-        listeners(config.listeners(), Choice.in(parts.transports())),
+        listeners(config.listeners()),
         config.dispatch(),
         config.shutdownTimeout(),
         config.security(),
         config.backup());
   }
 
-  private static void checkStandalone(NodeParts parts) {
-    Choice<?> log = Choice.in(parts.logs());
+  private void checkStandalone() {
+    Layer.Chosen<?> log = code.logs.chosen();
     if (log != null) {
       throw needsCluster(log.source(), "replication log");
     }
+    Layer.Chosen<?> consensus = code.consensus.chosen();
+    if (consensus != null || !settings.consensus().equals(ConsensusFactory.DEFAULT_NAME)) {
+      throw needsCluster(consensus == null ? CONSENSUS : consensus.source(), "consensus");
+    }
     // A transport's module chooses for clients and peers alike, and has an effect on the former.
-    Choice<?> peers = Choice.in(parts.peerTransports());
-    Choice<?> clients = Choice.in(parts.transports());
+    Layer.Chosen<?> peers = code.peers.chosen();
+    Layer.Chosen<?> clients = code.transports.chosen();
     if (peers != null && (clients == null || !clients.source().equals(peers.source()))) {
       throw needsCluster(peers.source(), "transport between nodes");
     }
+    if (code.clusterListenerSource != null) {
+      throw needsCluster(code.clusterListenerSource, "replication to listen to");
+    }
   }
 
-  static KvException needsCluster(String source, String layer) {
+  private static KvException needsCluster(String source, String layer) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
         "%s would have no effect: quoin.cluster.founders is empty, and a standalone node has no %s; remove it, or configure a cluster"
             .formatted(source, layer));
   }
 
-  private static StoreConfig store(
-      StoreConfig store, @Nullable BackupConfig backup, NodeParts parts) {
-    Choice<StorageEngineFactory> choice = Choice.in(parts.engines());
+  /** Returns the name of a layer's choice, if any, and otherwise the value of its setting. */
+  private <F> String agreed(
+      Layer<F> layer, Function<F, String> nameOf, String what, String setting, String value) {
+    Layer.Chosen<F> choice = layer.chosen();
+    if (choice == null) {
+      return value;
+    }
+    String name = nameOf.apply(choice.factory());
+    if (!name.equals(value) && settings.isSet(setting)) {
+      throw contradiction(choice, what + " " + name, setting + " is " + value);
+    }
+    return name;
+  }
+
+  private StoreConfig store(StoreConfig store, @Nullable BackupConfig backup) {
+    Layer.Chosen<StorageEngineFactory> choice = code.engines.chosen();
     if (choice == null) {
       return store;
     }
-    String engine = choice.chosen().name();
-    if (!engine.equals(store.engine()) && !DefaultValues.contains(store.engine())) {
-      throw contradiction(choice, "engine " + engine, "quoin.store.engine is " + store.engine());
-    }
-    Path data = choice.chosen().defaultDirectory().orElse(store.data());
+    String engine =
+        agreed(
+            code.engines,
+            StorageEngineFactory::name,
+            "engine",
+            "quoin.store.engine",
+            store.engine());
+    Path data = choice.factory().defaultDirectory().orElse(store.data());
     if (!absolute(data).equals(absolute(store.data()))) {
-      if (!DefaultValues.contains(store.data())) {
+      if (settings.isSet("quoin.store.data")) {
         throw contradiction(choice, "directory " + data, "quoin.store.data is " + store.data());
       }
       // Earlier releases ignored the choice, so the node's data may be in the default directory.
-      FileStore files = parts.platform().files();
+      FileStore files = code.platform().files();
       if (holdsStore(files, store.data()) && !holdsStore(files, data)) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
@@ -117,48 +236,47 @@ final class Choices {
   }
 
   /** The choice is for the listeners that name its transport, or else for those that name none. */
-  private static List<ListenerConfig> listeners(
-      List<ListenerConfig> listeners, @Nullable Choice<ServerTransportFactory> choice) {
+  private List<ListenerConfig> listeners(List<ListenerConfig> listeners) {
+    Layer.Chosen<ServerTransportFactory> choice = code.transports.chosen();
     if (choice == null) {
       return listeners;
     }
-    String transport = choice.chosen().name();
+    String transport = choice.factory().name();
     if (listeners.stream().anyMatch(each -> each.transport().equals(transport))) {
       return listeners;
     }
-    if (listeners.stream().noneMatch(each -> DefaultValues.contains(each.transport()))) {
+    if (listeners.stream().allMatch(each -> settings.isSet(settingOf(each)))) {
       throw contradiction(
           choice,
           "transport " + transport,
           listeners.stream()
-              .map(it -> "quoin.listeners.%s.transport is %s".formatted(it.name(), it.transport()))
+              .map(it -> settingOf(it) + " is " + it.transport())
               .collect(Collectors.joining(" and ")));
     }
     return listeners.stream()
         .map(
             it ->
-                DefaultValues.contains(it.transport())
+                !settings.isSet(settingOf(it))
                     ? new ListenerConfig(
                         it.name(), transport, it.options(), it.settings(), it.tls())
                     : it)
         .toList();
   }
 
-  private static ClusterConfig cluster(
-      ClusterConfig cluster, @Nullable Choice<PeerTransportFactory> choice) {
-    if (choice == null || choice.chosen().name().equals(cluster.peerTransport())) {
-      return cluster;
-    }
-    if (!DefaultValues.contains(cluster.peerTransport())) {
-      throw contradiction(
-          choice,
-          "transport " + choice.chosen().name(),
-          "quoin.cluster.peer.transport is " + cluster.peerTransport());
-    }
+  private static String settingOf(ListenerConfig listener) {
+    return "quoin.listeners." + listener.name() + ".transport";
+  }
+
+  private ClusterConfig cluster(ClusterConfig cluster) {
     return new ClusterConfig(
         cluster.founders(),
         cluster.host(),
-        choice.chosen().name(),
+        agreed(
+            code.peers,
+            PeerTransportFactory::name,
+            "transport",
+            PEER_TRANSPORT,
+            cluster.peerTransport()),
         cluster.listen(),
         cluster.peer(),
         cluster.shards(),
@@ -170,10 +288,50 @@ final class Choices {
         cluster.repairDelay());
   }
 
-  private static KvException contradiction(Choice<?> choice, String chosen, String configured) {
+  private static KvException contradiction(
+      Layer.Chosen<?> choice, String chosen, String configured) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
         "%s chooses the %s, but %s; remove one of them, or make them agree"
             .formatted(choice.source(), chosen, configured));
+  }
+
+  /** Not an error, because a program may offer several factories for its users to select from. */
+  private void warnOfUnused(NodeConfig config) {
+    ClusterConfig cluster = config.cluster();
+    warnOfUnused(
+        code.engines,
+        StorageEngineFactory::name,
+        List.of(config.store().engine()),
+        "quoin.store.engine");
+    warnOfUnused(
+        code.transports,
+        ServerTransportFactory::name,
+        config.listeners().stream().map(ListenerConfig::transport).toList(),
+        "quoin.listeners.*.transport");
+    warnOfUnused(
+        code.peers,
+        PeerTransportFactory::name,
+        cluster == null ? List.of() : List.of(cluster.peerTransport()),
+        PEER_TRANSPORT);
+    warnOfUnused(
+        code.consensus,
+        ConsensusFactory::name,
+        cluster == null ? List.of() : List.of(settings.consensus()),
+        CONSENSUS);
+  }
+
+  private static <F> void warnOfUnused(
+      Layer<F> layer, Function<F, String> name, List<String> used, String setting) {
+    List<String> names = layer.offered().stream().map(name).toList();
+    if (!names.isEmpty() && names.stream().noneMatch(used::contains)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "a Multibinder makes {0} available, but the node uses {1}; set {2}, or bind the factory"
+              + " directly",
+          names,
+          used,
+          setting);
+    }
   }
 }

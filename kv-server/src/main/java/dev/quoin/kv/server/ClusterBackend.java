@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -8,13 +9,12 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
-import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.consensus.cluster.requests.ClusterRequests;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
-import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -57,52 +57,57 @@ final class ClusterBackend implements NodeBackend {
   }
 
   static ClusterBackend open(
-      NodeConfig config,
-      NodeParts parts,
+      Components parts,
       NodeAssembly.Tuning tuning,
       NodeCertificates certificates,
       Closers closers) {
+    NodeConfig config = parts.config();
     ClusterConfig clusterConfig = Objects.requireNonNull(config.cluster());
     Tls tls = tls(clusterConfig, parts);
     certificates.addPeer("quoin.cluster.peer.tls", tls, clusterConfig.peer().host());
-    PeerTransport peers = peers(clusterConfig, parts, tls);
+    PeerTransport peers = peers(parts, tls);
     // The cluster closes the transport too, but only if it has started.
     closers.add(peers::close);
     Cluster cluster =
         ClusterNode.start(
-            options(config, clusterConfig, tuning),
-            tuning.cluster().apply(parts(config, parts, peers)));
+            options(config, clusterConfig, tuning), tuning.cluster().apply(parts(parts, peers)));
     closers.add(cluster::close);
     return new ClusterBackend(config, clusterConfig, parts.platform(), cluster);
   }
 
-  private static @Nullable Tls tls(ClusterConfig clusterConfig, NodeParts parts) {
+  private static @Nullable Tls tls(ClusterConfig clusterConfig, Components parts) {
     return clusterConfig.tls() == null ? null : Tls.open(clusterConfig.tls(), parts.platform());
   }
 
-  private static PeerTransport peers(
-      ClusterConfig clusterConfig, NodeParts parts, @Nullable Tls tls) {
-    PeerTransportFactory factory = parts.peerTransport(clusterConfig.peerTransport());
+  private static PeerTransport peers(Components parts, @Nullable Tls tls) {
+    PeerTransportFactory factory = Objects.requireNonNull(parts.cluster()).peers();
     return tls == null ? factory.create(parts.platform()) : factory.create(parts.platform(), tls);
   }
 
-  /** Implements {@link Node#createFrom}. */
-  static List<String> create(
-      NodeConfig config, NodeParts parts, Path store, Map<String, RouteRule> routes) {
-    ClusterConfig clusterConfig = Objects.requireNonNull(config.cluster());
-    try (PeerTransport unused = peers(clusterConfig, parts, tls(clusterConfig, parts))) {
+  /** Implements {@link NodeBuilder#createFrom}. */
+  static List<String> create(Components parts, Path store, Map<String, RouteRule> routes) {
+    NodeConfig config = parts.config();
+    ClusterConfig clusterConfig = config.cluster();
+    if (clusterConfig == null) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "quoin.cluster.founders is empty; it must list at least this node, %s"
+              .formatted(config.name()));
+    }
+    try (PeerTransport unused = peers(parts, tls(clusterConfig, parts))) {
       return ClusterNode.create(
           options(config, clusterConfig, NodeAssembly.Tuning.DEFAULTS),
-          parts(config, parts, unused),
+          parts(parts, unused),
           store,
           new RouteChanges(routes));
     }
   }
 
-  private static ClusterParts parts(NodeConfig config, NodeParts parts, PeerTransport peers) {
-    return ClusterParts.of(parts.log(), parts.engine(config.store().engine()), peers)
+  private static ClusterParts parts(Components parts, PeerTransport peers) {
+    return ClusterParts.of(
+            Objects.requireNonNull(parts.cluster()).consensus(), parts.log(), parts.engine(), peers)
         .platform(parts.platform())
-        .engine(config.store().settings(), parts.storageListener())
+        .engine(parts.config().store().settings(), parts.storageListener())
         .listener(parts.clusterListener());
   }
 
@@ -118,8 +123,8 @@ final class ClusterBackend implements NodeBackend {
         new ClusterOptions.InitialLayout(clusterConfig.shards(), config.store().valueLimitBytes()),
         clusterConfig.heartbeat(),
         clusterConfig.logBytes(),
-        ReplicaOptions.defaults().sessions(config.sessions().idle(), config.sessions().limit()),
-        tuning.groups(),
+        config.sessions(),
+        tuning.snapshotEvery(),
         clusterConfig.maxClockSkew(),
         new Upkeep(clusterConfig.zone(), clusterConfig.repairDelay(), tuning.parentRetention()));
   }

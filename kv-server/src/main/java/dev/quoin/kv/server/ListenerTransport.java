@@ -9,15 +9,15 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A listener's transport and TLS context, created first so that bad settings fail fast. */
 record ListenerTransport(ListenerConfig config, ServerTransport transport, @Nullable Tls tls) {
   /** Throws INVALID_ARGUMENT for invalid settings, UNSUPPORTED if the transport lacks TLS. */
-  static ListenerTransport of(ListenerConfig config, NodeParts parts) {
+  static ListenerTransport of(ListenerConfig config, Components parts) {
     ServerTransport transport =
-        parts
-            .transport(config.name(), config.transport())
+        Objects.requireNonNull(parts.transports().get(config.name()))
             .create(parts.platform(), config.settings());
     if (config.tls() == null) {
       return new ListenerTransport(config, transport, null);

@@ -1,10 +1,10 @@
 package dev.quoin.kv.server;
 
 import com.google.inject.Module;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -69,15 +69,18 @@ public final class Node implements AutoCloseable {
     this.closers = closers;
   }
 
+  /** Returns a builder, which takes the settings and any components that are chosen in code. */
+  public static NodeBuilder builder() {
+    return new NodeBuilder();
+  }
+
   /**
-   * Opens the store and starts the listeners. If a step fails, everything opened so far is closed.
+   * Starts a node from a configuration and its parts.
    *
-   * @throws KvException with outcome NOT_APPLIED: INVALID_ARGUMENT if an engine or transport is not
-   *     available or rejects its settings; IN_USE if the directory is locked or a port is taken;
-   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the store cannot be opened
+   * @throws KvException as for {@link NodeBuilder#start}
    */
   public static Node start(NodeConfig config, NodeParts parts) {
-    return NodeAssembly.start(config, parts, NodeAssembly.Tuning.DEFAULTS);
+    return builder().settings(NodeSettings.of(config)).parts(parts).start();
   }
 
   /**
@@ -88,7 +91,7 @@ public final class Node implements AutoCloseable {
    *     contradicts the configuration or would have no effect
    */
   public static Node start(NodeConfig config, Module... modules) {
-    return start(config, BoundParts.of(config, modules));
+    return builder().settings(NodeSettings.of(config)).modules(modules).start();
   }
 
   /**
@@ -116,13 +119,7 @@ public final class Node implements AutoCloseable {
    */
   public static List<String> createFrom(
       Path store, NodeConfig config, NodeParts parts, Map<String, RouteRule> routes) {
-    if (config.cluster() == null) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "quoin.cluster.founders is empty; it must list at least this node, %s"
-              .formatted(config.name()));
-    }
-    return ClusterBackend.create(Choices.apply(config, parts), parts, store, routes);
+    return builder().settings(NodeSettings.of(config)).parts(parts).createFrom(store, routes);
   }
 
   /** Returns the name of this node. */
@@ -133,6 +130,11 @@ public final class Node implements AutoCloseable {
   /** Returns the configuration in effect, with the engine and transports that modules chose. */
   public NodeConfig config() {
     return config;
+  }
+
+  /** Returns the clock, threads, randomness, files and tracer that this node uses. */
+  public Platform platform() {
+    return platform;
   }
 
   /**

@@ -1,10 +1,10 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.BackupConfig;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds every node, real or simulated, from its storage outwards. It is public only for the
- * simulation; applications call {@link Node#start}. A request passes through the layers in the
- * opposite order:
+ * simulation; applications call {@link NodeBuilder#start}. A request passes through the layers in
+ * the opposite order:
  *
  * <pre>
  * listener, membership gate, access control, tracing, dispatcher, NodeRequests, backend
@@ -44,19 +44,19 @@ public final class NodeAssembly {
    * The properties of a node that are not settings, because only a simulation changes them.
    *
    * @param metrics whether the node has a metrics registry, which also observes the real JVM
-   * @param groups the options of the Raft groups
+   * @param snapshotEvery the number of entries between two snapshots of a shard
    * @param parentRetention how long the parents of a split shard are kept
    * @param cluster adjusts the parts of the replication layer
    */
   public record Tuning(
       boolean metrics,
-      GroupOptions groups,
+      int snapshotEvery,
       Duration parentRetention,
       UnaryOperator<ClusterParts> cluster) {
     static final Tuning DEFAULTS =
         new Tuning(
             true,
-            GroupOptions.defaults(),
+            ClusterOptions.DEFAULT_SNAPSHOT_EVERY,
             Upkeep.DEFAULTS.parentRetention(),
             UnaryOperator.identity());
   }
@@ -68,10 +68,10 @@ public final class NodeAssembly {
   private final Telemetry telemetry;
 
   /** The parts as the caller gave them, for engines and logs that are not the node's own. */
-  private final NodeParts supplied;
+  private final Components supplied;
 
   /** The parts with the node's tracer and metrics. */
-  private final NodeParts parts;
+  private final Components parts;
 
   private final Platform platform;
   private final NodeEvents events;
@@ -81,26 +81,25 @@ public final class NodeAssembly {
   /** The endpoint of the first listener of each transport, by transport name. */
   private final Map<String, Endpoint> clientEndpoints = new ConcurrentHashMap<>();
 
-  private NodeAssembly(NodeConfig config, NodeParts supplied, Tuning tuning, Closers closers) {
-    this.config = config;
+  private NodeAssembly(Components supplied, Tuning tuning, Closers closers) {
+    this.config = supplied.config();
     this.tuning = tuning;
     this.closers = closers;
     this.supplied = supplied;
     this.platform = supplied.platform();
     this.telemetry = tuning.metrics() ? Telemetry.of(config, engines) : Telemetry.NONE;
     closers.add(telemetry::close);
-    NodeParts traced = supplied.tracer(platform.tracer().with("quoin.node", config.name()));
-    this.parts = telemetry.parts(engines.track(traced));
+    this.parts = supplied.observedBy(engines, telemetry);
     this.events = new NodeEvents(config.name(), telemetry.requests(), parts.dispatchListeners());
     this.certificates = new NodeCertificates(config.name(), platform.clock());
     this.facts = new NodeFacts(config, platform.clock());
   }
 
-  /** Implements {@link Node#start(NodeConfig, NodeParts)}. */
-  public static Node start(NodeConfig config, NodeParts parts, Tuning tuning) {
+  /** Implements {@link NodeBuilder#start}. */
+  public static Node start(NodeBuilder builder, Tuning tuning) {
     Closers closers = new Closers();
     try {
-      return new NodeAssembly(Choices.apply(config, parts), parts, tuning, closers).assemble();
+      return new NodeAssembly(builder.resolve(), tuning, closers).assemble();
     } catch (RuntimeException | Error e) {
       closers.closeAfter(e);
       throw e;
@@ -142,7 +141,7 @@ public final class NodeAssembly {
     NodeBackend backend =
         config.cluster() == null
             ? StandaloneBackend.open(config, parts, events, closers)
-            : ClusterBackend.open(config, parts, tuning, certificates, closers);
+            : ClusterBackend.open(parts, tuning, certificates, closers);
     facts.add(backend::facts);
     facts.add(certificates::facts);
     telemetry.watch(certificates);
@@ -155,12 +154,7 @@ public final class NodeAssembly {
       return;
     }
     NodeStorage storage =
-        new NodeStorage(
-            platform,
-            // Resolved lazily: a standalone node needs no log implementation.
-            (directory, logPlatform) -> supplied.log().open(directory, logPlatform),
-            supplied.engine(config.store().engine()),
-            config.store().settings());
+        new NodeStorage(platform, supplied.log(), supplied.engine(), config.store().settings());
     NodeBackups backups =
         new NodeBackups(
             backup, config.store().data(), backend.export(), backend.cluster(), storage);

@@ -2,9 +2,9 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
-import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,7 @@ import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -18,9 +19,12 @@ import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Finds problems that would prevent a node from starting. The check opens neither the store nor a
@@ -28,27 +32,33 @@ import java.util.Map;
  */
 public final class NodeCheck {
   private final NodeConfig config;
-  private final NodeParts parts;
+  private final Components parts;
   private final List<KvException> problems = new ArrayList<>();
 
-  private NodeCheck(NodeConfig config, NodeParts parts) {
-    this.config = config;
+  private NodeCheck(Components parts) {
+    this.config = parts.config();
     this.parts = parts;
   }
 
   /** Returns the problems found, and logs the warnings that the node would log. Blocks. */
   public static List<KvException> problems(NodeConfig config, NodeParts parts) {
-    NodeConfig chosen;
+    return problems(Node.builder().settings(NodeSettings.of(config)).parts(parts));
+  }
+
+  static List<KvException> problems(NodeBuilder builder) {
+    Components parts;
     try {
-      chosen = Choices.apply(config, parts);
+      parts = builder.resolve();
     } catch (KvException e) {
-      return List.of(e);
+      return Stream.concat(Stream.of(e), Arrays.stream(e.getSuppressed()))
+          .map(KvException.class::cast)
+          .toList();
     }
-    return new NodeCheck(chosen, parts).run();
+    return new NodeCheck(parts).run();
   }
 
   private List<KvException> run() {
-    check(() -> parts.engine(config.store().engine()).checkSettings(config.store().settings()));
+    check(() -> parts.engine().checkSettings(config.store().settings()));
     check(this::checkDirectory);
     config.listeners().forEach(listener -> check(() -> ListenerTransport.of(listener, parts)));
     for (ListenerConfig listener : config.listeners()) {
@@ -60,7 +70,9 @@ public final class NodeCheck {
     check(this::checkEndpoints);
     ClusterConfig cluster = config.cluster();
     if (cluster != null) {
-      check(parts::log);
+      check(
+          () ->
+              Objects.requireNonNull(parts.cluster()).consensus().check(cluster.founders().size()));
       check(() -> checkPeers(cluster));
     }
     if (config.security().enabled()) {
@@ -84,7 +96,6 @@ public final class NodeCheck {
   }
 
   private void checkPeers(ClusterConfig cluster) {
-    parts.peerTransport(cluster.peerTransport());
     if (cluster.tls() != null) {
       Tls tls = Tls.open(cluster.tls(), parts.platform());
       tls.checkValidity();

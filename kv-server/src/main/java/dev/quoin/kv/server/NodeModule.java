@@ -52,6 +52,13 @@ public final class NodeModule extends AbstractModule {
     Provider<Injector> injector = getProvider(Injector.class);
     Provider<NodeParts> parts = new Once<>(() -> new BoundParts(injector.get()).parts())::get;
     bind(NodeParts.class).toProvider(parts);
+    Provider<NodeBuilder> builder =
+        () -> {
+          NodeBuilder node = Node.builder();
+          new BoundParts(injector.get()).addTo(node);
+          return node;
+        };
+    bind(NodeBuilder.class).toProvider(builder);
   }
 
   /** All instances are equal, so that Guice installs only one of them. */

@@ -1,7 +1,5 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -15,12 +13,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.ServiceLoader;
-import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * The pluggable components of a node. If two factories in a list have the same name, the first is
- * used. Immutable.
+ * used. Immutable. {@link NodeBuilder} offers the same, and also chooses the consensus.
  *
  * <p>The configuration selects among the available factories by name. The methods that start with
  * {@code use} choose one in code instead, as a Guice module does. The node then fails to start with
@@ -61,37 +57,27 @@ public record NodeParts(
       Collection<DispatchListener> dispatchListeners,
       StorageListener storageListener) {
     List<StorageEngineFactory> allEngines = new ArrayList<>(engines);
-    allEngines.addAll(found(StorageEngineFactory.class));
+    allEngines.addAll(Layer.onClassPath(StorageEngineFactory.class));
     List<ServerTransportFactory> allTransports = new ArrayList<>(transports);
-    allTransports.addAll(found(ServerTransportFactory.class));
+    allTransports.addAll(Layer.onClassPath(ServerTransportFactory.class));
     return new NodeParts(
         platform,
         allEngines,
         allTransports,
-        found(PhysicalLogFactory.class),
-        found(PeerTransportFactory.class),
+        Layer.onClassPath(PhysicalLogFactory.class),
+        Layer.onClassPath(PeerTransportFactory.class),
         List.copyOf(dispatchListeners),
         storageListener,
         ClusterListener.NONE);
   }
 
-  /** Tries the context class loader, then this class's; they can differ in a plugin or web app. */
-  private static <T> List<T> found(Class<T> service) {
-    List<T> found = new ArrayList<>();
-    ServiceLoader.load(service).forEach(found::add);
-    if (found.isEmpty()) {
-      ServiceLoader.load(service, NodeParts.class.getClassLoader()).forEach(found::add);
-    }
-    return found;
-  }
-
   /** Returns a copy that chooses the engine, and its directory if the factory has a default. */
   public NodeParts useEngine(StorageEngineFactory engine) {
-    return useEngine(engine, "NodeParts.useEngine");
-  }
-
-  NodeParts useEngine(StorageEngineFactory engine, String source) {
-    return with(new Choice<>(source, "engine", engine, engines), transports, logs, peerTransports);
+    return with(
+        new Choice<>("NodeParts.useEngine", "engine", engine, engines),
+        transports,
+        logs,
+        peerTransports);
   }
 
   /**
@@ -99,37 +85,29 @@ public record NodeParts(
    * if there are none, those that name no transport.
    */
   public NodeParts useTransport(ServerTransportFactory transport) {
-    return useTransport(transport, "NodeParts.useTransport");
-  }
-
-  NodeParts useTransport(ServerTransportFactory transport, String source) {
     return with(
-        engines, new Choice<>(source, "transport", transport, transports), logs, peerTransports);
+        engines,
+        new Choice<>("NodeParts.useTransport", "transport", transport, transports),
+        logs,
+        peerTransports);
   }
 
   /** Returns a copy that chooses the replication log of a cluster node. */
   public NodeParts useLog(PhysicalLogFactory log) {
-    return useLog(log, "NodeParts.useLog");
-  }
-
-  NodeParts useLog(PhysicalLogFactory log, String source) {
-    return with(engines, transports, new Choice<>(source, "log", log, logs), peerTransports);
+    return with(
+        engines, transports, new Choice<>("NodeParts.useLog", "log", log, logs), peerTransports);
   }
 
   /** Returns a copy that chooses the transport between the nodes of a cluster. */
   public NodeParts usePeerTransport(PeerTransportFactory transport) {
-    return usePeerTransport(transport, "NodeParts.usePeerTransport");
-  }
-
-  NodeParts usePeerTransport(PeerTransportFactory transport, String source) {
     return with(
         engines,
         transports,
         logs,
-        new Choice<>(source, "peer transport", transport, peerTransports));
+        new Choice<>("NodeParts.usePeerTransport", "peer transport", transport, peerTransports));
   }
 
-  NodeParts with(
+  private NodeParts with(
       List<StorageEngineFactory> otherEngines,
       List<ServerTransportFactory> otherTransports,
       List<PhysicalLogFactory> otherLogs,
@@ -175,43 +153,5 @@ public record NodeParts(
   public static NodeParts discovered() {
     return discovered(
         Platform.system(), List.of(), List.of(), List.of(), StorageListener.logging());
-  }
-
-  StorageEngineFactory engine(String name) {
-    return named("quoin.store.engine", name, engines, StorageEngineFactory::name);
-  }
-
-  ServerTransportFactory transport(String listener, String name) {
-    String setting = "quoin.listeners." + listener + ".transport";
-    return named(setting, name, transports, ServerTransportFactory::name);
-  }
-
-  PeerTransportFactory peerTransport(String name) {
-    return named("quoin.cluster.peer.transport", name, peerTransports, PeerTransportFactory::name);
-  }
-
-  PhysicalLogFactory log() {
-    return logs.stream()
-        .findFirst()
-        .orElseThrow(
-            () ->
-                KvException.notApplied(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "quoin.cluster requires a replication log, but none is on the class path; add"
-                        + " kv-log"));
-  }
-
-  private static <T> T named(String setting, String name, List<T> all, Function<T, String> nameOf) {
-    TreeMap<String, T> known = new TreeMap<>();
-    all.forEach(one -> known.putIfAbsent(nameOf.apply(one), one));
-    T found = known.get(name);
-    if (found == null) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "%s: %s is not on the class path (available: %s)"
-              .formatted(
-                  setting, name, known.isEmpty() ? "none" : String.join(", ", known.keySet())));
-    }
-    return found;
   }
 }

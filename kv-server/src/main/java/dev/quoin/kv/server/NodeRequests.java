@@ -1,10 +1,9 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
-import dev.quoin.kv.server.dispatch.RequestKind;
-import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -71,8 +70,8 @@ final class NodeRequests implements RequestService {
   }
 
   @Override
-  public boolean takesLong(RequestKind kind) {
-    return backend.takesLong(kind);
+  public boolean takesLong(RequestType type) {
+    return backend.takesLong(type);
   }
 
   @Override

@@ -26,16 +26,8 @@ final class OpenEngines {
   /** Weak references, because this class is not notified when an engine is closed. */
   private final Queue<WeakReference<StorageEngine>> engines = new ConcurrentLinkedQueue<>();
 
-  /** Returns a copy of the parts whose engines are tracked. */
-  NodeParts track(NodeParts given) {
-    return given.with(
-        given.engines().stream().map(this::track).toList(),
-        given.transports(),
-        given.logs(),
-        given.peerTransports());
-  }
-
-  private StorageEngineFactory track(StorageEngineFactory factory) {
+  /** Returns a factory whose engines are tracked. */
+  StorageEngineFactory track(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
       @Override
       public String name() {

@@ -72,17 +72,13 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   }
 
   @Override
-  public NodeParts parts(NodeParts given) {
-    ClusterListener listener = given.clusterListener();
-    return new NodeParts(
-        given.platform(),
-        given.engines(),
-        given.transports(),
-        given.logs(),
-        given.peerTransports(),
-        given.dispatchListeners(),
-        StorageListener.both(storage, given.storageListener()),
-        replication == null ? listener : new CompositeClusterListener(replication, listener));
+  public StorageListener before(StorageListener listener) {
+    return StorageListener.both(storage, listener);
+  }
+
+  @Override
+  public ClusterListener before(ClusterListener listener) {
+    return replication == null ? listener : new BothClusterListeners(replication, listener);
   }
 
   @Override
@@ -211,46 +207,6 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   @Override
   public void close() {
     closers.close();
-  }
-
-  /** Forwards each event to the built-in listener, which never throws, then the application's. */
-  private record CompositeClusterListener(ClusterListener builtIn, ClusterListener application)
-      implements ClusterListener {
-    @Override
-    public void logSynced(long nanos) {
-      builtIn.logSynced(nanos);
-      application.logSynced(nanos);
-    }
-
-    @Override
-    public void ledBy(long group, @Nullable String leader, int term) {
-      builtIn.ledBy(group, leader, term);
-      application.ledBy(group, leader, term);
-    }
-
-    @Override
-    public void proposed(int commands, int bytes) {
-      builtIn.proposed(commands, bytes);
-      application.proposed(commands, bytes);
-    }
-
-    @Override
-    public void applied(int entries, long nanos) {
-      builtIn.applied(entries, nanos);
-      application.applied(entries, nanos);
-    }
-
-    @Override
-    public void repaired(long group, String node, int entries, long bytes) {
-      builtIn.repaired(group, node, entries, bytes);
-      application.repaired(group, node, entries, bytes);
-    }
-
-    @Override
-    public void readRound(int reads, long nanos) {
-      builtIn.readRound(reads, nanos);
-      application.readRound(reads, nanos);
-    }
   }
 
   /**

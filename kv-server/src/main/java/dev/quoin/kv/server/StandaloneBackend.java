@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.core.StoreService;
@@ -14,7 +15,6 @@ import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.StoreConfig;
-import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -50,7 +50,7 @@ final class StandaloneBackend implements NodeBackend {
   }
 
   static StandaloneBackend open(
-      NodeConfig config, NodeParts parts, SessionListener sessions, Closers closers) {
+      NodeConfig config, Components parts, SessionListener sessions, Closers closers) {
     DeviceFailureListener device = new DeviceFailureListener();
     EmbeddedKv store = store(config.store(), parts, device);
     closers.add(store::close);
@@ -62,12 +62,10 @@ final class StandaloneBackend implements NodeBackend {
   }
 
   private static EmbeddedKv store(
-      StoreConfig config, NodeParts parts, DeviceFailureListener device) {
+      StoreConfig config, Components parts, DeviceFailureListener device) {
     StorageListener listener = StorageListener.both(parts.storageListener(), device);
     StorageEngine engine =
-        parts
-            .engine(config.engine())
-            .open(config.data(), parts.platform(), listener, config.settings());
+        parts.engine().open(config.data(), parts.platform(), listener, config.settings());
     EmbeddedOptions options =
         EmbeddedOptions.defaults()
             .durability(config.durability())

@@ -1,10 +1,12 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.overview.RequestCounts;
 import dev.quoin.kv.server.overview.RequestTotals;
+import dev.quoin.kv.spi.event.StorageListener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +15,6 @@ interface Telemetry extends RequestCounts, AutoCloseable {
   /** Records no metrics. */
   Telemetry NONE =
       new Telemetry() {
-        @Override
-        public NodeParts parts(NodeParts given) {
-          return given;
-        }
-
         @Override
         public DispatchListener requests() {
           return DispatchListener.NONE;
@@ -52,8 +49,15 @@ interface Telemetry extends RequestCounts, AutoCloseable {
     }
   }
 
-  /** Returns a copy of the parts with listeners that record metrics. */
-  NodeParts parts(NodeParts given);
+  /** Returns a listener that records the metrics of an event, and then calls {@code listener}. */
+  default StorageListener before(StorageListener listener) {
+    return listener;
+  }
+
+  /** Like {@link #before(StorageListener)}. */
+  default ClusterListener before(ClusterListener listener) {
+    return listener;
+  }
 
   /** Returns the listener that records request metrics. It never throws. */
   DispatchListener requests();

@@ -92,7 +92,7 @@ class NodeModuleTest {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new Parts(), new NodeModule());
     NodeParts parts = injector.getInstance(NodeParts.class);
     assertThat(parts.transports().get(0)).isInstanceOf(Nodes.ListenerTransport.class);
-    assertThat(parts.engine("reference")).isInstanceOf(ReferenceEngineFactory.class);
+    assertThat(parts.engines().get(0)).isInstanceOf(ReferenceEngineFactory.class);
     assertThat(parts.storageListener()).isSameAs(storage);
     assertThat(injector.getInstance(NodeParts.class)).isSameAs(parts);
   }

@@ -11,7 +11,7 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.server.RunningNode;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -153,7 +153,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
             + security.settings(false)
             + DevNode.backup(backup);
     return new RunningNode(terminal(), node -> ready(node.endpoints(), security))
-        .run(NodeConfig.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
+        .run(NodeSettings.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
   }
 
   private int runInChildProcesses(List<DevNode> cluster) throws IOException {
@@ -168,7 +168,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
   private int runInThisProcess(List<DevNode> cluster) throws Exception {
     List<FutureTask<Integer>> running = new ArrayList<>();
     for (DevNode node : cluster) {
-      NodeConfig config = NodeConfig.read(node.config(), System.getenv());
+      NodeSettings config = NodeSettings.read(node.config(), System.getenv());
       FutureTask<Integer> task = new FutureTask<>(() -> run(config));
       running.add(task);
       new Thread(task, node.name()).start();
@@ -181,7 +181,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
   }
 
   /** Runs one node. Reports a startup failure immediately, without waiting for the other nodes. */
-  private int run(NodeConfig config) throws InterruptedException {
+  private int run(NodeSettings config) throws InterruptedException {
     try {
       return new RunningNode(terminal()).run(config);
     } catch (KvException e) {

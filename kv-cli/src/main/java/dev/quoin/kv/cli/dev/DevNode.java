@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.security.KeyFiles;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -212,7 +213,7 @@ record DevNode(String name, Path config, int port) {
    * @throws KvException with {@code IN_USE} if a port is taken
    */
   void checkPorts() {
-    NodeConfig parsed = NodeConfig.read(config, System.getenv());
+    NodeConfig parsed = NodeSettings.read(config, System.getenv()).config();
     List<Endpoint> endpoints = new ArrayList<>();
     parsed.listeners().forEach(listener -> endpoints.add(listener.options().endpoint()));
     if (parsed.cluster() != null) {

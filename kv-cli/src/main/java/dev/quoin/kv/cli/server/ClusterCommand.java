@@ -6,10 +6,9 @@ import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -57,12 +56,14 @@ public final class ClusterCommand {
     @Override
     public Integer call() throws Exception {
       Map<String, RouteRule> routes = route.changes().rules();
-      NodeConfig node = ServerCommand.read(config);
+      NodeSettings settings = ServerCommand.read(config);
+      NodeConfig node = settings.config();
       Engines.check(node.store().engine());
-      NodeParts parts =
-          NodeParts.discovered(
-              Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal()));
-      List<String> keyspaces = Node.createFrom(from, node, parts, routes);
+      List<String> keyspaces =
+          Node.builder()
+              .settings(settings)
+              .storageListener(new HintPrinter(terminal()))
+              .createFrom(from, routes);
       terminal()
           .out()
           .println(

@@ -5,7 +5,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.server.config.EffectiveSetting;
-import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -48,7 +48,7 @@ public final class ConfigCommand extends TerminalCommand implements Callable<Int
   public Integer call() throws IOException {
     // Validate before printing, because a secret under a misspelled name would not be masked.
     if (config == null) {
-      NodeConfig.parse("", "the defaults", System.getenv());
+      NodeSettings.parse("", "the defaults", System.getenv());
     } else {
       ServerCommand.read(config);
     }

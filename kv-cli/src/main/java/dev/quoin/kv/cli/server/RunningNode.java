@@ -7,10 +7,9 @@ import dev.quoin.kv.cli.command.HintPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.NodeParts;
-import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.NodeBuilder;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,24 +44,24 @@ public final class RunningNode {
   }
 
   /** Runs the node until a signal or a disk failure stops it, and returns the exit code. */
-  public int run(NodeConfig config) throws InterruptedException {
-    Engines.check(config.store().engine());
-    if (config.cluster() != null) {
+  public int run(NodeSettings settings) throws InterruptedException {
+    Engines.check(settings.config().store().engine());
+    if (settings.config().cluster() != null) {
       ProcessMemory.setLimitBytes(HeapShare.nodeIndexBytes());
     }
     return run(
-        config,
-        NodeParts.discovered(
-                Platform.system(), List.of(), List.of(), List.of(), HintPrinter.forNode(terminal))
+        Node.builder()
+            .settings(settings)
+            .storageListener(HintPrinter.forNode(terminal))
             .tracer(OpenTelemetryTracer.ofProcess()));
   }
 
-  int run(NodeConfig config, NodeParts parts) throws InterruptedException {
+  int run(NodeBuilder builder) throws InterruptedException {
     GRPC_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
     CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     AtomicBoolean clean = new AtomicBoolean();
-    Node node = Node.start(config, parts);
+    Node node = builder.start();
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
@@ -90,7 +89,7 @@ public final class RunningNode {
       stopRequested.await();
       boolean failedBefore = failure.isDone();
       terminal.err().println(failedBefore ? describe(failure) : "stopping");
-      boolean drained = node.stop(config.shutdownTimeout());
+      boolean drained = node.stop(node.config().shutdownTimeout());
       if (failure.isDone()) {
         if (!failedBefore) {
           terminal.err().println(describe(failure));

@@ -6,10 +6,10 @@ import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.server.NodeCheck;
-import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.EffectiveSetting;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
@@ -59,9 +59,10 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
 
   @Override
   public Integer call() throws Exception {
-    NodeConfig node = read(config);
+    NodeSettings settings = read(config);
+    NodeConfig node = settings.config();
     if (check) {
-      return check(node);
+      return check(settings);
     }
     followParent();
     Path data = node.store().data();
@@ -71,12 +72,12 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
           .out()
           .println(node.name() + " is creating a new store in " + data.toAbsolutePath());
     }
-    return new RunningNode(terminal()).run(node);
+    return new RunningNode(terminal()).run(settings);
   }
 
-  private int check(NodeConfig node) {
-    List<KvException> problems = new ArrayList<>(NodeCheck.problems(node, NodeParts.discovered()));
-    if (node.backup() == null) {
+  private int check(NodeSettings settings) {
+    List<KvException> problems = new ArrayList<>(Node.builder().settings(settings).problems());
+    if (settings.config().backup() == null) {
       EffectiveSetting.list(config, System.getenv()).stream()
           .filter(
               setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
@@ -98,14 +99,14 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
   }
 
   /** Reads a node's configuration file and applies the overrides in this process's environment. */
-  static NodeConfig read(Path config) throws NoSuchFileException {
+  static NodeSettings read(Path config) throws NoSuchFileException {
     if (Files.isDirectory(config)) {
       throw new UsageException("--config " + config + " is a directory, not a file");
     }
     if (!Files.exists(config)) {
       throw new NoSuchFileException(config.toString());
     }
-    return NodeConfig.read(config, System.getenv());
+    return NodeSettings.read(config, System.getenv());
   }
 
   /**

@@ -16,8 +16,10 @@ import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.fault.FaultyFiles;
@@ -102,7 +104,8 @@ class FailedDeviceTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return new RunningNode(terminal).run(config, parts);
+                return new RunningNode(terminal)
+                    .run(Node.builder().settings(NodeSettings.of(config)).parts(parts));
               } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
               }

@@ -1,7 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
-import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
@@ -25,8 +24,8 @@ import java.util.TreeMap;
  * @param heartbeat the Raft heartbeat interval, from 10 ms to 1 s and the same on every node; an
  *     election starts after five intervals without contact with the leader
  * @param logBytes the target size of the log that the node's replicas share
- * @param replica the limits of each replica
- * @param groups the Raft options, which must be the same on every node
+ * @param sessions the limits of client sessions in each shard
+ * @param snapshotEvery the number of entries between two snapshots of a shard
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  * @param upkeep the node's zone, and the delays of self-repair and splits
  */
@@ -41,12 +40,15 @@ public record ClusterOptions(
     InitialLayout first,
     Duration heartbeat,
     long logBytes,
-    ReplicaOptions replica,
-    GroupOptions groups,
+    SessionOptions sessions,
+    int snapshotEvery,
     Duration maxClockSkew,
     Upkeep upkeep) {
   /** The default of {@link #maxClockSkew}. */
   public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
+  /** The default of {@link #snapshotEvery}. */
+  public static final int DEFAULT_SNAPSHOT_EVERY = 10_000;
 
   private static final long DEFAULT_LOG_BYTES = 256L << 20;
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
@@ -83,8 +85,8 @@ public record ClusterOptions(
         new InitialLayout(3, 1 << 20),
         Duration.ofMillis(100),
         DEFAULT_LOG_BYTES,
-        ReplicaOptions.defaults(),
-        GroupOptions.defaults(),
+        SessionOptions.defaults(),
+        DEFAULT_SNAPSHOT_EVERY,
         DEFAULT_MAX_CLOCK_SKEW,
         Upkeep.DEFAULTS);
   }
@@ -100,8 +102,8 @@ public record ClusterOptions(
         other,
         heartbeat,
         logBytes,
-        replica,
-        groups,
+        sessions,
+        snapshotEvery,
         maxClockSkew,
         upkeep);
   }
@@ -117,8 +119,8 @@ public record ClusterOptions(
         first,
         other,
         logBytes,
-        replica,
-        groups,
+        sessions,
+        snapshotEvery,
         maxClockSkew,
         upkeep);
   }

@@ -1,24 +1,22 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.consensus.raft.loop.LoopDriver;
-import dev.quoin.kv.consensus.raft.loop.LoopThreads;
 import dev.quoin.kv.consensus.replica.ExecutionListener;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(log, engine,
- * peers).platform(other)}.
+ * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(consensus,
+ * log, engine, peers).platform(other)}.
  *
- * @param loops starts the event loop of the Raft groups
+ * @param consensus runs the replicated groups
  * @param log opens the log that the node's replicas share
  * @param engine opens the storage engine of each replica
  * @param peers the transport between nodes; the node closes it
@@ -29,7 +27,7 @@ import java.util.function.Supplier;
 @Internal
 public record ClusterParts(
     Platform platform,
-    LoopDriver.Starter loops,
+    ConsensusFactory consensus,
     PhysicalLogFactory log,
     StorageEngineFactory engine,
     Map<String, String> engineSettings,
@@ -44,10 +42,13 @@ public record ClusterParts(
 
   /** Returns parts with the system platform, default engine settings and no listeners. */
   public static ClusterParts of(
-      PhysicalLogFactory log, StorageEngineFactory engine, PeerTransport peers) {
+      ConsensusFactory consensus,
+      PhysicalLogFactory log,
+      StorageEngineFactory engine,
+      PeerTransport peers) {
     return new ClusterParts(
         Platform.system(),
-        (name, factory) -> LoopThreads.start(Threads.system(), name, factory),
+        consensus,
         log,
         engine,
         Map.of(),
@@ -58,24 +59,10 @@ public record ClusterParts(
         () -> ExecutionListener.NONE);
   }
 
-  public ClusterParts loops(LoopDriver.Starter other) {
-    return new ClusterParts(
-        platform,
-        other,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        memoryBytes,
-        executions);
-  }
-
   public ClusterParts platform(Platform other) {
     return new ClusterParts(
         other,
-        loops,
+        consensus,
         log,
         engine,
         engineSettings,
@@ -89,13 +76,22 @@ public record ClusterParts(
   /** Returns a copy with other engine settings and another storage listener. */
   public ClusterParts engine(Map<String, String> settings, StorageListener other) {
     return new ClusterParts(
-        platform, loops, log, engine, settings, other, peers, listener, memoryBytes, executions);
+        platform,
+        consensus,
+        log,
+        engine,
+        settings,
+        other,
+        peers,
+        listener,
+        memoryBytes,
+        executions);
   }
 
   public ClusterParts listener(ClusterListener other) {
     return new ClusterParts(
         platform,
-        loops,
+        consensus,
         log,
         engine,
         engineSettings,
@@ -108,11 +104,29 @@ public record ClusterParts(
 
   public ClusterParts memoryBytes(long other) {
     return new ClusterParts(
-        platform, loops, log, engine, engineSettings, storage, peers, listener, other, executions);
+        platform,
+        consensus,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        other,
+        executions);
   }
 
   public ClusterParts executions(Supplier<ExecutionListener> other) {
     return new ClusterParts(
-        platform, loops, log, engine, engineSettings, storage, peers, listener, memoryBytes, other);
+        platform,
+        consensus,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        memoryBytes,
+        other);
   }
 }

@@ -9,8 +9,7 @@ import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.store.SeededGroup;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
@@ -19,6 +18,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -94,7 +94,7 @@ public final class EventualReplica implements AutoCloseable {
     this.engine = engine;
     this.store = store;
     this.log = parts.log().group(spec.number());
-    this.logging = new SerialTask(parts.loop()::beforeSync, this::log);
+    this.logging = new SerialTask(parts.consensus()::beforeSync, this::log);
     this.merging = new SerialTask(parts.applyExecutor(), this::merge);
     this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
     this.maxBatchBytes = engine.limits().batchBytes();
@@ -119,7 +119,7 @@ public final class EventualReplica implements AutoCloseable {
           LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), grace);
       GroupLog log = parts.log().group(spec.number());
       log.checkNoDataLost(store.position());
-      SeededGroup.identify(log, spec.self());
+      new StoredGroup(log).saveIdentity(spec.self(), true);
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
       }
@@ -269,7 +269,7 @@ public final class EventualReplica implements AutoCloseable {
     long index = log.lastIndex() + 1;
     log.append(index, TERM, KIND, CellCodec.encode(cells));
     parts
-        .loop()
+        .consensus()
         .whenDurable(
             () -> {
               durable.add(new Logged(index, writes));
@@ -419,13 +419,13 @@ public final class EventualReplica implements AutoCloseable {
     // Forget the group on the loop, so that no append can follow.
     CompletableFuture<Void> forgotten = new CompletableFuture<>();
     parts
-        .loop()
+        .consensus()
         .execute(
             () -> {
               parts.log().forget(spec.number());
               forgotten.complete(null);
             });
-    parts.loop().await(forgotten);
+    parts.consensus().await(forgotten);
     // Sync first, or a restart could find the group in the log but its engine empty.
     parts.log().sync();
     home.destroy();

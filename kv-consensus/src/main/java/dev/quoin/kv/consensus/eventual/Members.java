@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

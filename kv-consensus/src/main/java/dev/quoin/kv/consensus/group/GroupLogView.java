@@ -4,12 +4,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.LoggedEntry;
-import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.replica.ReplicaLog;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ public record GroupLogView(GroupLog log) implements ReplicaLog {
   @Override
   public @Nullable Bytes read(long index) {
     LoggedEntry entry = log.entry(index);
-    return entry.kind() == RaftCodec.COMMAND && !entry.data().isEmpty() ? entry.data() : null;
+    return entry.kind() == LoggedEntry.COMMAND && !entry.data().isEmpty() ? entry.data() : null;
   }
 
   @Override

@@ -1,122 +1,92 @@
 package dev.quoin.kv.consensus.group;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.codec.Operation;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
-import dev.quoin.kv.consensus.raft.loop.RaftGroup;
-import dev.quoin.kv.consensus.raft.store.GroupStore;
-import dev.quoin.kv.consensus.raft.store.RestoredGroup;
-import io.microraft.MembershipChangeMode;
-import io.microraft.RaftEndpoint;
-import io.microraft.RaftRole;
-import io.microraft.persistence.RestoredRaftState;
-import io.microraft.report.RaftGroupMembers;
-import io.microraft.report.RaftNodeReport;
-import io.microraft.report.RaftNodeReportListener;
-import io.microraft.report.RaftTerm;
-import io.microraft.statemachine.StateMachine;
-import java.util.Collection;
+import dev.quoin.kv.spi.consensus.ConsensusGroup;
+import dev.quoin.kv.spi.consensus.GroupConfig;
+import dev.quoin.kv.spi.consensus.GroupStateMachine;
+import dev.quoin.kv.spi.consensus.Membership;
+import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.consensus.Progress;
+import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's membership in one Raft group. Reports the leader, members and log progress, and
- * changes leadership and membership. Thread-safe and non-blocking.
- *
- * <p>Futures complete on the group's loop, so their callbacks must not block. They fail with a
- * {@link KvException}: a retryable UNAVAILABLE (NOT_APPLIED) if this node is not the leader or
- * another change is in progress, or IN_DOUBT if the leader changes meanwhile. A change that is
- * already in effect succeeds.
+ * This node's view of one group: what its {@link ConsensusGroup} reports, corrected by the
+ * heartbeats of other nodes. Thread-safe and non-blocking.
  */
 public final class GroupMember {
 
-  /** The voters of the membership at a log index: their majority, and the other nodes' names. */
+  /** The voters of a membership: their majority, and the other nodes' names. */
   record Voters(
-      long index,
-      RaftGroupMembers members,
-      boolean includesSelf,
-      int majority,
-      List<String> otherNodes) {}
-
-  private final RaftGroup group;
-  private final NodeId self;
-  private final LeadershipListener listener;
-  private volatile CompletableFuture<?> refreshed = CompletableFuture.completedFuture(null);
-  private volatile @Nullable RaftNodeReport report;
-  private volatile @Nullable Voters voters;
-  private final AtomicInteger latestLedTerm = new AtomicInteger();
-
-  /** The leader last reported to the listener. Confined to the loop thread. */
-  private @Nullable NodeId notifiedLeader;
-
-  private int notifiedTerm;
-
-  private GroupMember(
-      Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
-    this.listener = listener;
-    this.group = factory.apply(this::onReport);
-    this.self = (NodeId) group.node().getLocalEndpoint();
+      Membership membership, boolean includesSelf, int majority, List<String> otherNodes) {
+    long index() {
+      return membership.index();
+    }
   }
 
-  /** Creates a member that is not started. {@code factory} must use the given report listener. */
-  public static GroupMember of(
-      Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
-    return new GroupMember(factory, listener);
+  private final long id;
+  private final NodeId self;
+  private final ConsensusGroup consensus;
+  private final AtomicInteger latestLedTerm = new AtomicInteger();
+  private volatile CompletableFuture<?> refreshed = CompletableFuture.completedFuture(null);
+  private volatile Progress progress = new Progress(0, Map.of());
+  private volatile @Nullable Voters voters;
+
+  public GroupMember(long id, NodeId self, ConsensusGroup consensus) {
+    this.id = id;
+    this.self = self;
+    this.consensus = consensus;
   }
 
   /**
    * Creates a member that is backed by the node's shared log and not started yet. It resumes from
    * the group's state in the log, if there is any.
    *
-   * @param machine see {@link RaftGroup.Parts}
    * @throws KvException DAMAGED if the group's state in the log is incomplete
    */
-  public static GroupMember of(
-      GroupSpec spec,
-      GroupParts parts,
-      GroupOptions options,
-      StateMachine machine,
-      LeadershipListener listener) {
-    GroupLog log = parts.log().group(spec.number());
-    GroupStore store = new GroupStore(log, parts.payloads());
-    RestoredRaftState restored = RestoredGroup.of(log);
-    return of(
-        reports -> {
-          RaftGroup.Parts raftParts =
-              new RaftGroup.Parts(store, machine, parts.platform().random(), reports);
-          return restored == null
-              ? RaftGroup.create(
-                  spec.number(),
-                  parts.loop(),
-                  options,
-                  raftParts,
-                  spec.self(),
-                  List.copyOf(spec.originalMembers()))
-              : RaftGroup.restore(spec.number(), parts.loop(), options, raftParts, restored);
-        },
-        listener);
+  public static GroupMember open(
+      GroupSpec spec, GroupParts parts, int snapshotEvery, GroupStateMachine machine) {
+    GroupConfig config =
+        new GroupConfig(spec.number(), spec.self(), spec.originalMembers(), snapshotEvery);
+    StoredGroup storage = new StoredGroup(parts.log().group(spec.number()));
+    return new GroupMember(
+        spec.number(), spec.self(), parts.consensus().open(config, storage, machine));
   }
 
-  public RaftGroup group() {
-    return group;
+  /** Returns the group's number. */
+  public long id() {
+    return id;
   }
 
   public NodeId self() {
     return self;
   }
 
+  /** Returns the member of the protocol, for proposals and for changes of the members. */
+  public ConsensusGroup consensus() {
+    return consensus;
+  }
+
+  /** Returns why a future of {@link #consensus} has failed. */
+  KvException failureOf(Throwable thrown) {
+    Throwable failure = Futures.unwrap(thrown);
+    return failure instanceof KvException known
+        ? known
+        : KvException.inDoubt(ErrorCode.INTERNAL, "group " + id + ": " + failure, failure);
+  }
+
   /** Returns the leader, or null if none is known. */
   public @Nullable NodeId leader() {
-    RaftTerm own = group.node().getTerm();
-    boolean isOutdated = group.loop().haltedBy() != null || own.getTerm() < latestLedTerm.get();
-    return isOutdated ? null : (NodeId) own.getLeaderEndpoint();
+    boolean isOutdated = !consensus.isRunning() || consensus.term() < latestLedTerm.get();
+    return isOutdated ? null : consensus.leader();
   }
 
   /**
@@ -129,7 +99,7 @@ public final class GroupMember {
 
   /** Returns whether this member votes, and knows the leader. */
   public boolean participates() {
-    return leader() != null && role() != RaftRole.LEARNER && currentVoters().includesSelf();
+    return leader() != null && role() != Role.LEARNER && currentVoters().includesSelf();
   }
 
   /**
@@ -141,40 +111,40 @@ public final class GroupMember {
   }
 
   public int term() {
-    return group.node().getTerm().getTerm();
+    return consensus.term();
+  }
+
+  public Role role() {
+    return consensus.role();
   }
 
   /** Returns all members, including learners. */
-  public Collection<NodeId> members() {
-    return ids(group.node().getEffectiveMembers().getMembers());
+  public List<NodeId> members() {
+    return consensus.membership().members();
   }
 
-  /** Returns the voting members. */
-  public Collection<NodeId> voters() {
-    return ids(group.node().getEffectiveMembers().getVotingMembers());
+  public List<NodeId> voters() {
+    return consensus.membership().voters();
   }
 
   /** Returns whether there is an uncommitted membership change, which may still be overwritten. */
   public boolean isChanging() {
-    return group.node().getEffectiveMembers().getLogIndex()
-        != group.node().getCommittedMembers().getLogIndex();
+    return consensus.membership().index() != consensus.committedMembership().index();
   }
 
   /** Returns the voters in the form that every read needs, cached until the membership changes. */
   Voters currentVoters() {
-    RaftGroupMembers members = group.node().getEffectiveMembers();
+    Membership now = consensus.membership();
     Voters known = voters;
-    if (known == null || !members.equals(known.members)) {
-      Collection<NodeId> ids = ids(members.getVotingMembers());
+    if (known == null || !now.equals(known.membership)) {
+      List<NodeId> ids = now.voters();
       List<String> others =
           ids.stream()
               .map(NodeId::name)
               .filter(name -> !name.equals(self.name()))
               .distinct()
               .toList();
-      known =
-          new Voters(
-              members.getLogIndex(), members, ids.contains(self), ids.size() / 2 + 1, others);
+      known = new Voters(now, ids.contains(self), ids.size() / 2 + 1, others);
       voters = known;
     }
     return known;
@@ -183,36 +153,18 @@ public final class GroupMember {
   /** Returns this member's current standing. */
   Standing standing() {
     int term = term();
-    long commitIndex = leads() ? group.commitIndexAsLeader(term) : 0;
+    long commitIndex = leads() ? consensus.commitIndexAsLeader(term) : 0;
     Voters now = currentVoters();
-    boolean votes =
-        now.includesSelf && now.index == group.node().getCommittedMembers().getLogIndex();
+    boolean votes = now.includesSelf && now.index() == consensus.committedMembership().index();
     // The values belong together only if the term has not changed meanwhile.
-    return votes && term == term() && group.loop().haltedBy() == null
-        ? new Standing(term, now.index, commitIndex)
+    return votes && term == term() && consensus.isRunning()
+        ? new Standing(term, now.index(), commitIndex)
         : Standing.NONE;
-  }
-
-  private static Collection<NodeId> ids(Collection<RaftEndpoint> endpoints) {
-    return endpoints.stream().map(NodeId.class::cast).toList();
-  }
-
-  /** Returns this node's role in the group. */
-  public RaftRole role() {
-    RaftNodeReport last = report;
-    return last == null ? RaftRole.FOLLOWER : last.getRole();
-  }
-
-  /** Returns the last log index as of the last {@link #refresh}. */
-  public long lastIndex() {
-    RaftNodeReport last = report;
-    return last == null ? 0 : last.getLog().getLastLogOrSnapshotIndex();
   }
 
   /** Returns the commit index as of the last {@link #refresh}. */
   public long commitIndex() {
-    RaftNodeReport last = report;
-    return last == null ? 0 : last.getLog().getCommitIndex();
+    return progress.commitIndex();
   }
 
   /**
@@ -220,97 +172,16 @@ public final class GroupMember {
    * or 0 if that is unknown or this node is not the leader.
    */
   public long matchIndex(NodeId member) {
-    RaftNodeReport last = report;
-    return last == null ? 0 : last.getLog().getFollowerMatchIndices().getOrDefault(member, 0L);
+    return progress.matchIndexes().getOrDefault(member, 0L);
   }
 
-  /** Refreshes the log indices that this class reports. Completes in a later turn of the loop. */
+  /** Refreshes the log indices that this class reports. The future never fails. */
   public CompletableFuture<?> refresh() {
     CompletableFuture<?> last = refreshed;
     if (last.isDone()) {
-      last =
-          group
-              .node()
-              .getReport()
-              .handle((now, failure) -> report = now == null ? report : now.getResult());
+      last = consensus.progress().handle((now, failure) -> progress = now == null ? progress : now);
       refreshed = last;
     }
     return last;
-  }
-
-  /** Replicates an operation if this node is the leader, and returns the state machine's result. */
-  public CompletableFuture<Object> propose(Operation operation) {
-    return translate(group.node().replicate(operation), done -> done.getResult());
-  }
-
-  /** Adds a learner, which receives all entries but neither votes nor counts toward a quorum. */
-  public CompletableFuture<Void> addLearner(NodeId node) {
-    return change(node, MembershipChangeMode.ADD_LEARNER);
-  }
-
-  /** Adds a node as a voter, or promotes it if it is a learner. */
-  public CompletableFuture<Void> add(NodeId node) {
-    return change(node, MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER);
-  }
-
-  /**
-   * Removes a member. The removed node is not notified, so its replica must be stopped separately.
-   * A leader must transfer leadership instead of removing itself, because MicroRaft would still
-   * count it toward a majority of the remaining voters.
-   */
-  public CompletableFuture<Void> remove(NodeId node) {
-    return change(node, MembershipChangeMode.REMOVE_MEMBER);
-  }
-
-  private CompletableFuture<Void> change(NodeId node, MembershipChangeMode mode) {
-    RaftGroupMembers committed = group.node().getCommittedMembers();
-    if (leads() && isInEffect(committed, node, mode)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return translate(
-        group.node().changeMembership(node, mode, committed.getLogIndex()), done -> null);
-  }
-
-  private static boolean isInEffect(
-      RaftGroupMembers members, NodeId node, MembershipChangeMode mode) {
-    return switch (mode) {
-      case ADD_LEARNER -> members.getMembers().contains(node);
-      case ADD_OR_PROMOTE_TO_FOLLOWER -> members.getVotingMembers().contains(node);
-      case REMOVE_MEMBER -> !members.getMembers().contains(node);
-    };
-  }
-
-  /**
-   * Transfers leadership to a voter. The group rejects proposals as NOT_APPLIED until the transfer
-   * succeeds, or times out after a few heartbeats.
-   */
-  public CompletableFuture<Void> transferLeadership(NodeId node) {
-    return translate(group.node().transferLeadership(node), done -> null);
-  }
-
-  private <T, R extends @Nullable Object> CompletableFuture<R> translate(
-      CompletableFuture<T> raft, Function<T, R> value) {
-    CompletableFuture<R> result = new CompletableFuture<>();
-    var unused =
-        raft.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                result.complete(value.apply(done));
-              } else {
-                result.completeExceptionally(RaftFailures.of(group.id(), failure));
-              }
-            });
-    return result;
-  }
-
-  private void onReport(RaftNodeReport now) {
-    report = now;
-    NodeId leader = (NodeId) now.getTerm().getLeaderEndpoint();
-    int term = now.getTerm().getTerm();
-    if (term != notifiedTerm || !Objects.equals(leader, notifiedLeader)) {
-      notifiedTerm = term;
-      notifiedLeader = leader;
-      listener.changed(leader, term);
-    }
   }
 }

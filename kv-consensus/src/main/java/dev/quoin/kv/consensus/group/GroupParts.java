@@ -2,10 +2,6 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.peer.GroupPeers;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
-import dev.quoin.kv.consensus.raft.loop.RaftLoop;
-import dev.quoin.kv.consensus.raft.store.PayloadBudget;
-import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
@@ -14,6 +10,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -23,14 +20,13 @@ import java.util.function.IntSupplier;
  * The dependencies that all replicas on a node share.
  *
  * @param directory the parent of each replica's directory
- * @param log the node's shared log, which {@code loop} syncs
+ * @param log the node's shared log, which {@code consensus} syncs
  * @param admission rejects the writes that a replica would have no room for
- * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
  * @param readThreads run the reads that may span many shards
  * @param peers makes the calls between replicas that are not part of Raft
  * @param throttle limits the rate of snapshot transfers
- * @param raft the Raft settings, which must be the same on all nodes
+ * @param snapshotEvery the number of entries between two snapshots of a shard
  * @param listener receives replica events; the node must stop if a replica fails
  * @param featureLevel returns the feature level of the cluster
  */
@@ -41,17 +37,15 @@ public record GroupParts(
     DiskSpace diskSpace,
     Admission admission,
     PeerHealth peerHealth,
-    PayloadBudget payloads,
     HistoryBudget history,
-    RaftLoop loop,
+    Consensus consensus,
     Executor applyExecutor,
     ReadThreads readThreads,
     ReadRounds rounds,
-    MessageRouter router,
     GroupPeers peers,
     ReplicaEngine.Opener opener,
     Throttle throttle,
-    GroupOptions raft,
+    int snapshotEvery,
     ReplicaOptions replica,
     ReplicaListener listener,
     SnapshotListener snapshots,

@@ -9,8 +9,6 @@ import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.PendingEntry;
@@ -29,6 +27,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -39,8 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of one group: a Raft node on the shared loop, its entries in the shared log,
- * and a dedicated engine to which committed entries are applied. Thread-safe.
+ * This node's replica of one group: a member of the node's consensus, its entries in the shared
+ * log, and a dedicated engine to which committed entries are applied. Thread-safe.
  *
  * <p>Futures fail with {@link KvException}, and their callbacks must not block.
  */
@@ -87,7 +86,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 new GroupLogView(log),
                 this::propose,
                 this::acquireIndex,
-                parts.loop(),
+                parts.consensus(),
                 parts.applyExecutor(),
                 parts.history(),
                 parts.platform().withTracer(tracer),
@@ -101,15 +100,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.history = new HistoryKeeper(spec.number(), replica.history(), parts, replicaDir.history());
     history.load();
     this.member =
-        GroupMember.of(
+        GroupMember.open(
             spec,
             parts,
-            parts.raft(),
-            new ReplicaStateMachine(replica, this::hasState),
-            (leader, term) -> {
-              replica.leading(spec.self().equals(leader));
-              leadership.changed(leader, term);
-            });
+            parts.snapshotEvery(),
+            new ReplicaStateMachine(spec.self(), replica, this::hasState, leadership));
     this.transfer = new StateTransfer(spec, parts, engine, member, replica);
     this.reads = new ReplicaReads(parts, member, replica);
     this.monitor = new HealthMonitor(parts, member, replica, transfer, reads.gets());
@@ -155,10 +150,9 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
   }
 
-  /** Starts participating in the group. The future fails if the Raft node cannot start. */
+  /** Starts participating in the group. The future fails if the member cannot start. */
   public CompletableFuture<?> start() {
-    parts.router().join(member.group());
-    return member.group().start();
+    return member.consensus().start();
   }
 
   public GroupMember member() {
@@ -218,13 +212,13 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   private void propose(Bytes payload, PendingEntry pending) {
     int bytes = payload.length();
-    // If the log rejected the entry, MicroRaft would treat that as fatal.
+    // If the log rejected the entry, the node would have to stop.
     if (bytes > maxEntryBytes) {
-      pending.rejected(RaftFailures.tooLarge(spec.number(), bytes, maxEntryBytes));
+      pending.rejected(tooLarge(bytes));
       return;
     }
     if (!parts.diskSpace().reserve(bytes)) {
-      pending.rejected(RaftFailures.noRoom(spec.number()));
+      pending.rejected(noRoom());
       return;
     }
     TracedEntry traced = TracedEntry.of(payload, pending);
@@ -233,12 +227,27 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
     var unused =
         member
-            .propose(Operation.proposed(payload, pending))
+            .consensus()
+            .propose(payload, pending)
             .whenComplete(
                 (result, failure) -> {
                   parts.diskSpace().release(bytes);
                   proposed(pending, failure);
                 });
+  }
+
+  private KvException tooLarge(int bytes) {
+    return KvException.notApplied(
+        ErrorCode.TOO_LARGE,
+        "group %s: size of a log entry: %s bytes (expected: <= %s, the limit of this node's log)"
+            .formatted(spec.number(), bytes, maxEntryBytes));
+  }
+
+  private KvException noRoom() {
+    return KvException.notApplied(
+        ErrorCode.NO_SPACE,
+        "group %s: this node's disk is full; writes resume once space is freed"
+            .formatted(spec.number()));
   }
 
   /**
@@ -262,7 +271,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /** Reports a failed proposal. A successful one reached the replica when it was committed. */
   private void proposed(PendingEntry pending, @Nullable Throwable failure) {
     if (failure != null) {
-      KvException why = RaftFailures.of(spec.number(), failure);
+      KvException why = member.failureOf(failure);
       if (why.outcome() == Outcome.NOT_APPLIED) {
         pending.rejected(why);
       } else {
@@ -331,7 +340,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return new ReplicaStatus(
         spec.number(),
         spec.pool(),
-        role(),
+        member.role(),
         leader == null ? null : leader.name(),
         member.term(),
         log.lastIndex(),
@@ -348,15 +357,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return replica.machine().orElseGet(engine::machine);
   }
 
-  private ReplicaStatus.Role role() {
-    return switch (member.role()) {
-      case LEADER -> ReplicaStatus.Role.LEADER;
-      case CANDIDATE -> ReplicaStatus.Role.CANDIDATE;
-      case LEARNER -> ReplicaStatus.Role.LEARNER;
-      case FOLLOWER -> ReplicaStatus.Role.FOLLOWER;
-    };
-  }
-
   /** Runs periodic work. Call it on each tick of the node. */
   public void tick() {
     replica.tick();
@@ -366,8 +366,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   /**
-   * Stops the Raft node, fails pending operations and closes the engine, which syncs it. Blocks,
-   * and needs the loop to keep running meanwhile. Idempotent.
+   * Leaves the group, fails pending operations and closes the engine, which syncs it. Blocks, and
+   * needs the loop to keep running meanwhile. Idempotent.
    */
   @Override
   public void close() {
@@ -375,13 +375,13 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   private void close(boolean willReopen) {
-    parts.router().leave(member.group());
+    CompletableFuture<?> stopped = member.consensus().stop();
     transfer.stop();
     if (willReopen) {
       history.save();
     }
     replica.close();
-    parts.loop().await(member.group().terminate());
+    parts.consensus().await(stopped);
     snapshots.close();
     engine.close();
   }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.List;
 
 /**

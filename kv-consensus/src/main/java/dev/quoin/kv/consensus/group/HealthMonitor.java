@@ -2,8 +2,8 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class HealthMonitor {
       Replica replica,
       StateTransfer transfer,
       ReadQueue gets) {
-    this.group = member.group().id();
+    this.group = member.id();
     this.parts = parts;
     this.member = member;
     this.replica = replica;
@@ -76,7 +76,7 @@ public final class HealthMonitor {
 
   private boolean isStalled() {
     long applied = replica.appliedIndex();
-    return parts.loop().waitedNanos() >= STALL_TIMEOUT.toNanos()
+    return parts.consensus().blockedNanos() >= STALL_TIMEOUT.toNanos()
         || applying.isAt(applied)
         || receiving.isAt(applied)
         || reading.isAt(gets.completed())
@@ -88,7 +88,7 @@ public final class HealthMonitor {
    * time after its start, until a leader has reported how far the group is.
    */
   boolean isBehind() {
-    long committed = member.group().knownCommitIndex();
+    long committed = member.consensus().knownCommitIndex();
     return committed == 0
         || transfer.isInFlight()
         || (isLagging && replica.appliedIndex() < committed);
@@ -164,7 +164,7 @@ public final class HealthMonitor {
   private void trackProgress() {
     long applied = replica.appliedIndex();
     long now = parts.platform().clock().nanos();
-    long committed = member.group().knownCommitIndex();
+    long committed = member.consensus().knownCommitIndex();
     boolean isCopying = transfer.isInFlight();
     applying.tick(!isCopying && applied < replica.committedIndex(), applied, now);
     receiving.tick(!isCopying && applied < committed && member.leader() != null, applied, now);

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Receives a group's leader changes. Called on the group's loop, so it must not block. */

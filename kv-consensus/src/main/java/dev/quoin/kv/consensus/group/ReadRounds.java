@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -214,7 +214,7 @@ public final class ReadRounds {
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(missingVotes == 0 ? own.commitIndex() : UNCONFIRMED);
     }
-    Round round = new Round(member.group().id(), own, missingVotes, nodes.size());
+    Round round = new Round(member.id(), own, missingVotes, nodes.size());
     List<Peer> asked = new ArrayList<>(nodes.size());
     nodes.forEach(node -> asked.add(peers.computeIfAbsent(node, Peer::new)));
     asked.sort(Comparator.comparingLong(peer -> -peer.lastVote));

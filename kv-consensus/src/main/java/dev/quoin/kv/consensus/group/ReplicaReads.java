@@ -5,11 +5,11 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
@@ -40,7 +40,7 @@ final class ReplicaReads {
   private final Executor polls;
 
   ReplicaReads(GroupParts parts, GroupMember member, Replica replica) {
-    this.group = member.group().id();
+    this.group = member.id();
     this.parts = parts;
     this.member = member;
     this.replica = replica;
@@ -56,9 +56,9 @@ final class ReplicaReads {
 
   CompletableFuture<Long> readIndex() {
     return mapFailure(
-        member.group().readIndex(),
+        member.consensus().readIndex(),
         failure -> {
-          KvException why = RaftFailures.of(group, failure);
+          KvException why = member.failureOf(failure);
           return KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
         });
   }
@@ -82,7 +82,7 @@ final class ReplicaReads {
   Standing standing() {
     Standing standing = member.standing();
     if (standing.commitIndex() > 0) {
-      parts.loop().hurryCommitNotices();
+      member.consensus().announceCommits();
     }
     return standing;
   }

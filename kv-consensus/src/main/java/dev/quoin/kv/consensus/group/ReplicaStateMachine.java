@@ -1,50 +1,37 @@
 package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.Operation;
-import dev.quoin.kv.consensus.raft.loop.MarkedStateMachine;
 import dev.quoin.kv.consensus.replica.PendingEntry;
 import dev.quoin.kv.consensus.replica.Replica;
-import io.microraft.impl.statemachine.InternalCommitAware;
+import dev.quoin.kv.spi.consensus.GroupStateMachine;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine of a group, which passes committed entries to the {@link Replica} that
- * applies them. Its snapshots are empty markers. Runs on the group's loop.
+ * The state machine of a shard, which passes committed entries to the {@link Replica} that applies
+ * them. Its snapshots are empty markers.
+ *
+ * @param state implements {@link #hasState}
  */
-final class ReplicaStateMachine implements MarkedStateMachine, InternalCommitAware {
-  private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
-
-  private final Replica replica;
-  private final LongPredicate state;
-
-  /** Creates a state machine that implements {@link #hasState} with the given predicate. */
-  ReplicaStateMachine(Replica replica, LongPredicate state) {
-    this.replica = replica;
-    this.state = state;
+record ReplicaStateMachine(
+    NodeId self, Replica replica, LongPredicate state, LeadershipListener leadership)
+    implements GroupStateMachine {
+  @Override
+  public Bytes apply(long index, Bytes command, @Nullable Object attachment) {
+    replica.committed(index, command, (PendingEntry) attachment);
+    return Bytes.EMPTY;
   }
 
   @Override
-  public Object runOperation(long index, Object operation) {
-    Operation committed = (Operation) operation;
-    if (committed.length() == 0) {
-      replica.committedTo(index);
-    } else {
-      replica.committed(index, committed.payload(), (PendingEntry) committed.takeLocal());
-    }
-    return NOTHING;
-  }
-
-  @Override
-  public void onInternalCommit(long index) {
+  public void skip(long index) {
     replica.committedTo(index);
   }
 
   @Override
-  public void takeSnapshot(long index, Consumer<Object> chunks) {
-    chunks.accept(NOTHING);
+  public List<Bytes> snapshot(long index) {
+    return List.of(Bytes.EMPTY);
   }
 
   @Override
@@ -54,12 +41,13 @@ final class ReplicaStateMachine implements MarkedStateMachine, InternalCommitAwa
 
   /** After a restart, the replica replays from the log any entries that its engine lacks. */
   @Override
-  public void installSnapshot(long index, List<Object> chunks) {
+  public void restore(long index, List<Bytes> chunks) {
     replica.committedTo(index);
   }
 
   @Override
-  public Object getNewTermOperation() {
-    return NOTHING;
+  public void leaderChanged(@Nullable NodeId leader, int term) {
+    replica.leading(self.equals(leader));
+    leadership.changed(leader, term);
   }
 }

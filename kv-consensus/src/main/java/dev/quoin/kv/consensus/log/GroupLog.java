@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -90,16 +91,21 @@ public final class GroupLog {
   }
 
   /** Appends an entry, whose index must be {@code lastIndex() + 1}. */
-  public synchronized void append(long index, int term, int kind, Bytes data) {
+  public void append(long index, int term, int kind, Bytes data) {
+    append(new LoggedEntry(index, term, kind, data));
+  }
+
+  synchronized void append(LoggedEntry entry) {
     checkWritable();
+    long index = entry.index();
     if (index != entryIndex.next()) {
       throw appender.violation(
           inGroup(
               "cannot append entry " + index + " because the next index is " + entryIndex.next()));
     }
-    ByteBuffer record = LogRecord.entry(group, new LoggedEntry(index, term, kind, data));
+    ByteBuffer record = LogRecord.entry(group, entry);
     int bytes = record.remaining();
-    entryIndex.add(appender.appendBuffered(record), term, bytes);
+    entryIndex.add(appender.appendBuffered(record), entry.term(), bytes);
     lastIndex = index;
   }
 

@@ -3,8 +3,9 @@
  * writes. The package is independent of Raft and treats votes, members and commands as bytes.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.log.SharedLog}; {@link
- * dev.quoin.kv.consensus.log.GroupLog} is one group's view. May use {@code spi.log} and {@code
- * spi.codec}. {@code docs/internals/replication-log.md} describes the record format and the design.
+ * dev.quoin.kv.consensus.log.GroupLog} is one group's view. May use {@code spi.log}, {@code
+ * spi.consensus} and {@code spi.codec}. {@code docs/internals/replication-log.md} describes the
+ * record format and the design.
  */
 @NullMarked
 package dev.quoin.kv.consensus.log;

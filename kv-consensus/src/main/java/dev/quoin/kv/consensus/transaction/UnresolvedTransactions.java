@@ -69,7 +69,7 @@ public final class UnresolvedTransactions {
     Map<Work, Long> seen = new HashMap<>();
     Map<Work, Long> suspects = new LinkedHashMap<>();
     for (GroupReplica replica : replicas) {
-      long group = replica.member().group().id();
+      long group = replica.member().id();
       boolean leads = replica.member().leads();
       for (var prepared : replica.machine().preparedBefore(Long.MAX_VALUE).entrySet()) {
         Work lock = new Work(group, prepared.getKey());

@@ -27,7 +27,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyPeers;

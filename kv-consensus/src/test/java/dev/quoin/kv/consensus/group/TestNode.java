@@ -2,16 +2,12 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.hosting.NodeConsensusContext;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.loop.Barrier;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
-import dev.quoin.kv.consensus.raft.loop.LoopThreads;
-import dev.quoin.kv.consensus.raft.loop.RaftLoop;
-import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.consensus.raft.MicroRaftFactory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
@@ -24,10 +20,11 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.PeerTransport;
@@ -52,14 +49,13 @@ final class TestNode implements GroupPeers, AutoCloseable {
       List.of(new NodeId("a#1"), new NodeId("b#1"), new NodeId("c#1"));
 
   final NodeId id;
-  final MessageRouter router;
+  final Consensus consensus;
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
   final GroupReplica replica;
   private final Platform platform;
   private final Map<String, TestNode> nodes;
   private final MmapLog physical;
   private final PeerTransport peers;
-  private final LoopThreads driver;
   private final ReadRounds rounds;
   private final Endpoint endpoint;
   private volatile boolean closed;
@@ -96,50 +92,43 @@ final class TestNode implements GroupPeers, AutoCloseable {
                 .withFileBytes(1 << 20)
                 .withPlatform(platform));
     SharedLog log = SharedLog.open(physical, 1 << 20, SharedLogListener.NONE);
-    router = new MessageRouter(id, 0);
-    endpoint = peers.listen(ListenOptions.at(new Endpoint("localhost", 0)), router).endpoint();
-    driver =
-        LoopThreads.start(
-            Threads.system(),
-            id.text(),
-            lane ->
-                new RaftLoop(
-                    platform.clock(),
-                    10,
-                    new Barrier() {
-                      @Override
-                      public long written() {
-                        return log.written();
-                      }
-
-                      @Override
-                      public void sync() {
-                        log.sync();
-                      }
-                    },
-                    lane,
-                    router.outbox(),
+    DiskSpace diskSpace = new DiskSpace(platform.files(), directory, physical, 1 << 20);
+    consensus =
+        new MicroRaftFactory()
+            .start(
+                new NodeConsensusContext(
+                    id,
+                    platform,
+                    Duration.ofMillis(100),
+                    0,
+                    log,
+                    diskSpace,
+                    nanos -> {},
                     failures::add));
+    endpoint =
+        peers
+            .listen(
+                ListenOptions.at(new Endpoint("localhost", 0)),
+                (node, channel, message) -> consensus.received(node, message))
+            .endpoint();
     rounds = new ReadRounds(this, platform.clock());
     GroupParts parts =
         new GroupParts(
             platform,
             directory.resolve("groups"),
             log,
-            new DiskSpace(platform.files(), directory, physical, 1 << 20),
+            diskSpace,
             new Admission(id.name(), keyspace -> false),
             new PeerHealth(),
-            new dev.quoin.kv.consensus.raft.store.PayloadBudget(1 << 10),
             HistoryBudget.defaults(platform.clock()),
-            driver.loop(),
+            consensus,
             platform.scheduler()::execute,
             new ReadThreads(platform.scheduler()::execute),
             rounds,
-            router,
             this,
             at -> TestEngine.MMAP.open(at, platform),
             new Throttle(platform.clock(), 1L << 40),
-            GroupOptions.defaults().snapshotEvery(snapshotEvery),
+            snapshotEvery,
             ReplicaOptions.defaults(),
             failures::add,
             SnapshotListener.NONE,
@@ -163,11 +152,10 @@ final class TestNode implements GroupPeers, AutoCloseable {
   }
 
   private static void link(TestNode from, TestNode to) {
-    from.router.connect(
+    from.consensus.connect(
         to.id,
-        new MessageRouter.Links(
-            from.peers.link(to.endpoint, "", from.id.name()),
-            from.peers.link(to.endpoint, "", from.id.name())));
+        from.peers.link(to.endpoint, "", from.id.name()),
+        from.peers.link(to.endpoint, "", from.id.name()));
   }
 
   private void tickPeriodically() {
@@ -274,7 +262,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   /** Stops the node after a power loss, when closing its parts may fail. */
   void kill() {
     leave();
-    for (AutoCloseable part : List.<AutoCloseable>of(replica, driver, peers, physical)) {
+    for (AutoCloseable part : List.<AutoCloseable>of(replica, consensus, peers, physical)) {
       try {
         part.close();
       } catch (Exception e) {
@@ -286,14 +274,14 @@ final class TestNode implements GroupPeers, AutoCloseable {
   private void leave() {
     closed = true;
     nodes.remove(id.name());
-    nodes.values().forEach(other -> other.router.disconnect(id));
+    nodes.values().forEach(other -> other.consensus.disconnect(id));
   }
 
   @Override
   public void close() {
     leave();
     replica.close();
-    driver.close();
+    consensus.close();
     peers.close();
     physical.close();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.FileOperation;

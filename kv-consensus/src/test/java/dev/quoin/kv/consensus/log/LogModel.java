@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

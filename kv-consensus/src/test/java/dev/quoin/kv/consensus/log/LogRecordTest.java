@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.tck.Seeds;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -10,6 +10,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
 import java.nio.ByteBuffer;

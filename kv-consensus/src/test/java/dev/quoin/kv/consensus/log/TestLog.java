@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;

@@ -140,6 +140,7 @@ public record ClusterConfig(
       throw certificates.unexpected("ca", "the CA certificate file that all nodes trust");
     }
     peers.rejectUnknown();
+    settings.name(NodeSettings.CONSENSUS);
     String host = settings.text("host");
     int shards = settings.number("shards", 1, MAX_SHARDS);
     Duration heartbeat =

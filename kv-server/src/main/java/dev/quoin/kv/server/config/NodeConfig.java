@@ -2,6 +2,7 @@ package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.storage.Durability;
 import java.nio.file.Path;
@@ -144,8 +145,20 @@ public record NodeConfig(
     return of(Layers.values(settings, origin), environment);
   }
 
+  /** Rejects the settings for which this record has no component, because they would be lost. */
   private static NodeConfig of(Layers layers, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
+    NodeConfig config = read(settings, environment);
+    Settings cluster = settings.block("cluster");
+    if (!cluster.text(NodeSettings.CONSENSUS).equals(ConsensusFactory.DEFAULT_NAME)) {
+      throw cluster.unexpected(
+          NodeSettings.CONSENSUS,
+          "microraft in a NodeConfig; for another, read the settings with NodeSettings, and pass them to Node.builder()");
+    }
+    return config;
+  }
+
+  static NodeConfig read(Settings settings, Map<String, String> environment) {
     Settings node = settings.block("node");
     String name = node.name("name");
     String zone = node.text("zone").isEmpty() ? "" : node.identifier("zone");

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.DefaultValues;
 import dev.quoin.kv.spi.internal.LocatedSettings;
 import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.message.Arguments;
@@ -155,11 +154,14 @@ final class Settings {
     return markIfDefault(name, text);
   }
 
-  /** Marks a default, which an engine or transport that is chosen in code may replace. */
+  /** Marks a default for {@link NodeSettings#of(NodeConfig)}. */
   private <T> T markIfDefault(String name, T value) {
-    return Layers.isDefault(config.getValue(quoted(name)).origin())
-        ? DefaultValues.mark(value)
-        : value;
+    return isSet(quoted(name)) ? value : DefaultValues.mark(value);
+  }
+
+  /** Returns whether the user has set the value at a path below this block. */
+  boolean isSet(String relativePath) {
+    return !Layers.isDefault(config.getValue(relativePath).origin());
   }
 
   boolean flag(String name) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.server.dispatch;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
@@ -124,7 +125,7 @@ public final class Dispatcher implements RequestHandler {
       if (call == null) {
         continue;
       }
-      if (service.takesLong(call.kind())) {
+      if (service.takesLong(call.kind().type())) {
         submit(threadsFor(call.kind()), new CallBatch(this, call));
       } else if (!threads.allowsBatches()) {
         submit(threads, new CallBatch(this, call));
@@ -161,7 +162,7 @@ public final class Dispatcher implements RequestHandler {
     if (kind == RequestKind.WATCH) {
       return watchThreads;
     }
-    return service.takesLong(kind) ? longThreads : threads;
+    return service.takesLong(kind.type()) ? longThreads : threads;
   }
 
   private void submit(ExecutionModel model, CallBatch run) {

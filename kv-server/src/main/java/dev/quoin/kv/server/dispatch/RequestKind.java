@@ -63,6 +63,10 @@ public enum RequestKind {
     return Objects.requireNonNull(BY_TYPE.get(RequestType.of(request)));
   }
 
+  RequestType type() {
+    return type;
+  }
+
   /** Returns the name used in metrics. */
   public String label() {
     return type.label();

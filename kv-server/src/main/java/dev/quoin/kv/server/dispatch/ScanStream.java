@@ -2,6 +2,7 @@ package dev.quoin.kv.server.dispatch;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -9,7 +9,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.server.dispatch.RequestService.Caller;
+import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,22 @@ public final class TestJvm {
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
     builder = new ProcessBuilder(command);
+  }
+
+  /** Removes the entries of the class path whose file names start with {@code prefix}. */
+  public TestJvm without(String prefix) {
+    List<String> command = builder.command();
+    int at = command.indexOf("-cp") + 1;
+    List<String> entries = new ArrayList<>(List.of(command.get(at).split(File.pathSeparator, -1)));
+    boolean wasThere = entries.removeIf(entry -> new File(entry).getName().startsWith(prefix));
+    assertThat(wasThere).as("the class path has %s", prefix).isTrue();
+    command.set(at, String.join(File.pathSeparator, entries));
+    return this;
+  }
+
+  /** Starts the JVM, which the caller must destroy. Its output goes to a file. */
+  public Process start(Path output) throws IOException {
+    return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
   }
 
   /**

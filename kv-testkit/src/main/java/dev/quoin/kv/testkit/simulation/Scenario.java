@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.core.session.SessionOptions;
 import java.time.Duration;
 import java.util.Arrays;
@@ -71,15 +71,18 @@ record Scenario(
 
   private static NodeLimits limits(SplittableRandom random) {
     // Frequent snapshots also limit a Raft request to 10 entries, instead of 250.
-    GroupOptions groups =
-        oneOf(random, List.of(GroupOptions.defaults(), NodeLimits.TIGHT.groups()));
+    int snapshotEvery =
+        oneOf(
+            random,
+            List.of(ClusterOptions.DEFAULT_SNAPSHOT_EVERY, NodeLimits.TIGHT.snapshotEvery()));
     SessionOptions sessions =
         switch (random.nextInt(6)) {
           case 0 -> SessionOptions.defaults().idle(Duration.ofMillis(random.nextInt(300, 2_000)));
           case 1 -> SessionOptions.defaults().limit(random.nextInt(16, 32));
           default -> SessionOptions.defaults();
         };
-    return new NodeLimits(oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), groups, sessions);
+    return new NodeLimits(
+        oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), snapshotEvery, sessions);
   }
 
   private static RequestFaults.Plan requestFaults(SplittableRandom random) {

@@ -1,7 +1,11 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.consensus.raft.MicroRaftConsensus;
 import dev.quoin.kv.consensus.raft.loop.LoopDriver;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
+import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.consensus.ConsensusContext;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import java.time.Duration;
@@ -28,6 +32,22 @@ final class ScheduledLoop implements LoopDriver {
     loop.onWork(this::wake);
     loop.onAwait(this::turnUntil);
     wake();
+  }
+
+  /** Returns the default consensus, with a loop that runs on a simulated process. */
+  static ConsensusFactory consensus(Scheduler process, LongSupplier syncNanos) {
+    return new ConsensusFactory() {
+      @Override
+      public String name() {
+        return DEFAULT_NAME;
+      }
+
+      @Override
+      public Consensus start(ConsensusContext context) {
+        return new MicroRaftConsensus(
+            context, (name, maker) -> new ScheduledLoop(process, syncNanos, maker));
+      }
+    };
   }
 
   /** Runs the loop on behalf of a waiting caller, because the simulation has only one thread. */

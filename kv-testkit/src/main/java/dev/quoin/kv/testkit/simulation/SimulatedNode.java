@@ -10,10 +10,11 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeAssembly;
-import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.NodeBuilder;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
@@ -156,27 +157,25 @@ final class SimulatedNode {
     Platform platform = new Platform(process, process, own::nextLong, files);
     SimulatedPeers peers = new SimulatedPeers(name, world, process);
     SimulatedServer server = new SimulatedServer(world, process, options.door());
-    NodeParts parts =
-        new NodeParts(
-            platform,
-            List.of(options.engine()),
-            List.of(server),
-            List.of(options.log()),
-            List.of(peers.factory()),
-            List.of(defectListener(process)),
-            StorageListener.NONE,
-            leaderListener());
+    NodeBuilder builder =
+        Node.builder()
+            .settings(NodeSettings.of(config()))
+            .platform(platform)
+            .engine(options.engine())
+            .transport(server)
+            .log(options.log())
+            .peerTransport(peers.factory())
+            .consensus(ScheduledLoop.consensus(process, this::syncNanos))
+            .dispatchListener(defectListener(process))
+            .storageListener(StorageListener.NONE)
+            .clusterListener(leaderListener());
     NodeAssembly.Tuning tuning =
         new NodeAssembly.Tuning(
             false,
-            limits.groups(),
+            limits.snapshotEvery(),
             upkeep.parentRetention(),
-            cluster ->
-                cluster
-                    .memoryBytes(memoryBytes)
-                    .executions(world::newExecutionListener)
-                    .loops((loop, maker) -> new ScheduledLoop(process, this::syncNanos, maker)));
-    Node node = NodeAssembly.start(config(), parts, tuning);
+            cluster -> cluster.memoryBytes(memoryBytes).executions(world::newExecutionListener));
+    Node node = NodeAssembly.start(builder, tuning);
     running =
         new Running(
             process,

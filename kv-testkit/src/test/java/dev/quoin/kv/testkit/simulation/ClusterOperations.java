@@ -9,7 +9,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Upkeep;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.testkit.RandomCalls;

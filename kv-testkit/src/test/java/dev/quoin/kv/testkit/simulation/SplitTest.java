@@ -29,7 +29,7 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -339,7 +339,10 @@ class SplitTest {
                             .accept(bytes)));
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            options, new NodeLimits(256 << 20, GroupOptions.defaults()), 3, ScriptSeeds.next())) {
+            options,
+            new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
+            3,
+            ScriptSeeds.next())) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster);
       for (String node : List.of("n4", "n5", "n6")) {
@@ -364,7 +367,7 @@ class SplitTest {
     try (VirtualCluster cluster =
         VirtualCluster.start(
             SimulationOptions.defaults().shards(1),
-            new NodeLimits(16 << 20, GroupOptions.defaults()),
+            new NodeLimits(16 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
             3,
             ScriptSeeds.next())) {
       cluster.run(Duration.ofSeconds(1));

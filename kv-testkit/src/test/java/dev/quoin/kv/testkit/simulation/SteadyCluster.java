@@ -1,7 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
@@ -21,7 +21,8 @@ import java.util.Map;
 public final class SteadyCluster implements AutoCloseable {
   private static final long SEED = 1;
   private static final int SHARDS = 12;
-  private static final NodeLimits LOG_LIMITS = new NodeLimits(256 << 20, GroupOptions.defaults());
+  private static final NodeLimits LOG_LIMITS =
+      new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY);
   private static final Duration TIME_TO_SETTLE = Duration.ofSeconds(20);
 
   private final Path root;

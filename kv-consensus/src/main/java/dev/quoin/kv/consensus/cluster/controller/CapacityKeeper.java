@@ -97,7 +97,7 @@ final class CapacityKeeper {
       }
       Map<Integer, Evictor> evictors = new TreeMap<>();
       if (replica.member().leads() && machine.isServing()) {
-        shares(state, replica.member().group().id())
+        shares(state, replica.member().id())
             .forEach(
                 (keyspace, share) -> evictors.put(keyspace, evictor(machine, keyspace, share)));
       }
@@ -155,9 +155,7 @@ final class CapacityKeeper {
     private boolean isCurrent() {
       return replica.member().leads()
           && evictor.equals(machine.evictors().get(keyspace))
-          && evictor
-              .capacity()
-              .equals(shares(view.state(), replica.member().group().id()).get(keyspace));
+          && evictor.capacity().equals(shares(view.state(), replica.member().id()).get(keyspace));
     }
 
     void startIfDue() {

@@ -12,9 +12,9 @@ import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.placement.Leaders;
 import dev.quoin.kv.consensus.placement.Leaders.Handover;
 import dev.quoin.kv.consensus.placement.Topology;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -175,10 +175,10 @@ final class LeaderBalancer {
     return member.matchIndex(successor) < member.commitIndex()
         ? Failure.unavailable(
             "cannot transfer leadership of group "
-                + member.group().id()
+                + member.id()
                 + " to "
                 + successor
                 + ", whose log is behind")
-        : member.transferLeadership(successor).thenApply(done -> Bytes.EMPTY);
+        : member.consensus().transferLeadership(successor).thenApply(done -> Bytes.EMPTY);
   }
 }

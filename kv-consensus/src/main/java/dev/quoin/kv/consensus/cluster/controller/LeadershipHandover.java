@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.cluster.controller;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,11 +78,12 @@ public final class LeadershipHandover {
     List<CompletableFuture<?>> transfers = new ArrayList<>();
     for (GroupMember member : led) {
       Map<String, NodeHeartbeat> healthy = new HashMap<>(live);
-      healthy.values().removeIf(node -> node.health().containsKey(member.group().id()));
+      healthy.values().removeIf(node -> node.health().containsKey(member.id()));
       NodeId successor = successor(LogPositions.of(member), healthy, assigned);
       if (successor != null) {
         assigned.merge(successor.name(), 1, Integer::sum);
-        transfers.add(member.transferLeadership(successor).exceptionally(failure -> null));
+        transfers.add(
+            member.consensus().transferLeadership(successor).exceptionally(failure -> null));
       }
     }
     return transfers;

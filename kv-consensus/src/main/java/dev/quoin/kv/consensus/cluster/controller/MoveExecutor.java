@@ -15,7 +15,7 @@ import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.group.CatchUp;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.placement.Move;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -190,11 +190,11 @@ final class MoveExecutor {
             member.members(),
             member.voters());
     if (step instanceof MoveStep.AddLearner addLearner) {
-      progress.step = ignoreFailure(member.addLearner(addLearner.node()));
+      progress.step = ignoreFailure(member.consensus().addLearner(addLearner.node()));
     } else if (step instanceof MoveStep.Promote promote) {
-      progress.step = ignoreFailure(member.add(promote.node()));
+      progress.step = ignoreFailure(member.consensus().addVoter(promote.node()));
     } else if (step instanceof MoveStep.RemoveMember removal) {
-      progress.step = ignoreFailure(member.remove(removal.node()));
+      progress.step = ignoreFailure(member.consensus().remove(removal.node()));
     } else if (step instanceof MoveStep.StepDown) {
       progress.step = ignoreFailure(member.refresh().thenCompose(done -> handOver(member)));
     } else if (step instanceof MoveStep.Report report) {
@@ -209,7 +209,7 @@ final class MoveExecutor {
         LeadershipHandover.successor(LeadershipHandover.LogPositions.of(member), peerNodes.live());
     return successor == null
         ? CompletableFuture.completedFuture(null)
-        : member.transferLeadership(successor);
+        : member.consensus().transferLeadership(successor);
   }
 
   private boolean isRemovedDead(ActiveMove active, CatalogState state) {
@@ -239,10 +239,10 @@ final class MoveExecutor {
     long reached = leader.matchIndex(added);
     if (!leader.voters().contains(added)) {
       // Only a learner reports what it has applied.
-      reached = Math.min(reached, heartbeat.catchingUp().getOrDefault(leader.group().id(), 0L));
+      reached = Math.min(reached, heartbeat.catchingUp().getOrDefault(leader.id(), 0L));
     }
     return progress.catchUp.isDone(
-        reached, leader.group().commitIndexAsLeader(leader.term()), clock.nanos());
+        reached, leader.consensus().commitIndexAsLeader(leader.term()), clock.nanos());
   }
 
   private boolean isGivenUp(

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

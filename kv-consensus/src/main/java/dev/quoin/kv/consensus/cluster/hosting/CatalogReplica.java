@@ -11,33 +11,32 @@ import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.codec.Operation;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.spi.consensus.GroupStateMachine;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.ReplicaStatus;
-import io.microraft.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of the catalog, which is group {@value CatalogState#CATALOG_GROUP}. The state
  * is held in memory, and its snapshots are small enough to be stored in the log. Thread-safe; the
- * {@link StateMachine} methods run on the Raft loop.
+ * {@link GroupStateMachine} methods run on the loop.
  */
-public final class CatalogReplica implements StateMachine, AutoCloseable {
+public final class CatalogReplica implements GroupStateMachine, AutoCloseable {
   private static final int CHUNK_BYTES = 32 << 10;
-  private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
 
   /** The snapshot interval bounds the number of entries that are replayed at startup. */
-  private static final GroupOptions OPTIONS = GroupOptions.defaults().snapshotEvery(500);
+  private static final int SNAPSHOT_EVERY = 500;
 
   private final GroupParts parts;
   private final GroupLog log;
   private final CatalogView view;
   private final GroupMember member;
+  private final LeadershipListener leadership;
   private final Catalog catalog = new Catalog();
+  private volatile long appliedIndex;
 
   private CatalogReplica(
       GroupParts parts,
@@ -48,15 +47,15 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
     this.parts = parts;
     this.log = parts.log().group(CatalogState.CATALOG_GROUP);
     this.view = view;
+    this.leadership = leadership;
     // The catalog has no storage engine, so log truncation never has to wait for one.
     log.appliedDurably(Long.MAX_VALUE);
     this.member =
-        GroupMember.of(
+        GroupMember.open(
             new GroupSpec(log.group(), CatalogState.CATALOG_POOL, self, originalMembers),
             parts,
-            OPTIONS,
-            this,
-            leadership);
+            SNAPSHOT_EVERY,
+            this);
   }
 
   /** Opens or creates the replica and starts it. It passes each committed state to {@code view}. */
@@ -67,16 +66,15 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
       CatalogView view,
       LeadershipListener leadership) {
     CatalogReplica replica = new CatalogReplica(parts, self, originalMembers, view, leadership);
-    parts.router().join(replica.member.group());
     var unused =
         replica
             .member
-            .group()
+            .consensus()
             .start()
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    parts.loop().halt(failure);
+                    parts.consensus().halt(failure);
                   }
                 });
     return replica;
@@ -88,35 +86,36 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
 
   /** Returns whether this replica votes, and has what the leader last reported as committed. */
   boolean isCurrent() {
-    return member.participates() && member.group().hasKnownCommits();
+    long committed = member.consensus().knownCommitIndex();
+    return member.participates() && committed > 0 && appliedIndex >= committed;
+  }
+
+  long appliedIndex() {
+    return appliedIndex;
   }
 
   /** Proposes an encoded command. Fails unless this replica is the leader. */
   public CompletableFuture<CatalogResult> propose(Bytes command) {
     CatalogCommand.decode(command);
-    return member.propose(Operation.of(command)).thenApply(CatalogResult.class::cast);
+    return member.consensus().propose(command, null).thenApply(CatalogResult::decode);
   }
 
   @Override
-  public Object runOperation(long index, Object operation) {
-    Bytes command = ((Operation) operation).payload();
-    if (command.isEmpty()) {
-      return NOTHING;
-    }
-    try {
-      CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
-      view.learn(catalog.state());
-      return result;
-    } catch (RuntimeException e) {
-      // Other replicas may have applied the command, so skipping it would make this one diverge.
-      parts.loop().halt(e);
-      throw e;
-    }
+  public Bytes apply(long index, Bytes command, @Nullable Object attachment) {
+    Bytes result = catalog.apply(index, command);
+    view.learn(catalog.state());
+    appliedIndex = index;
+    return result;
   }
 
   @Override
-  public void takeSnapshot(long index, Consumer<Object> chunks) {
-    chunks(catalog.snapshot()).forEach(chunk -> chunks.accept(Operation.of(chunk)));
+  public void skip(long index) {
+    appliedIndex = index;
+  }
+
+  @Override
+  public List<Bytes> snapshot(long index) {
+    return chunks(catalog.snapshot());
   }
 
   /** Splits a catalog snapshot into the chunks in which it is stored and sent. */
@@ -129,46 +128,41 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
   }
 
   @Override
-  public void installSnapshot(long index, List<Object> chunks) {
-    try {
-      Bytes snapshot = Bytes.EMPTY;
-      for (Object chunk : chunks) {
-        snapshot = snapshot.concat(((Operation) chunk).payload());
-      }
-      catalog.restore(snapshot);
-      view.learn(catalog.state());
-    } catch (RuntimeException e) {
-      parts.loop().halt(e);
-      throw e;
-    }
+  public boolean hasState(long index) {
+    return true;
   }
 
   @Override
-  public Object getNewTermOperation() {
-    return NOTHING;
+  public void restore(long index, List<Bytes> chunks) {
+    catalog.restore(chunks.stream().reduce(Bytes.EMPTY, Bytes::concat));
+    view.learn(catalog.state());
+    appliedIndex = index;
+  }
+
+  @Override
+  public void leaderChanged(@Nullable NodeId leader, int term) {
+    leadership.changed(leader, term);
   }
 
   ReplicaStatus status() {
-    var unused = member.refresh();
     NodeId leader = member.leader();
     return new ReplicaStatus(
         log.group(),
         CatalogState.CATALOG_POOL,
-        ReplicaStatus.Role.valueOf(member.role().name()),
+        member.role(),
         leader == null ? null : leader.name(),
         member.term(),
         log.lastIndex(),
-        member.commitIndex(),
-        member.commitIndex(),
+        appliedIndex,
+        appliedIndex,
         log.state().snapshot().index(),
         0,
         false);
   }
 
-  /** Stops the Raft member, which needs a running Raft loop. Blocks. Idempotent. */
+  /** Leaves the group, which needs a running loop. Blocks. Idempotent. */
   @Override
   public void close() {
-    parts.router().leave(member.group());
-    parts.loop().await(member.group().terminate());
+    parts.consensus().await(member.consensus().stop());
   }
 }

@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.peer.ShardCalls;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;

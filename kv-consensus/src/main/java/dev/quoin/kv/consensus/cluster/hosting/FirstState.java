@@ -8,11 +8,10 @@ import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.store.RestoredGroup;
-import dev.quoin.kv.consensus.raft.store.SeededGroup;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,12 +45,8 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
             ? recover(
                 Objects.requireNonNull(state.lineage().recoveries().get(spec.number())), target)
             : startChild(split, target);
-    SeededGroup.write(
-        parts.log().group(spec.number()),
-        self,
-        spec.originalMembers(),
-        index,
-        List.of(Bytes.EMPTY));
+    new StoredGroup(parts.log().group(spec.number()))
+        .seed(self, spec.originalMembers(), index, List.of(Bytes.EMPTY));
     parts.log().sync();
   }
 
@@ -68,7 +63,7 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
    */
   private long recover(long lost, Path target) {
     GroupLog log = parts.log().group(lost);
-    if (RestoredGroup.member(log) != null) {
+    if (new StoredGroup(log).identity() != null) {
       try (StorageEngine original = parts.opener().open(directory(lost).engine())) {
         original.checkpoint(target);
       }

@@ -8,9 +8,9 @@ import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.group.LeadershipListener;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -154,7 +154,7 @@ public final class HostedGroups implements AutoCloseable {
 
   private void reconcileGroup(long group) {
     NodeId wanted = state.member(group, self.text());
-    NodeId stored = RestoredGroup.member(parts.log().group(group));
+    NodeId stored = new StoredGroup(parts.log().group(group)).identity();
     CatalogState.Group known = state.groups().get(group);
     FirstState first = new FirstState(parts, self, state);
     long successor = known == null ? state.lineage().afterRecoveries(group) : group;

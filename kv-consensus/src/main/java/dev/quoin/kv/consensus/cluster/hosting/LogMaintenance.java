@@ -4,8 +4,8 @@ import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.space.DiskSpace;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.List;
@@ -42,17 +42,17 @@ record LogMaintenance(
    * the leader when it returns, unless disk space is scarce.
    */
   private void truncate(GroupMember member) {
-    long surplus = log.releasableIndex(member.group().id());
+    long surplus = log.releasableIndex(member.id());
     List<NodeId> absent = member.members().stream().filter(id -> isAbsent(id, member)).toList();
     boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
     if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
-      member.group().compactUpTo(surplus, absent);
+      member.consensus().compact(surplus, absent);
     }
   }
 
   /** A stalled member would otherwise make the log grow without limit. */
   private boolean isAbsent(NodeId other, GroupMember own) {
     return !nodes.isLive(other.node().text())
-        || peers.of(other.name(), own.group().id()) == ReplicaHealth.STALLED;
+        || peers.of(other.name(), own.id()) == ReplicaHealth.STALLED;
   }
 }

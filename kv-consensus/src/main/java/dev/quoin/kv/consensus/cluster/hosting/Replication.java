@@ -18,26 +18,21 @@ import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.group.ReadThreads;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.peer.ShardCalls;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.loop.Barrier;
-import dev.quoin.kv.consensus.raft.loop.LoopDriver;
-import dev.quoin.kv.consensus.raft.loop.LoopListener;
-import dev.quoin.kv.consensus.raft.loop.RaftLoop;
-import dev.quoin.kv.consensus.raft.store.PayloadBudget;
-import dev.quoin.kv.consensus.raft.store.RestoredGroup;
-import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
+import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -47,8 +42,6 @@ import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transport.Identity;
-import io.microraft.RaftRole;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +50,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The shared log, Raft loop and replicas of a cluster member. Thread-safe. */
+/** The shared log, consensus and replicas of a cluster member. Thread-safe. */
 public final class Replication implements AutoCloseable {
 
   /** The number of threads that apply entries; at least two, so one slow group cannot stall all. */
@@ -70,13 +63,14 @@ public final class Replication implements AutoCloseable {
   /**
    * The node-level services that replication uses.
    *
-   * @param leadershipChanged runs on the Raft loop when a group's leader changes
+   * @param channel the channel of the consensus's messages
+   * @param leadershipChanged runs on the loop when a group's leader changes
    * @param synced runs after each sync of the log
    * @param failed receives errors that are fatal to the node
    */
   public record Context(
       CatalogView view,
-      MessageRouter router,
+      long channel,
       ShardCalls shards,
       ReadRounds rounds,
       PeerCalls peers,
@@ -113,8 +107,8 @@ public final class Replication implements AutoCloseable {
       this.diskSpace =
           new DiskSpace(
               given.platform().files(), options.directory(), physical, options.logBytes());
-      LoopDriver driver = startLoop(options, given, log);
-      opened.add(driver::close);
+      Consensus consensus = startConsensus(options, given, log);
+      opened.add(consensus::close);
       this.parts =
           new GroupParts(
               given.platform(),
@@ -123,15 +117,12 @@ public final class Replication implements AutoCloseable {
               diskSpace,
               new Admission(options.node(), this::isEssential),
               new PeerHealth(),
-              // The cache of log entries is small, because every GC copies them.
-              new PayloadBudget(HeapShare.of(64, 32 << 20)),
               HistoryBudget.defaults(given.platform().clock()),
-              driver.loop(),
-              driver.afterTurn(
+              consensus,
+              consensus.afterTask(
                   new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS)),
               new ReadThreads(given.platform().scheduler()::execute),
               context.rounds(),
-              context.router(),
               context.shards(),
               at -> {
                 StorageEngine engine =
@@ -142,8 +133,9 @@ public final class Replication implements AutoCloseable {
                 return engine;
               },
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),
-              options.groups(),
-              options.replica(),
+              options.snapshotEvery(),
+              ReplicaOptions.defaults()
+                  .sessions(options.sessions().idle(), options.sessions().limit()),
               replicaListener(given),
               SnapshotListener.NONE,
               () -> context.view().state().featureLevel());
@@ -193,7 +185,7 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * Opens the shared log and starts the Raft loop. {@link #follow} opens the replicas.
+   * Opens the shared log and starts the consensus. {@link #follow} opens the replicas.
    *
    * @throws dev.quoin.kv.KvException if the physical or the shared log cannot be opened
    */
@@ -216,50 +208,22 @@ public final class Replication implements AutoCloseable {
         || (accounts != null && accounts.number() == keyspace);
   }
 
-  private LoopDriver startLoop(ClusterOptions options, ClusterParts given, SharedLog log) {
-    Barrier barrier =
-        new Barrier() {
-          @Override
-          public long written() {
-            return log.written();
-          }
-
-          @Override
-          public boolean hasRoom(long bytes) {
-            return diskSpace.hasRoom(bytes);
-          }
-
-          @Override
-          public void sync() {
-            log.sync();
-          }
-        };
-    LoopListener loops =
-        new LoopListener() {
-          @Override
-          public void halted(Throwable why) {
-            context.failed().accept(why);
-          }
-
-          @Override
-          public void synced(long nanos) {
-            listener.logSynced(nanos);
-            context.synced().run();
-          }
-        };
-    int scale = (int) (Duration.ofSeconds(1).toNanos() / options.heartbeat().toNanos());
+  private Consensus startConsensus(ClusterOptions options, ClusterParts given, SharedLog log) {
     return given
-        .loops()
+        .consensus()
         .start(
-            "quoin-" + options.node(),
-            syncExecutor ->
-                new RaftLoop(
-                    given.platform().clock(),
-                    scale,
-                    barrier,
-                    syncExecutor,
-                    context.router().outbox(),
-                    loops));
+            new NodeConsensusContext(
+                self,
+                given.platform(),
+                options.heartbeat(),
+                context.channel(),
+                log,
+                diskSpace,
+                nanos -> {
+                  listener.logSynced(nanos);
+                  context.synced().run();
+                },
+                context.failed()));
   }
 
   private ReplicaListener replicaListener(ClusterParts given) {
@@ -303,7 +267,7 @@ public final class Replication implements AutoCloseable {
    * founding record determines which nodes hold its replicas.
    */
   public void follow(CatalogState state) {
-    NodeId stored = RestoredGroup.member(parts.log().group(CatalogState.CATALOG_GROUP));
+    NodeId stored = new StoredGroup(parts.log().group(CatalogState.CATALOG_GROUP)).identity();
     NodeId wanted = stored;
     if (state.isBootstrapped() && (stored == null || stored.joined() <= state.epoch())) {
       wanted = state.member(CatalogState.CATALOG_GROUP, self.text());
@@ -345,7 +309,7 @@ public final class Replication implements AutoCloseable {
   }
 
   private boolean isLogStalled() {
-    return parts.loop().waitedNanos() >= HealthMonitor.STALL_TIMEOUT.toNanos();
+    return parts.consensus().blockedNanos() >= HealthMonitor.STALL_TIMEOUT.toNanos();
   }
 
   /**
@@ -354,7 +318,7 @@ public final class Replication implements AutoCloseable {
    */
   public Map<Long, ReplicaHealth> health() {
     Map<Long, ReplicaHealth> health = unopened(context.view().state(), self);
-    groups.all().forEach(replica -> health.put(replica.member().group().id(), replica.health()));
+    groups.all().forEach(replica -> health.put(replica.member().id(), replica.health()));
     // The other kinds of replica can only share the fate of the log.
     boolean isStalled = isLogStalled();
     for (EventualReplica replica : eventual.all()) {
@@ -465,7 +429,7 @@ public final class Replication implements AutoCloseable {
     Map<Long, Integer> leads = new TreeMap<>();
     for (GroupMember member : members()) {
       if (member.leads()) {
-        leads.put(member.group().id(), member.term());
+        leads.put(member.id(), member.term());
       }
     }
     return leads;
@@ -476,17 +440,16 @@ public final class Replication implements AutoCloseable {
     Map<Long, Long> catchingUp = new TreeMap<>();
     for (GroupMember member : members()) {
       // A learner that restarted before its promotion has the role of a follower.
-      if (member.role() == RaftRole.LEARNER || !member.voters().contains(member.self())) {
-        long group = member.group().id();
+      if (member.role() == ReplicaStatus.Role.LEARNER || !member.voters().contains(member.self())) {
+        long group = member.id();
         GroupReplica replica = groups.get(group);
-        if (replica == null) {
-          var unused = member.refresh();
-          catchingUp.put(group, member.commitIndex());
-        } else {
-          long applied = replica.caughtUpIndex();
-          if (applied >= 0) {
-            catchingUp.put(group, applied);
-          }
+        CatalogReplica own = catalog;
+        long applied =
+            replica != null
+                ? replica.caughtUpIndex()
+                : own != null && group == CatalogState.CATALOG_GROUP ? own.appliedIndex() : -1;
+        if (applied >= 0) {
+          catchingUp.put(group, applied);
         }
       }
     }
@@ -524,9 +487,8 @@ public final class Replication implements AutoCloseable {
     return HybridLogicalClock.millis(latest);
   }
 
-  /** Sets whether the node is idle, which reduces its Raft heartbeats. */
-  public void setIdle(boolean isIdle) {
-    parts.loop().setIdle(isIdle);
+  public Consensus consensus() {
+    return parts.consensus();
   }
 
   public void protectLeases() {
@@ -535,11 +497,6 @@ public final class Replication implements AutoCloseable {
 
   public long logBytes() {
     return parts.log().bytes();
-  }
-
-  /** Halts the Raft loop immediately after a fatal error. The caller must still {@link #close}. */
-  public void halt(Throwable why) {
-    parts.loop().halt(why);
   }
 
   private void closeReplicas() {

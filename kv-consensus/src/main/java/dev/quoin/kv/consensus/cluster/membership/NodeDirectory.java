@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
  * <pre>
  *   node       the node's identity
  *   source     the path of the store being imported; empty for a restore
+ *   consensus  its name; absent for the default, and empty until an imported node starts
  *   catalog    a copy of the catalog
  *   log/       the log that all replicas share
  *   groups/N/  the storage engine of the replica of group N
@@ -39,6 +41,8 @@ public final class NodeDirectory implements AutoCloseable {
 
   /** The file that marks the start of an import or restore. */
   private static final String SOURCE = "source";
+
+  private static final String CONSENSUS = "consensus";
 
   private final FileStore files;
   private final EngineDirectory directory;
@@ -148,11 +152,13 @@ public final class NodeDirectory implements AutoCloseable {
    * @throws KvException IO_ERROR or NO_SPACE
    */
   public void begin(Path store) {
+    write(CONSENSUS, new byte[0]);
     write(SOURCE, store.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Durably marks the start of a restore, which ends when {@link #save} stores a cluster id. */
   public void beginRestore() {
+    write(CONSENSUS, new byte[0]);
     write(SOURCE, new byte[0]);
   }
 
@@ -179,6 +185,33 @@ public final class NodeDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot read " + source + ": " + e, e);
     }
+  }
+
+  /**
+   * Durably records the consensus that is about to use the log. Any may use a directory that is
+   * new, or that an import or restore has just written.
+   *
+   * @throws KvException WRONG_ENGINE if another has used it; IO_ERROR or NO_SPACE
+   */
+  public void claim(String consensus) {
+    Path file = directory.path().resolve(CONSENSUS);
+    try {
+      String stored =
+          files.exists(file)
+              ? new String(files.readAll(file), StandardCharsets.UTF_8)
+              : ConsensusFactory.DEFAULT_NAME;
+      if (stored.equals(consensus)) {
+        return;
+      } else if (!stored.isEmpty() && !identity.clusterId().isEmpty()) {
+        throw KvException.notApplied(
+            ErrorCode.WRONG_ENGINE,
+            "directory %1$s was written by the consensus %2$s, but this node uses %3$s; start it with %2$s, or restore a backup into an empty directory"
+                .formatted(directory.path(), stored, consensus));
+      }
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot read " + file + ": " + e, e);
+    }
+    write(CONSENSUS, consensus.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns whether an import or restore has created this directory. */

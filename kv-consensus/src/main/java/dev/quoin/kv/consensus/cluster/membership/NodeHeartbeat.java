@@ -4,10 +4,14 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *     yet
  * @param founders the {@linkplain Founders#digest digest} of its list while it waits to found a
  *     cluster; otherwise 0, as it is if its release does not report one
+ * @param consensus the name of its consensus
  */
 public record NodeHeartbeat(
     NodeIdentity identity,
@@ -44,7 +49,8 @@ public record NodeHeartbeat(
     ClusterClock.@Nullable Reading time,
     Map<Long, ReplicaHealth> health,
     @Nullable Fullness fullness,
-    long founders) {
+    long founders,
+    String consensus) {
   private static final int FORMAT = 1;
 
   // Older nodes reject extra fields, so these values are sent as entries of the catchingUp map,
@@ -55,6 +61,11 @@ public record NodeHeartbeat(
 
   /** The first of the {@link Fullness#numbers}; the others follow downwards. */
   private static final long FULLNESS = -4;
+
+  /**
+   * The first eight characters of a consensus other than the default; the others follow downwards.
+   */
+  private static final long CONSENSUS = -48;
 
   private static final long FOUNDERS = -63;
 
@@ -102,6 +113,13 @@ public record NodeHeartbeat(
     for (int i = 0; i < numbers.size(); i++) {
       fields.put(FULLNESS - i, numbers.get(i));
     }
+    if (!consensus.equals(ConsensusFactory.DEFAULT_NAME)) {
+      byte[] name = consensus.getBytes(StandardCharsets.US_ASCII);
+      ByteBuffer words = ByteBuffer.wrap(Arrays.copyOf(name, (name.length + 7) / 8 * 8));
+      for (long field = CONSENSUS; words.hasRemaining(); field--) {
+        fields.put(field, words.getLong());
+      }
+    }
     if (founders != 0) {
       fields.put(FOUNDERS, founders);
     }
@@ -137,6 +155,11 @@ public record NodeHeartbeat(
     for (long field = FULLNESS; catchingUp.containsKey(field); field--) {
       numbers.add(catchingUp.remove(field));
     }
+    StringBuilder consensus = new StringBuilder();
+    for (long field = CONSENSUS; field > FOUNDERS && catchingUp.containsKey(field); field--) {
+      byte[] word = ByteBuffer.allocate(8).putLong(catchingUp.remove(field)).array();
+      consensus.append(new String(word, StandardCharsets.US_ASCII).trim());
+    }
     Long founders = catchingUp.remove(FOUNDERS);
     Map<Long, ReplicaHealth> health = new TreeMap<>();
     for (long field : List.copyOf(catchingUp.keySet())) {
@@ -156,6 +179,7 @@ public record NodeHeartbeat(
         time,
         health,
         Fullness.of(numbers),
-        founders == null ? 0 : founders);
+        founders == null ? 0 : founders,
+        consensus.isEmpty() ? ConsensusFactory.DEFAULT_NAME : consensus.toString());
   }
 }

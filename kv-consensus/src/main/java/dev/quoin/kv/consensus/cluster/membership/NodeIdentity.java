@@ -1,10 +1,10 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Maintains the links to other nodes and the latest heartbeat of each. Nodes exchange heartbeats
  * several times a second from startup, whatever cluster they belong to. A peer that stops
  * responding is also probed through a third node, which then serves as a relay. A peer with an
- * unexpected name or of another cluster is never live, and is reported to {@link #conflicts}.
- * Thread-safe.
+ * unexpected name, or of another cluster or consensus, is never live, and is reported to {@link
+ * #conflicts}. Thread-safe.
  */
 public final class PeerNodes implements AutoCloseable {
   /** The heartbeat channel. It is fixed because heartbeats start before there is a cluster id. */
@@ -176,6 +177,12 @@ public final class PeerNodes implements AutoCloseable {
   /** This node's cluster id as of its last heartbeat. */
   private volatile String clusterId = "";
 
+  /** This node's consensus, once it has built a heartbeat. */
+  private volatile String consensus = "";
+
+  /** Describes the peers whose last heartbeat named another consensus, by name. */
+  private final Map<String, String> otherConsensus = new ConcurrentHashMap<>();
+
   /** The alternative addresses that have already been logged. */
   private final Set<String> loggedAddresses = ConcurrentHashMap.newKeySet();
 
@@ -273,6 +280,7 @@ public final class PeerNodes implements AutoCloseable {
     Peer known = peers.remove(other);
     if (known != null) {
       refusedNanos.remove(known.endpoint);
+      otherConsensus.remove(other);
       calls.disconnect(other);
       users.forEach(user -> user.disconnect(other));
       known.close();
@@ -432,6 +440,7 @@ public final class PeerNodes implements AutoCloseable {
   private Bytes ownHeartbeat() {
     NodeHeartbeat own = self.get();
     clusterId = own.identity().clusterId();
+    consensus = own.consensus();
     return own.encode();
   }
 
@@ -500,8 +509,28 @@ public final class PeerNodes implements AutoCloseable {
     }
   }
 
-  /** Returns whether the sender belongs to another cluster than this node. */
+  /** Throws INVALID_ARGUMENT if one of these nodes has another consensus than this one. */
+  public void checkConsensusOf(Set<String> nodes) {
+    for (String name : nodes) {
+      String conflict = otherConsensus.get(name);
+      if (conflict != null) {
+        throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, conflict);
+      }
+    }
+  }
+
+  /** Returns whether the sender has another cluster or consensus than this node. */
   private boolean reportIfForeign(NodeHeartbeat heartbeat) {
+    if (!heartbeat.consensus().equals(consensus)) {
+      String conflict =
+          "node %s at %s uses the consensus %s, but node %s uses %s; give all nodes of a cluster the same one"
+              .formatted(
+                  heartbeat.node(), heartbeat.endpoint(), heartbeat.consensus(), node, consensus);
+      otherConsensus.put(heartbeat.node(), conflict);
+      conflicts.report(heartbeat.node(), conflict);
+      return true;
+    }
+    otherConsensus.remove(heartbeat.node());
     String other = heartbeat.identity().clusterId();
     String own = clusterId;
     if (own.isEmpty() || other.isEmpty() || own.equals(other)) {

@@ -31,7 +31,6 @@ import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.cluster.recovery.StoreImport;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
 import dev.quoin.kv.consensus.peer.Kind;
-import dev.quoin.kv.consensus.raft.loop.MicroRaftVersion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.space.Fullness;
@@ -39,6 +38,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -93,12 +93,14 @@ public final class ClusterNode implements Cluster {
     opened.add(parts.peers()::close);
     boolean complete = false;
     try {
-      MicroRaftVersion.check();
+      Arguments.checkName("consensus name", parts.consensus().name());
+      parts.consensus().check(options.founders().size());
       NodeDirectory directory =
           NodeDirectory.open(
               platform.files(), options.directory(), options.node(), platform.random());
       opened.add(directory::close);
       directory.checkComplete();
+      directory.claim(parts.consensus().name());
       CatalogFile file = new CatalogFile(platform.files(), directory.catalog());
       view.learn(file.load());
       peerNodes =
@@ -114,6 +116,7 @@ public final class ClusterNode implements Cluster {
       NodeLifecycle.Context context =
           new NodeLifecycle.Context(
               directory,
+              parts.consensus().name(),
               channels,
               peerNodes,
               clock,
@@ -155,8 +158,7 @@ public final class ClusterNode implements Cluster {
    *
    * @throws KvException NOT_APPLIED, with IN_USE if the directory or the peer port is in use,
    *     INVALID_ARGUMENT if the directory belongs to another node or the list of founders is wrong,
-   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR, or UNSUPPORTED if MicroRaft has another
-   *     version than Quoin needs
+   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR, or UNSUPPORTED if the consensus cannot run
    */
   public static Cluster start(ClusterOptions options, ClusterParts parts) {
     try {
@@ -208,7 +210,7 @@ public final class ClusterNode implements Cluster {
       LOG.log(System.Logger.Level.ERROR, fatal.getMessage(), known);
       Replication local = lifecycle.replication();
       if (local != null) {
-        local.halt(known);
+        local.consensus().halt(known);
       }
     }
   }

@@ -14,7 +14,6 @@ import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
 import dev.quoin.kv.consensus.cluster.membership.Founders;
 import dev.quoin.kv.consensus.cluster.membership.MembershipCheck;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
@@ -22,15 +21,9 @@ import dev.quoin.kv.consensus.cluster.routing.QuorumView;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.loop.RaftLoop;
-import dev.quoin.kv.consensus.raft.transport.MessageRouter;
-import dev.quoin.kv.spi.transport.PeerLink;
+import dev.quoin.kv.spi.consensus.Consensus;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -56,6 +49,7 @@ final class NodeLifecycle implements AutoCloseable {
   /**
    * The components that exist before the node joins a cluster.
    *
+   * @param consensus the name of the node's consensus
    * @param report produces this node's status report for other nodes
    * @param leadersChanged runs when a group's leader changes; must not block
    * @param active runs for each call from another node and each sync of the log; must not block
@@ -63,6 +57,7 @@ final class NodeLifecycle implements AutoCloseable {
    */
   record Context(
       NodeDirectory directory,
+      String consensus,
       ChannelRouter channels,
       PeerNodes peerNodes,
       ClusterClock clock,
@@ -143,6 +138,7 @@ final class NodeLifecycle implements AutoCloseable {
   }
 
   private boolean findCluster() {
+    context.peerNodes().checkConsensusOf(options.founders().keySet());
     long now = parts.platform().clock().nanos();
     if (listeningSinceNanos == null) {
       listeningSinceNanos = now;
@@ -227,8 +223,7 @@ final class NodeLifecycle implements AutoCloseable {
   }
 
   private Joined join(NodeIdentity identity, ClusterCalls current) {
-    MessageRouter router =
-        new MessageRouter(identity.id(), ChannelRouter.raft(identity.clusterId()));
+    long raftChannel = ChannelRouter.raft(identity.clusterId());
     Replication opened =
         Replication.open(
             options,
@@ -236,7 +231,7 @@ final class NodeLifecycle implements AutoCloseable {
             context.directory(),
             new Replication.Context(
                 context.view(),
-                router,
+                raftChannel,
                 current.shards(),
                 current.rounds(),
                 current.peers(),
@@ -262,18 +257,19 @@ final class NodeLifecycle implements AutoCloseable {
             controller,
             new ShardRoutes(context, parts.platform(), leads, quorums, current, opened));
     joined = member;
-    RaftRoutes routes = new RaftRoutes(router, identity.clusterId());
+    Consensus consensus = opened.consensus();
+    ConsensusRoutes routes = new ConsensusRoutes(consensus, identity.clusterId());
     boolean framesShowLiveness =
-        options.heartbeat().multipliedBy(RaftLoop.IDLE_BEAT_STRIDE).compareTo(PeerNodes.PERIOD) < 0;
+        options.heartbeat().multipliedBy(Consensus.IDLE_HEARTBEATS).compareTo(PeerNodes.PERIOD) < 0;
     context
         .channels()
         .connect(
-            router.channel(),
+            raftChannel,
             (node, channel, frame) -> {
               if (framesShowLiveness) {
                 context.peerNodes().recordFrame(node);
               }
-              router.received(node, channel, frame);
+              consensus.received(node, frame);
             });
     context.peerNodes().use(routes);
     context.peerNodes().onHeartbeat(routes::onHeartbeat);
@@ -375,57 +371,6 @@ final class NodeLifecycle implements AutoCloseable {
     } finally {
       if (current != null) {
         current.close();
-      }
-    }
-  }
-
-  /** Routes Raft messages to peers once a heartbeat has identified them. Thread-safe. */
-  private static final class RaftRoutes implements PeerNodes.LinkUser {
-    private final MessageRouter router;
-    private final String clusterId;
-    private final Map<String, MessageRouter.Links> links = new HashMap<>();
-    private final Map<String, NodeId> connected = new ConcurrentHashMap<>();
-
-    RaftRoutes(MessageRouter router, String clusterId) {
-      this.router = router;
-      this.clusterId = clusterId;
-    }
-
-    @Override
-    public synchronized void connect(String node, PeerLink urgent, PeerLink bulk) {
-      disconnect(node);
-      links.put(node, new MessageRouter.Links(urgent, bulk));
-    }
-
-    @Override
-    public synchronized void disconnect(String node) {
-      links.remove(node);
-      NodeId id = connected.remove(node);
-      if (id != null) {
-        router.disconnect(id);
-      }
-    }
-
-    @Override
-    public void refusedBy(String node) {
-      NodeId id = connected.get(node);
-      if (id != null) {
-        router.refusedBy(id);
-      }
-    }
-
-    synchronized void onHeartbeat(NodeHeartbeat heartbeat) {
-      NodeIdentity identity = heartbeat.identity();
-      MessageRouter.Links peerLinks = links.get(heartbeat.node());
-      if (peerLinks == null || !identity.isMember() || !identity.clusterId().equals(clusterId)) {
-        return;
-      }
-      NodeId before = connected.put(heartbeat.node(), identity.id());
-      if (!identity.id().equals(before)) {
-        router.connect(identity.id(), peerLinks);
-        if (before != null) {
-          router.disconnect(before);
-        }
       }
     }
   }

@@ -116,7 +116,8 @@ final class NodeUpkeep {
         clock.reading(),
         replicaHealth(),
         local == null ? null : local.admission().own(),
-        Founders.digest(identity, options.founders().keySet()));
+        Founders.digest(identity, options.founders().keySet()),
+        context.consensus());
   }
 
   /** Returns the replicas on this node that are not healthy, by group. */
@@ -140,7 +141,7 @@ final class NodeUpkeep {
       if (view.state().featureLevel() >= Feature.TIME_JUMPS.level()) {
         joined.replication().protectLeases();
       }
-      joined.replication().setIdle(pace.isIdle());
+      joined.replication().consensus().setIdle(pace.isIdle());
       Map<String, Map<Long, ReplicaHealth>> live = new TreeMap<>();
       peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
       joined.replication().peerHealth().update(live);

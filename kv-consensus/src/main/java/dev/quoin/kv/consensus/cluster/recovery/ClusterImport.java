@@ -13,11 +13,10 @@ import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.placement.Topology;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.Image;
@@ -25,6 +24,7 @@ import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.KeyHash;
@@ -224,12 +224,8 @@ public final class ClusterImport {
       List<NodeId> catalogMembers =
           members(Objects.requireNonNull(state.groups().get(CatalogState.CATALOG_GROUP)));
       if (catalogMembers.contains(self)) {
-        SeededGroup.write(
-            log.group(CatalogState.CATALOG_GROUP),
-            self,
-            catalogMembers,
-            1,
-            CatalogReplica.chunks(Catalog.snapshotOf(state)));
+        new StoredGroup(log.group(CatalogState.CATALOG_GROUP))
+            .seed(self, catalogMembers, 1, CatalogReplica.chunks(Catalog.snapshotOf(state)));
       }
       for (Seed seed : seeds) {
         List<NodeId> members = members(seed.group());
@@ -238,9 +234,10 @@ public final class ClusterImport {
         }
         GroupLog groupLog = log.group(seed.group().number());
         if (seed.mode() == PoolMode.EVENTUAL) {
-          SeededGroup.identify(groupLog, self);
+          new StoredGroup(groupLog).saveIdentity(self, true);
         } else {
-          SeededGroup.write(groupLog, self, members, seed.rows().nextIndex(), List.of(Bytes.EMPTY));
+          new StoredGroup(groupLog)
+              .seed(self, members, seed.rows().nextIndex(), List.of(Bytes.EMPTY));
         }
       }
       log.sync();

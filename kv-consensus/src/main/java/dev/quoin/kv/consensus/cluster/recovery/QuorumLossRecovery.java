@@ -14,7 +14,7 @@ import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
-import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.Image;
@@ -175,7 +175,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
         Comparator.comparingInt(QuorumLossRecovery::lastTerm)
             .thenComparingLong(GroupLog::lastIndex);
     return disks.stream()
-        .filter(disk -> RestoredGroup.member(disk.log().group(group)) != null)
+        .filter(disk -> new StoredGroup(disk.log().group(group)).identity() != null)
         .sorted(Comparator.comparing(disk -> disk.log().group(group), order.reversed()))
         .toList();
   }

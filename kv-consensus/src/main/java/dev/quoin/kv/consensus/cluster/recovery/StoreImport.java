@@ -18,11 +18,11 @@ import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.store.SeededGroup;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.core.ReplicaSeed;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -100,13 +100,9 @@ public final class StoreImport {
     PhysicalLog physical = parts.log().open(directory.log(), parts.platform());
     try {
       SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
-      SeededGroup.write(
-          log.group(CatalogState.CATALOG_GROUP),
-          id,
-          List.of(id),
-          1,
-          CatalogReplica.chunks(Catalog.snapshotOf(state)));
-      SeededGroup.write(log.group(group), id, List.of(id), seed.index(), List.of(Bytes.EMPTY));
+      new StoredGroup(log.group(CatalogState.CATALOG_GROUP))
+          .seed(id, List.of(id), 1, CatalogReplica.chunks(Catalog.snapshotOf(state)));
+      new StoredGroup(log.group(group)).seed(id, List.of(id), seed.index(), List.of(Bytes.EMPTY));
       log.sync();
     } finally {
       physical.close();

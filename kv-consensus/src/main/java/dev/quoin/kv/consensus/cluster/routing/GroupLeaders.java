@@ -4,7 +4,7 @@ import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 

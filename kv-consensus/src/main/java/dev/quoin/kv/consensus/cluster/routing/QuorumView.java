@@ -5,7 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -28,7 +28,7 @@ public final class Operation {
   }
 
   /** Returns an operation whose attachment, for {@link #takeLocal}, stays in this process. */
-  public static Operation proposed(Bytes payload, Object local) {
+  public static Operation proposed(Bytes payload, @Nullable Object local) {
     return new Operation(payload, local);
   }
 

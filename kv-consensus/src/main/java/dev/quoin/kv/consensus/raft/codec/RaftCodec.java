@@ -4,8 +4,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.consensus.log.MembershipCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
+import dev.quoin.kv.spi.consensus.Membership;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
@@ -15,9 +18,7 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,8 @@ public final class RaftCodec {
   /** The maximum payload of an entry: one 16 MiB command plus overhead, or several smaller ones. */
   public static final int MAX_PAYLOAD_BYTES = 17 << 20;
 
-  public static final int MAX_MEMBERS = 64;
-
   /** The kind number of an {@link Operation}. */
-  public static final int COMMAND = 1;
+  public static final int COMMAND = LoggedEntry.COMMAND;
 
   /** The kind number of an {@link UpdateRaftGroupMembersOp}. */
   public static final int MEMBERS = 2;
@@ -45,15 +44,11 @@ public final class RaftCodec {
   private RaftCodec() {}
 
   public static void endpoint(BinaryWriter out, RaftEndpoint endpoint) {
-    out.text(nodeId(endpoint).text());
+    out.text(RaftId.unwrap(endpoint).text());
   }
 
-  public static NodeId endpoint(BinaryReader in) {
-    String text = in.text("node id", NodeId.MAX_BYTES);
-    if (text.isEmpty()) {
-      throw in.malformed("node id: empty (expected: 1 to " + NodeId.MAX_BYTES + " bytes)");
-    }
-    return new NodeId(text);
+  public static RaftId endpoint(BinaryReader in) {
+    return new RaftId(MembershipCodec.id(in));
   }
 
   public static void optionalEndpoint(BinaryWriter out, @Nullable RaftEndpoint endpoint) {
@@ -63,7 +58,7 @@ public final class RaftCodec {
     }
   }
 
-  public static @Nullable NodeId optionalEndpoint(BinaryReader in) {
+  public static @Nullable RaftId optionalEndpoint(BinaryReader in) {
     return in.flag("endpoint presence flag") ? endpoint(in) : null;
   }
 
@@ -73,7 +68,7 @@ public final class RaftCodec {
   }
 
   public static List<RaftEndpoint> endpoints(BinaryReader in) {
-    int count = in.number("endpoints", 0, MAX_MEMBERS);
+    int count = in.number("endpoints", 0, MembershipCodec.MAX_MEMBERS);
     List<RaftEndpoint> endpoints = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       endpoints.add(endpoint(in));
@@ -82,18 +77,23 @@ public final class RaftCodec {
   }
 
   public static void members(BinaryWriter out, RaftGroupMembersView view) {
-    out.number(view.getLogIndex());
-    new Members(view.getMembers(), view.getVotingMembers()).encode(out);
+    MembershipCodec.membership(out, membership(view));
   }
 
   public static RaftGroupMembersView members(BinaryReader in) {
-    long index = index(in);
-    Members members = Members.decode(in);
+    return view(MembershipCodec.membership(in));
+  }
+
+  public static Membership membership(RaftGroupMembersView view) {
+    return RaftId.membership(view.getLogIndex(), view.getMembers(), view.getVotingMembers());
+  }
+
+  public static RaftGroupMembersView view(Membership membership) {
     return MODELS
         .createRaftGroupMembersViewBuilder()
-        .setLogIndex(index)
-        .setMembers(members.all())
-        .setVotingMembers(members.voting())
+        .setLogIndex(membership.index())
+        .setMembers(RaftId.wrap(membership.members()))
+        .setVotingMembers(RaftId.wrap(membership.voters()))
         .build();
   }
 
@@ -143,7 +143,8 @@ public final class RaftCodec {
     }
     UpdateRaftGroupMembersOp change = (UpdateRaftGroupMembersOp) operation;
     BinaryWriter out = new BinaryWriter();
-    new Members(change.getMembers(), change.getVotingMembers()).encode(out);
+    MembershipCodec.members(
+        out, RaftId.membership(0, change.getMembers(), change.getVotingMembers()));
     endpoint(out, change.getEndpoint());
     out.octet(
         switch (change instanceof Removal ? MembershipChangeMode.REMOVE_MEMBER : change.getMode()) {
@@ -164,12 +165,12 @@ public final class RaftCodec {
     return switch (kind) {
       case COMMAND -> Operation.of(bytes);
       case MEMBERS -> {
-        Members members = Members.decode(in);
+        Membership members = MembershipCodec.members(in, 0);
         UpdateRaftGroupMembersOp change =
             MODELS
                 .createUpdateRaftGroupMembersOpBuilder()
-                .setMembers(members.all())
-                .setVotingMembers(members.voting())
+                .setMembers(RaftId.wrap(members.members()))
+                .setVotingMembers(RaftId.wrap(members.voters()))
                 .setEndpoint(endpoint(in))
                 .setMode(mode(in))
                 .build();
@@ -200,47 +201,5 @@ public final class RaftCodec {
       case 3 -> MembershipChangeMode.REMOVE_MEMBER;
       default -> throw in.malformed("mode: " + mode + " (expected: 1 to 3)");
     };
-  }
-
-  static NodeId nodeId(RaftEndpoint endpoint) {
-    if (endpoint instanceof NodeId known) {
-      return known;
-    }
-    throw KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT,
-        "endpoint type: %s (expected: NodeId)".formatted(endpoint.getClass().getName()));
-  }
-
-  /** The distinct members of a group, and the subset that votes. */
-  private record Members(Collection<RaftEndpoint> all, Collection<RaftEndpoint> voting) {
-    void encode(BinaryWriter out) {
-      if (all.size() > RaftCodec.MAX_MEMBERS || !all.containsAll(voting)) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT,
-            "invalid member list %s, of which %s vote (expected: at most %s members, including all voters)"
-                .formatted(all, voting, RaftCodec.MAX_MEMBERS));
-      }
-      out.number(all.size());
-      for (RaftEndpoint member : all) {
-        RaftCodec.endpoint(out, member);
-        out.number(voting.contains(member) ? 1 : 0);
-      }
-    }
-
-    static Members decode(BinaryReader in) {
-      int count = in.number("members", 0, RaftCodec.MAX_MEMBERS);
-      Set<RaftEndpoint> all = new LinkedHashSet<>();
-      Set<RaftEndpoint> voting = new LinkedHashSet<>();
-      for (int i = 0; i < count; i++) {
-        NodeId member = RaftCodec.endpoint(in);
-        if (!all.add(member)) {
-          throw in.malformed("duplicate member " + member);
-        }
-        if (in.flag("voting")) {
-          voting.add(member);
-        }
-      }
-      return new Members(all, voting);
-    }
   }
 }

@@ -11,7 +11,6 @@ import io.microraft.model.message.RaftMessage;
  */
 final class KnownCommit {
   private volatile long index;
-  private volatile boolean isInLog;
 
   /** Records a message that the node has handled. */
   void handled(RaftMessage message, NodeState state) {
@@ -21,29 +20,22 @@ final class KnownCommit {
     if (message instanceof InstallSnapshotRequest) {
       // An offer does not say how many entries follow the snapshot.
       index = 0;
-      isInLog = false;
     } else if (message instanceof AppendEntriesRequest request) {
       long reported = request.getCommitIndex();
       long own = state.commitIndex();
       // A leader's commit index may be far too low until it has committed an entry of its term.
       if (reported > own || (reported > 0 && state.termAt(own) == state.term())) {
-        record(reported, own);
+        record(reported);
       }
     }
   }
 
-  /** Records the commit index of the leader, and that of this replica. */
-  void record(long leaders, long own) {
-    long highest = Math.max(index, leaders);
-    index = highest;
-    isInLog = own >= highest;
+  /** Records the commit index of the leader. */
+  void record(long leaders) {
+    index = Math.max(index, leaders);
   }
 
   long index() {
     return index;
-  }
-
-  boolean isInLog() {
-    return isInLog;
   }
 }

@@ -7,7 +7,4 @@ public interface LoopListener {
    * node must stop, because the contents of its disk are unknown.
    */
   void halted(Throwable cause);
-
-  /** Called on the syncing thread with the duration of a completed sync. */
-  default void synced(long nanos) {}
 }

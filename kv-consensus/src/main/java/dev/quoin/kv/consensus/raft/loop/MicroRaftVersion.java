@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MicroRaftVersion {
   /** Before you change this, review docs/internals/replication-microraft.md. */
-  static final String REQUIRED = "0.9";
+  public static final String REQUIRED = "0.9";
 
   /** A constant that earlier versions lack. Their manifests name no version. */
   private static final String NEW_REASON = "FATAL_FAILURE";
@@ -25,10 +25,21 @@ public final class MicroRaftVersion {
    * Checks the MicroRaft in use. A later version goes unnoticed if its classes were copied into
    * another jar, because that removes its version.
    *
-   * @throws KvException UNSUPPORTED if it has another version
+   * @throws KvException UNSUPPORTED if it has another version, or lacks a private field that is
+   *     used
    */
   public static void check() {
     check(RaftNodeReportReason.class);
+    try {
+      // A mismatch would otherwise show only during a failover.
+      NodeState.resolveFields();
+    } catch (LinkageError e) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "a cluster node needs the internals of MicroRaft %s, but cannot use them (%s); use io.microraft:microraft:%s unchanged"
+              .formatted(REQUIRED, e, REQUIRED),
+          e);
+    }
   }
 
   /**

@@ -34,12 +34,29 @@ import org.jspecify.annotations.Nullable;
  * of the version that {@link MicroRaftVersion} requires. Confined to the loop thread.
  */
 final class NodeState {
+  private static final Field HEARTBEAT_TIME =
+      field(RaftNodeImpl.class, "lastLeaderHeartbeatTimestamp");
+  private static final Field ENTRIES = field(RaftLog.class, "log");
+
   private final RaftNodeImpl node;
   private Runnable flushed = () -> {};
 
   NodeState(RaftNode node) {
     this.node = (RaftNodeImpl) node;
   }
+
+  private static Field field(Class<?> owner, String name) {
+    try {
+      Field field = owner.getDeclaredField(name);
+      field.setAccessible(true);
+      return field;
+    } catch (NoSuchFieldException e) {
+      throw new LinkageError("MicroRaft lacks the field " + owner.getSimpleName() + "." + name, e);
+    }
+  }
+
+  /** Initializes this class, which throws a LinkageError if a private field is not accessible. */
+  static void resolveFields() {}
 
   /** Returns whether a task is MicroRaft's flush task, which the loop's sync replaces. */
   static boolean isFlush(Runnable task) {
@@ -99,9 +116,7 @@ final class NodeState {
   /** Forgets when the leader was last heard, until its next request. */
   void timeOutLeader() {
     try {
-      Field field = RaftNodeImpl.class.getDeclaredField("lastLeaderHeartbeatTimestamp");
-      field.setAccessible(true);
-      field.setLong(node, 0);
+      HEARTBEAT_TIME.setLong(node, 0);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot reset the heartbeat time of MicroRaft's RaftNodeImpl", e);
     }
@@ -246,9 +261,7 @@ final class NodeState {
   /** Returns MicroRaft's in-memory log, in which an entry's sequence is its index minus one. */
   private ArrayRingbuffer<?> entries() {
     try {
-      Field field = RaftLog.class.getDeclaredField("log");
-      field.setAccessible(true);
-      return (ArrayRingbuffer<?>) field.get(log());
+      return (ArrayRingbuffer<?>) ENTRIES.get(log());
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot access the field RaftLog.log of MicroRaft", e);
     }

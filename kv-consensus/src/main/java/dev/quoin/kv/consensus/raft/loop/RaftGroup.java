@@ -123,7 +123,7 @@ public final class RaftGroup {
       ledTerm = state.term();
     }
     if (ledTerm == state.term()) {
-      adapter.knownCommit().record(index, index);
+      adapter.knownCommit().record(index);
     }
     if (!snapshotQueued
         && index - state.snapshotIndex() >= options.snapshotEvery()
@@ -204,11 +204,6 @@ public final class RaftGroup {
    */
   public long knownCommitIndex() {
     return adapter.knownCommit().index();
-  }
-
-  /** Returns whether {@link #knownCommitIndex} is known, and this replica has committed it too. */
-  public boolean hasKnownCommits() {
-    return adapter.knownCommit().isInLog();
   }
 
   /**

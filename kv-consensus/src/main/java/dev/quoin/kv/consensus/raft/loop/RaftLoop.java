@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.raft.loop;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.runtime.Clock;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.RaftMessage;
@@ -33,9 +34,6 @@ public final class RaftLoop implements Executor {
 
   /** The heartbeat period, in Raft time. Periodic timers are aligned to it; see {@link Timers}. */
   static final long BEAT_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** The heartbeat periods between two beats of an idle node. A follower waits for five. */
-  public static final int IDLE_BEAT_STRIDE = 2;
 
   private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
 
@@ -146,7 +144,7 @@ public final class RaftLoop implements Executor {
    * failed leader is detected just as soon. Thread-safe.
    */
   public void setIdle(boolean isIdle) {
-    beatStride = isIdle ? IDLE_BEAT_STRIDE : 1;
+    beatStride = isIdle ? Consensus.IDLE_HEARTBEATS : 1;
   }
 
   /** Returns the current number of heartbeat periods between two beats. */
@@ -341,10 +339,6 @@ public final class RaftLoop implements Executor {
 
   RaftClock raftClock() {
     return raftClock;
-  }
-
-  LoopListener listener() {
-    return listener;
   }
 
   /**

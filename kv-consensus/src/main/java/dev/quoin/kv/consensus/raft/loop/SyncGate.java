@@ -220,7 +220,6 @@ final class SyncGate {
   }
 
   private void sync(Round round) {
-    long began = loop.clock().nanos();
     try {
       barrier.sync();
     } catch (RuntimeException | Error e) {
@@ -229,6 +228,5 @@ final class SyncGate {
     }
     round.done = true;
     loop.wake();
-    loop.listener().synced(loop.clock().nanos() - began);
   }
 }

@@ -3,11 +3,13 @@ package dev.quoin.kv.consensus.raft.store;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
-import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.spi.consensus.GroupSnapshot;
+import dev.quoin.kv.spi.consensus.GroupStorage;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
@@ -34,41 +36,32 @@ import org.jspecify.annotations.Nullable;
  * later writes of every group.
  */
 public final class GroupStore implements RaftStore {
-  private final GroupLog log;
+  private final GroupStorage log;
   private final PayloadBudget budget;
   private final SnapshotChunks chunks = new SnapshotChunks();
 
   /** Creates a store on a group's part of the shared log. All groups share {@code budget}. */
-  public GroupStore(GroupLog log, PayloadBudget budget) {
+  public GroupStore(GroupStorage log, PayloadBudget budget) {
     this.log = log;
     this.budget = budget;
-    log.retainFrom(log.state().snapshot().index() + 1);
+    GroupSnapshot snapshot = log.snapshot();
+    log.retainFrom(snapshot == null ? 1 : snapshot.index() + 1);
   }
 
   @Override
   public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) throws IOException {
-    write(
-        () -> {
-          BinaryWriter out = new BinaryWriter();
-          RaftCodec.endpoint(out, state.getLocalEndpoint());
-          log.saveIdentity(out.number(state.isVoting() ? 1 : 0).finish());
-        });
+    write(() -> log.saveIdentity(RaftId.unwrap(state.getLocalEndpoint()), state.isVoting()));
   }
 
   @Override
   public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
-    write(
-        () -> {
-          BinaryWriter out = new BinaryWriter();
-          RaftCodec.members(out, members);
-          log.saveMembers(out.finish());
-        });
+    write(() -> log.saveInitialMembers(RaftCodec.membership(members)));
   }
 
   @Override
   public void persistAndFlushTerm(RaftTermPersistentState state) throws IOException {
     RaftEndpoint vote = state.getVotedFor();
-    write(() -> log.saveTerm(state.getTerm(), vote == null ? null : encoded(vote)));
+    write(() -> log.saveTerm(state.getTerm(), vote == null ? null : RaftId.unwrap(vote)));
   }
 
   @Override
@@ -78,7 +71,9 @@ public final class GroupStore implements RaftStore {
           for (LogEntry entry : entries) {
             Object operation = entry.getOperation();
             Bytes data = RaftCodec.encode(operation);
-            log.append(entry.getIndex(), entry.getTerm(), RaftCodec.kindOf(operation), data);
+            log.append(
+                new LoggedEntry(
+                    entry.getIndex(), entry.getTerm(), RaftCodec.kindOf(operation), data));
             if (operation instanceof Operation command) {
               budget.charge(command, log, entry.getIndex());
             }
@@ -90,10 +85,10 @@ public final class GroupStore implements RaftStore {
   public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
     write(
         () -> {
-          SnapshotMetadata snapshot = chunks.add(chunk);
+          GroupSnapshot snapshot = chunks.add(chunk);
           if (snapshot != null) {
             discardConflictingEntries(snapshot);
-            log.saveSnapshotMetadata(snapshot);
+            log.saveSnapshot(snapshot);
           }
         });
   }
@@ -103,21 +98,18 @@ public final class GroupStore implements RaftStore {
    * the snapshot is stored, and a crash in between would leave them behind the snapshot. Earlier
    * entries may be committed, so they must stay until the snapshot replaces them.
    */
-  private void discardConflictingEntries(SnapshotMetadata snapshot) {
+  private void discardConflictingEntries(GroupSnapshot snapshot) {
     long index = snapshot.index();
     if (index >= log.firstIndex()
         && index <= log.lastIndex()
-        && log.term(index) != snapshot.term()) {
+        && log.termAt(index) != snapshot.term()) {
       log.truncateFrom(index);
     }
   }
 
-  /** Does nothing if a received snapshot has just replaced all entries. */
   @Override
   public void truncateLogEntriesFrom(long index) throws IOException {
-    if (log.lastIndex() > log.state().discarded()) {
-      write(() -> log.truncateFrom(index));
-    }
+    write(() -> log.truncateFrom(index));
   }
 
   /** Keeps later entries readable for Raft. Earlier ones stay until the engine has synced them. */
@@ -135,12 +127,6 @@ public final class GroupStore implements RaftStore {
   @Override
   public void flush() {}
 
-  private static Bytes encoded(RaftEndpoint endpoint) {
-    BinaryWriter out = new BinaryWriter();
-    RaftCodec.endpoint(out, endpoint);
-    return out.finish();
-  }
-
   private static void write(Runnable change) throws IOException {
     try {
       change.run();
@@ -157,7 +143,7 @@ public final class GroupStore implements RaftStore {
     private final TreeMap<Long, @Nullable Bytes[]> byIndex = new TreeMap<>();
 
     /** Adds a chunk. Removes and returns its snapshot if that is now complete; else null. */
-    @Nullable SnapshotMetadata add(SnapshotChunk chunk) {
+    @Nullable GroupSnapshot add(SnapshotChunk chunk) {
       long index = chunk.getIndex();
       int number = chunk.getSnapshotChunkIndex();
       int count = chunk.getSnapshotChunkCount();
@@ -184,10 +170,9 @@ public final class GroupStore implements RaftStore {
         return null;
       }
       byIndex.headMap(index, true).clear();
-      BinaryWriter members = new BinaryWriter();
-      RaftCodec.members(members, chunk.getGroupMembersView());
       List<Bytes> complete = all.stream().map(Objects::requireNonNull).toList();
-      return new SnapshotMetadata(index, chunk.getTerm(), members.finish(), complete);
+      return new GroupSnapshot(
+          index, chunk.getTerm(), RaftCodec.membership(chunk.getGroupMembersView()), complete);
     }
 
     void remove(long index) {

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.raft.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.spi.consensus.GroupStorage;
 import java.util.ArrayDeque;
 
 /**
@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * reloaded from the log if a lagging follower needs them. Thread-safe.
  */
 public final class PayloadBudget {
-  private record Charged(Operation operation, GroupLog log, long index) {}
+  private record Charged(Operation operation, GroupStorage log, long index) {}
 
   private final long limitBytes;
 
@@ -26,7 +26,7 @@ public final class PayloadBudget {
   }
 
   /** Charges an appended entry to the budget, and evicts the oldest payloads if it is exceeded. */
-  synchronized void charge(Operation operation, GroupLog log, long index) {
+  synchronized void charge(Operation operation, GroupStorage log, long index) {
     if (operation.length() == 0) {
       return;
     }

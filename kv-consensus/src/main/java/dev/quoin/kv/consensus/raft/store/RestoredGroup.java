@@ -4,14 +4,14 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.GroupState;
-import dev.quoin.kv.consensus.log.LoggedEntry;
-import dev.quoin.kv.consensus.log.SnapshotMetadata;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
-import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.spi.consensus.GroupSnapshot;
+import dev.quoin.kv.spi.consensus.GroupStorage;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
+import dev.quoin.kv.spi.consensus.Membership;
+import dev.quoin.kv.spi.consensus.NodeId;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
@@ -26,7 +26,6 @@ import io.microraft.persistence.RestoredRaftState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds MicroRaft's startup state from a group's records in the shared log. */
@@ -40,44 +39,41 @@ public final class RestoredGroup {
    * has not saved its identity and initial members cannot have voted or acknowledged anything.
    *
    * <p>The result has the entries after the snapshot; earlier entries that the engine still needs
-   * are available from {@link GroupLog#entries}. The term is 0 before the first election.
+   * are available from {@link GroupStorage#entry}. The term is 0 before the first election.
    *
    * @throws KvException DAMAGED if the state is incomplete or malformed
    */
-  public static @Nullable RestoredRaftState of(GroupLog log) {
-    GroupState state = log.state();
-    if (state.identity() == null || state.members() == null) {
-      if (state.term() == 0 && log.lastIndex() == 0) {
-        return null;
-      }
-      throw damaged(
-          log,
-          "the log has term %s and %s entries, but the replica's identity or initial members are missing"
-              .formatted(state.term(), log.lastIndex()),
-          null);
-    }
+  public static @Nullable RestoredRaftState of(long group, GroupStorage log) {
     try {
-      SnapshotMetadata metadata = state.snapshot();
-      RaftGroupMembersView initialMembers =
-          decodeFully(state.members(), "members", RaftCodec::members);
-      List<LogEntry> entries = entries(log, metadata);
-      return new RestoredRaftState(
-          identity(state.identity(), initialMembers, metadata, entries),
-          initialMembers,
-          term(state),
-          snapshot(metadata),
-          entries);
+      return restore(group, log);
     } catch (KvException e) {
       throw e.code() == ErrorCode.INVALID_ARGUMENT
-          ? damaged(log, String.valueOf(e.getMessage()), e)
+          ? damaged(group, String.valueOf(e.getMessage()), e)
           : e;
     }
   }
 
-  /** Returns this replica's member id, or null if it never started. */
-  public static @Nullable NodeId member(GroupLog log) {
-    Bytes identity = log.state().identity();
-    return identity == null ? null : RaftCodec.endpoint(new BinaryReader(identity, "identity"));
+  private static @Nullable RestoredRaftState restore(long group, GroupStorage log) {
+    NodeId self = log.identity();
+    Membership initial = log.initialMembers();
+    if (self == null || initial == null) {
+      if (log.term() == 0 && log.lastIndex() == 0) {
+        return null;
+      }
+      throw damaged(
+          group,
+          "the log has term %s and %s entries, but the replica's identity or initial members are missing"
+              .formatted(log.term(), log.lastIndex()),
+          null);
+    }
+    GroupSnapshot snapshot = log.snapshot();
+    List<LogEntry> entries = entries(log, snapshot == null ? 1 : snapshot.index() + 1);
+    return new RestoredRaftState(
+        identity(new RaftId(self), snapshot == null ? initial : snapshot.membership(), entries),
+        RaftCodec.view(initial),
+        term(log),
+        snapshot == null ? null : snapshot(snapshot),
+        entries);
   }
 
   /**
@@ -86,19 +82,8 @@ public final class RestoredGroup {
    * itself a voter could elect itself alongside a sole voter.
    */
   private static RaftEndpointPersistentState identity(
-      Bytes identity,
-      RaftGroupMembersView initialMembers,
-      SnapshotMetadata metadata,
-      List<LogEntry> entries) {
-    BinaryReader in = new BinaryReader(identity, "identity");
-    NodeId endpoint = RaftCodec.endpoint(in);
-    in.flag("voting");
-    in.end();
-    RaftGroupMembersView known =
-        metadata.index() > 0
-            ? decodeFully(metadata.members(), "members", RaftCodec::members)
-            : initialMembers;
-    Collection<RaftEndpoint> voters = known.getVotingMembers();
+      RaftId endpoint, Membership before, List<LogEntry> entries) {
+    Collection<RaftEndpoint> voters = RaftId.wrap(before.voters());
     for (LogEntry entry : entries) {
       if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
         voters = change.getVotingMembers();
@@ -111,21 +96,17 @@ public final class RestoredGroup {
         .build();
   }
 
-  private static RaftTermPersistentState term(GroupState state) {
-    Bytes vote = state.vote();
-    NodeId votedFor = vote == null ? null : decodeFully(vote, "vote", RaftCodec::endpoint);
+  private static RaftTermPersistentState term(GroupStorage log) {
+    NodeId vote = log.vote();
     return MODELS
         .createRaftTermPersistentStateBuilder()
-        .setTerm(state.term())
-        .setVotedFor(votedFor)
+        .setTerm(log.term())
+        .setVotedFor(vote == null ? null : new RaftId(vote))
         .build();
   }
 
-  private static @Nullable SnapshotEntry snapshot(SnapshotMetadata metadata) {
-    if (metadata.index() == 0) {
-      return null;
-    }
-    RaftGroupMembersView members = decodeFully(metadata.members(), "members", RaftCodec::members);
+  private static SnapshotEntry snapshot(GroupSnapshot metadata) {
+    RaftGroupMembersView members = RaftCodec.view(metadata.membership());
     List<SnapshotChunk> chunks = new ArrayList<>();
     for (Bytes payload : metadata.chunks()) {
       chunks.add(
@@ -148,9 +129,9 @@ public final class RestoredGroup {
         .build();
   }
 
-  private static List<LogEntry> entries(GroupLog log, SnapshotMetadata metadata) {
+  private static List<LogEntry> entries(GroupStorage log, long from) {
     List<LogEntry> entries = new ArrayList<>();
-    for (long index = metadata.index() + 1; index <= log.lastIndex(); index++) {
+    for (long index = from; index <= log.lastIndex(); index++) {
       LoggedEntry entry = log.entry(index);
       Object operation = RaftCodec.decode(entry.kind(), entry.data());
       if (operation instanceof Operation command) {
@@ -163,18 +144,11 @@ public final class RestoredGroup {
     return entries;
   }
 
-  private static <T> T decodeFully(Bytes bytes, String what, Function<BinaryReader, T> decoder) {
-    BinaryReader in = new BinaryReader(bytes, what);
-    T value = decoder.apply(in);
-    in.end();
-    return value;
-  }
-
-  private static KvException damaged(GroupLog log, String why, @Nullable KvException cause) {
+  private static KvException damaged(long group, String why, @Nullable KvException cause) {
     return new KvException(
         ErrorCode.DAMAGED,
         Outcome.NOT_APPLIED,
-        "cannot restore group %s from the shared log: %s".formatted(log.group(), why),
+        "cannot restore group %s from the shared log: %s".formatted(group, why),
         cause);
   }
 }

@@ -1,10 +1,11 @@
 package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.log.MembershipCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import io.microraft.model.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +31,12 @@ record Frame(NodeId from, NodeId to, List<Envelope> envelopes) {
   /** Returns a writer that contains the frame header. */
   static BinaryWriter begin(NodeId from, NodeId to) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
-    RaftCodec.endpoint(out, from);
-    RaftCodec.endpoint(out, to);
-    return out;
+    return out.text(from.text()).text(to.text());
   }
 
   /** Writes a message, limiting an AppendEntries request to its first {@code entries} entries. */
   static void add(BinaryWriter out, NodeId to, RaftMessage message, int entries) {
-    out.number(((NodeId) message.getSender()).joined()).number(to.joined());
+    out.number(RaftId.unwrap(message.getSender()).joined()).number(to.joined());
     MessageCodec.encode(out, message, entries);
   }
 
@@ -45,13 +44,13 @@ record Frame(NodeId from, NodeId to, List<Envelope> envelopes) {
   static Frame decode(Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "Raft frame");
     in.format(FORMAT);
-    NodeId from = RaftCodec.endpoint(in);
-    NodeId to = RaftCodec.endpoint(in);
+    NodeId from = MembershipCodec.id(in);
+    NodeId to = MembershipCodec.id(in);
     List<Envelope> envelopes = new ArrayList<>();
     while (in.remaining() > 0) {
       NodeId sender = member(in, from);
       NodeId recipient = member(in, to);
-      envelopes.add(new Envelope(recipient, MessageCodec.decode(in, sender)));
+      envelopes.add(new Envelope(recipient, MessageCodec.decode(in, new RaftId(sender))));
     }
     return new Frame(from, to, envelopes);
   }

@@ -2,10 +2,11 @@ package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
@@ -67,8 +68,8 @@ public final class MessageRouter implements PeerHandler {
   /** Reports a node that refuses connections to the groups that it leads. */
   public void refusedBy(NodeId peer) {
     for (RaftGroup group : groups.values()) {
-      if (group.node().getTerm().getLeaderEndpoint() instanceof NodeId leader
-          && leader.node().equals(peer.node())) {
+      if (group.node().getTerm().getLeaderEndpoint() instanceof RaftId leader
+          && leader.id().node().equals(peer.node())) {
         group.expireLeader(leader);
       }
     }
@@ -122,7 +123,8 @@ public final class MessageRouter implements PeerHandler {
     Map<RaftLoop, List<Delivery>> perLoop = new LinkedHashMap<>();
     for (Frame.Envelope envelope : frame.envelopes()) {
       RaftGroup recipient = groups.get((Long) envelope.message().getGroupId());
-      if (recipient != null && envelope.to().equals(recipient.node().getLocalEndpoint())) {
+      if (recipient != null
+          && envelope.to().equals(RaftId.unwrap(recipient.node().getLocalEndpoint()))) {
         perLoop
             .computeIfAbsent(recipient.loop(), loop -> new ArrayList<>())
             .add(new Delivery(recipient, envelope.message()));

@@ -1,9 +1,10 @@
 package dev.quoin.kv.consensus.raft.transport;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.RaftEndpoint;
@@ -95,7 +96,7 @@ final class PeerOutbox implements Outbox {
 
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
-    NodeId member = (NodeId) target;
+    NodeId member = RaftId.unwrap(target);
     peers.computeIfAbsent(member.node(), Peer::new).add(member, message);
     hasQueued = true;
   }
@@ -105,13 +106,13 @@ final class PeerOutbox implements Outbox {
     if (hasQueued) {
       hasQueued = false;
       peers.values().forEach(Peer::flush);
-      peers.keySet().removeIf(id -> !isReachable(id));
+      peers.keySet().removeIf(id -> router.linksTo(id) == null);
     }
   }
 
   @Override
   public boolean isReachable(RaftEndpoint target) {
-    return router.linksTo(((NodeId) target).node()) != null;
+    return router.linksTo(RaftId.unwrap(target).node()) != null;
   }
 
   private static int entriesThatFit(AppendEntriesRequest append) {

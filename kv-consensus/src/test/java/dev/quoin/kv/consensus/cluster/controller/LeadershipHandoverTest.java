@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover.LogPositions;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +27,18 @@ class LeadershipHandoverTest {
     present.put(
         node,
         new NodeHeartbeat(
-            identity, endpoint, 1, leaving, 2, led, Map.of(), null, Map.of(), null, 0));
+            identity,
+            endpoint,
+            1,
+            leaving,
+            2,
+            led,
+            Map.of(),
+            null,
+            Map.of(),
+            null,
+            0,
+            ConsensusFactory.DEFAULT_NAME));
   }
 
   @Test

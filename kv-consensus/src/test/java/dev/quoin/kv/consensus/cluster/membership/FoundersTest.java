@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,7 +38,8 @@ class FoundersTest {
         null,
         Map.of(),
         null,
-        digest);
+        digest,
+        ConsensusFactory.DEFAULT_NAME);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -71,7 +72,8 @@ class PeerNodesTest {
           new ClusterClock.Reading(7, 8),
           Map.of(),
           null,
-          -9);
+          -9,
+          ConsensusFactory.DEFAULT_NAME);
     }
 
     void stop() {

@@ -63,7 +63,7 @@ class HungDiskTest {
       ClusterParts usual = cluster.parts();
       cluster.start(
           cluster.options("n" + i),
-          ClusterParts.of(usual.log(), hanging(usual.engine()), usual.peers())
+          ClusterParts.of(usual.consensus(), usual.log(), hanging(usual.engine()), usual.peers())
               .platform(Platform.system().withFiles(disk)));
     }
     cluster.awaitLeaders();

@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.raft.MicroRaftFactory;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;
@@ -83,7 +84,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public ClusterParts parts() {
-    return ClusterParts.of(LOG, new ReferenceEngineFactory(), network.peer());
+    return ClusterParts.of(
+        new MicroRaftFactory(), LOG, new ReferenceEngineFactory(), network.peer());
   }
 
   public Cluster start(String node) {

@@ -7,9 +7,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.group.GroupMember;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
-import io.microraft.RaftRole;
+import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,13 +48,12 @@ class GroupMemberTest {
             return leader.self().equals(at(node).leader()) && at(node).commitIndex() == 2;
           });
       assertThat(at(node).members()).hasSize(3);
-      assertThat(at(node).lastIndex()).isEqualTo(2);
       assertThat(cluster.nodes.get(node).leaderChanges.get(1L))
           .last()
           .isEqualTo(leader.self() + " in " + leader.term());
     }
     assertThat(leader.leads()).isTrue();
-    assertThat(leader.role()).isEqualTo(RaftRole.LEADER);
+    assertThat(leader.role()).isEqualTo(Role.LEADER);
   }
 
   @Test
@@ -62,7 +61,7 @@ class GroupMemberTest {
     cluster.commit(1, "before");
     GroupMember old = cluster.awaitLeader(1).members.get(1L);
     String next = old.self().text().equals("a") ? "b" : "a";
-    awaitSuccess(old.transferLeadership(new NodeId(next)));
+    awaitSuccess(old.consensus().transferLeadership(new NodeId(next)));
     cluster.until(next + " leads", () -> at(next).leads());
     cluster.until("the old leader knows the new one", () -> new NodeId(next).equals(old.leader()));
     cluster.commit(1, "after");
@@ -74,22 +73,22 @@ class GroupMemberTest {
     NodeId four = new NodeId("d");
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     cluster.join("d");
-    awaitSuccess(leader.addLearner(four));
-    awaitSuccess(leader.addLearner(four));
+    awaitSuccess(leader.consensus().addLearner(four));
+    awaitSuccess(leader.consensus().addLearner(four));
     assertThat(leader.voters()).hasSize(3).doesNotContain(four);
     cluster.until("the learner has caught up", () -> cluster.words("d", 1).contains("before"));
     cluster.until(
         "the leader knows that the learner has caught up",
         () -> {
           var unused = leader.refresh();
-          return leader.matchIndex(four) == leader.lastIndex();
+          return leader.matchIndex(four) == leader.commitIndex();
         });
-    assertThat(at("d").role()).isEqualTo(RaftRole.LEARNER);
-    awaitSuccess(leader.add(four));
-    awaitSuccess(leader.add(four));
+    assertThat(at("d").role()).isEqualTo(Role.LEARNER);
+    awaitSuccess(leader.consensus().addVoter(four));
+    awaitSuccess(leader.consensus().addVoter(four));
     assertThat(leader.voters()).hasSize(4).contains(four);
-    awaitSuccess(leader.remove(four));
-    awaitSuccess(leader.remove(four));
+    awaitSuccess(leader.consensus().remove(four));
+    awaitSuccess(leader.consensus().remove(four));
     assertThat(leader.members()).hasSize(3).doesNotContain(four);
   }
 
@@ -98,10 +97,10 @@ class GroupMemberTest {
     cluster.commit(1, "word");
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     GroupMember follower = at(leader.self().text().equals("a") ? "b" : "a");
-    KvException refused = awaitFailure(follower.remove(leader.self()));
+    KvException refused = awaitFailure(follower.consensus().remove(leader.self()));
     assertThat(refused.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertThat(awaitFailure(leader.transferLeadership(new NodeId("x"))).code())
+    assertThat(awaitFailure(leader.consensus().transferLeadership(new NodeId("x"))).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
@@ -123,19 +122,19 @@ class GroupMemberTest {
     String old = cluster.awaitLeader(1).id.text();
     List<String> others = Stream.of("a", "b", "c").filter(name -> !name.equals(old)).toList();
     cluster.join("d");
-    awaitSuccess(at(old).addLearner(new NodeId("d")));
+    awaitSuccess(at(old).consensus().addLearner(new NodeId("d")));
     cluster.run(Duration.ofSeconds(1));
 
     others.forEach(other -> cluster.cut(old, other));
-    var unused = at(old).add(new NodeId("d"));
-    cluster.until("the learner has its promotion", () -> at("d").role() != RaftRole.LEARNER);
+    var unused = at(old).consensus().addVoter(new NodeId("d"));
+    cluster.until("the learner has its promotion", () -> at("d").role() != Role.LEARNER);
     cluster.crash("d");
     cluster.until("another leader", () -> others.stream().anyMatch(name -> at(name).leads()));
     cluster.cut(others.get(0), others.get(1));
     String next = others.stream().filter(name -> at(name).leads()).findAny().orElseThrow();
     cluster.start("d");
     cluster.run(Duration.ofSeconds(1));
-    assertThat(at("d").role()).isEqualTo(RaftRole.LEARNER);
+    assertThat(at("d").role()).isEqualTo(Role.LEARNER);
 
     cluster.crash(next);
     cluster.heal();

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.simulation.MemoryDisk;
 import dev.quoin.kv.consensus.raft.store.GroupStore;
@@ -26,12 +27,12 @@ public final class MemoryLog implements Barrier {
 
   /** Returns the store of a group. */
   public synchronized GroupStore store(long group) {
-    return new GroupStore(shared.group(group), new PayloadBudget(Long.MAX_VALUE));
+    return new GroupStore(new StoredGroup(shared.group(group)), new PayloadBudget(Long.MAX_VALUE));
   }
 
   /** Reads a group's state from the disk. Returns null if the group never started. */
   public @Nullable RestoredRaftState restore(long group) {
-    return RestoredGroup.of(open().group(group));
+    return RestoredGroup.of(group, new StoredGroup(open().group(group)));
   }
 
   @Override

@@ -1,10 +1,11 @@
 package dev.quoin.kv.consensus.raft.cluster;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -54,7 +55,7 @@ public final class SimCluster {
     this.random = new SplittableRandom(seed);
     for (int i = 0; i < size; i++) {
       String name = String.valueOf((char) ('a' + i));
-      members.add(new NodeId(name));
+      members.add(new RaftId(name));
       logs.put(name, new MemoryLog());
     }
     logs.keySet().forEach(this::start);

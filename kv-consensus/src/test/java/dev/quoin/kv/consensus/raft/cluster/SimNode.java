@@ -1,11 +1,13 @@
 package dev.quoin.kv.consensus.raft.cluster;
 
 import dev.quoin.kv.consensus.group.GroupMember;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.RaftMember;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.tck.internal.FakeClock;
@@ -57,18 +59,19 @@ final class SimNode {
       ListMachine machine = new ListMachine();
       var restored = log.restore(number);
       List<String> leaders = new ArrayList<>();
-      GroupMember member =
-          GroupMember.of(
+      RaftMember member =
+          RaftMember.of(
               reports -> {
                 RaftGroup.Parts parts =
                     new RaftGroup.Parts(log.store(number), machine, random::nextLong, reports);
                 return restored != null
                     ? RaftGroup.restore(number, loop, options, parts, restored)
-                    : RaftGroup.create(number, loop, options, parts, id, originals);
+                    : RaftGroup.create(number, loop, options, parts, new RaftId(id), originals);
               },
+              router,
               (leader, term) -> leaders.add(leader + " in " + term));
-      RaftGroup group = member.group();
-      members.put(number, member);
+      RaftGroup group = member.raft();
+      members.put(number, member.member());
       leaderChanges.put(number, leaders);
       machines.put(number, machine);
       groups.put(number, group);
@@ -79,7 +82,7 @@ final class SimNode {
 
   boolean leads(long group) {
     return loop.haltedBy() == null
-        && id.equals(groups.get(group).node().getTerm().getLeaderEndpoint());
+        && new RaftId(id).equals(groups.get(group).node().getTerm().getLeaderEndpoint());
   }
 
   boolean step() {

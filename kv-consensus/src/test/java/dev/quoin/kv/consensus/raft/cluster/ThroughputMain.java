@@ -4,8 +4,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.LoopListener;
@@ -15,6 +16,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -80,10 +82,11 @@ public final class ThroughputMain {
     List<RaftEndpoint> members = new ArrayList<>();
     List<Node> nodes = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
-      members.add(new NodeId("n" + i));
+      members.add(new RaftId("n" + i));
     }
     for (int i = 0; i < NODES; i++) {
-      nodes.add(new Node((NodeId) members.get(i), directory.resolve("n" + i), network, addedNanos));
+      nodes.add(
+          new Node(RaftId.unwrap(members.get(i)), directory.resolve("n" + i), network, addedNanos));
     }
     for (Node from : nodes) {
       nodes.forEach(from::connect);
@@ -188,7 +191,7 @@ public final class ThroughputMain {
         GroupLog mine = log.group(number);
         RaftGroup.Parts parts =
             new RaftGroup.Parts(
-                new GroupStore(mine, new PayloadBudget(64 << 20)),
+                new GroupStore(new StoredGroup(mine), new PayloadBudget(64 << 20)),
                 new Sink(mine),
                 random::nextLong,
                 report -> {});
@@ -198,7 +201,7 @@ public final class ThroughputMain {
                 driver.loop(),
                 GroupOptions.defaults().maxPending(4_096),
                 parts,
-                id,
+                new RaftId(id),
                 members);
         groups.add(group);
         router.join(group);
@@ -207,7 +210,8 @@ public final class ThroughputMain {
     }
 
     boolean leads(long group) {
-      return id.equals(groups.get((int) group - 1).node().getTerm().getLeaderEndpoint());
+      return new RaftId(id)
+          .equals(groups.get((int) group - 1).node().getTerm().getLeaderEndpoint());
     }
 
     @Override

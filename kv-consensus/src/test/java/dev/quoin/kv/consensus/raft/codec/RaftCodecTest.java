@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftCodecTest {
-  private static final NodeId A = new NodeId("a/1");
-  private static final NodeId B = new NodeId("b/2");
+  private static final RaftId A = new RaftId("a/1");
+  private static final RaftId B = new RaftId("b/2");
   private static final String MEMBERS = "02" + "03612f31" + "01" + "03622f32" + "00";
 
   private static <T> String hex(BiConsumer<BinaryWriter, T> put, T value) {
@@ -66,14 +66,14 @@ class RaftCodecTest {
   @Test
   void endpointsEncodeToGoldenBytesAndBack() {
     assertThat(hex(RaftCodec::endpoint, A)).isEqualTo("03612f31");
-    NodeId decoded = decode(RaftCodec::endpoint, "03612f31");
+    RaftId decoded = decode(RaftCodec::endpoint, "03612f31");
     assertThat(decoded).isEqualTo(A);
     assertThat(hex(RaftCodec::optionalEndpoint, A)).isEqualTo("0103612f31");
-    NodeId there = decode(RaftCodec::optionalEndpoint, "0103612f31");
+    RaftId there = decode(RaftCodec::optionalEndpoint, "0103612f31");
     assertThat(there).isEqualTo(A);
     RaftEndpoint none = null;
     assertThat(hex(RaftCodec::optionalEndpoint, none)).isEqualTo("00");
-    NodeId missing = decode(RaftCodec::optionalEndpoint, "00");
+    RaftId missing = decode(RaftCodec::optionalEndpoint, "00");
     assertThat(missing).isNull();
     assertThat(hex(RaftCodec::endpoints, List.<RaftEndpoint>of(B, A)))
         .isEqualTo("02" + "03622f32" + "03612f31");
@@ -151,10 +151,10 @@ class RaftCodecTest {
   void raftCodecRefusesToEncodeUnsupportedTypesAndInvalidValues() {
     RaftEndpoint foreign = () -> "x";
     assertThatThrownBy(() -> hex(RaftCodec::endpoint, foreign))
-        .hasMessageContaining("expected: NodeId");
+        .hasMessageContaining("expected: RaftId");
     assertThatThrownBy(() -> RaftCodec.kindOf("text")).hasMessageContaining("java.lang.String");
-    assertThatThrownBy(() -> new NodeId("")).hasMessageContaining("0 bytes");
-    assertThatThrownBy(() -> new NodeId("ä".repeat(128))).hasMessageContaining("256 bytes");
+    assertThatThrownBy(() -> new RaftId("")).hasMessageContaining("0 bytes");
+    assertThatThrownBy(() -> new RaftId("ä".repeat(128))).hasMessageContaining("256 bytes");
     RaftGroupMembersView invalid =
         new DefaultRaftModelFactory()
             .createRaftGroupMembersViewBuilder()

@@ -3,9 +3,9 @@ package dev.quoin.kv.consensus.raft.loop;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.ListMachine;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.Ordered;
 import io.microraft.RaftEndpoint;
@@ -29,9 +29,9 @@ final class IsolatedReplica implements Outbox {
   /** A message that the replica has sent. */
   record Sent(RaftEndpoint target, RaftMessage message) {}
 
-  static final NodeId A = new NodeId("a");
-  static final NodeId B = new NodeId("b");
-  static final NodeId C = new NodeId("c");
+  static final RaftId A = new RaftId("a");
+  static final RaftId B = new RaftId("b");
+  static final RaftId C = new RaftId("c");
   static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   final FakeClock clock = new FakeClock();
@@ -49,7 +49,7 @@ final class IsolatedReplica implements Outbox {
   /** Whether messages go straight to MicroRaft, bypassing {@link MicroRaftFixes}. */
   boolean bypassFixes;
 
-  IsolatedReplica(MemoryLog log, NodeId self, List<RaftEndpoint> members, int snapshotEvery) {
+  IsolatedReplica(MemoryLog log, RaftId self, List<RaftEndpoint> members, int snapshotEvery) {
     this.log = log;
     loop = new RaftLoop(clock, 10, log, syncs::add, this, halts::add);
     RaftGroup.Parts parts = new RaftGroup.Parts(log.store(1), machine, () -> 42, report -> {});
@@ -155,7 +155,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   /** Makes this node the leader by the vote of {@code voter}. */
-  void elect(NodeId voter) {
+  void elect(RaftId voter) {
     advance(Duration.ofSeconds(1));
     int term = term();
     while (!leads()) {
@@ -169,7 +169,7 @@ final class IsolatedReplica implements Outbox {
     }
   }
 
-  static RaftMessage preVote(NodeId sender, int term, boolean granted) {
+  static RaftMessage preVote(RaftId sender, int term, boolean granted) {
     return MODELS
         .createPreVoteResponseBuilder()
         .setGroupId(1L)
@@ -179,7 +179,7 @@ final class IsolatedReplica implements Outbox {
         .build();
   }
 
-  static RaftMessage grantedVote(NodeId sender, int term) {
+  static RaftMessage grantedVote(RaftId sender, int term) {
     return MODELS
         .createVoteResponseBuilder()
         .setGroupId(1L)
@@ -190,7 +190,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   static RaftMessage append(
-      NodeId leader, int term, long previous, int previousTerm, long commit, LogEntry... entries) {
+      RaftId leader, int term, long previous, int previousTerm, long commit, LogEntry... entries) {
     return MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(1L)
@@ -205,7 +205,7 @@ final class IsolatedReplica implements Outbox {
         .build();
   }
 
-  static RaftMessage appended(NodeId follower, int term, long last, long flow) {
+  static RaftMessage appended(RaftId follower, int term, long last, long flow) {
     return MODELS
         .createAppendEntriesSuccessResponseBuilder()
         .setGroupId(1L)
@@ -222,7 +222,7 @@ final class IsolatedReplica implements Outbox {
   }
 
   /** Returns the log of a node that has written entries 1 to {@code last} in term 1. */
-  static MemoryLog written(NodeId self, int last) throws IOException {
+  static MemoryLog written(RaftId self, int last) throws IOException {
     MemoryLog log = new MemoryLog();
     var store = log.store(1);
     store.persistAndFlushLocalEndpoint(

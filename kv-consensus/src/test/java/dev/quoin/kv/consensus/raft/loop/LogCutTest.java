@@ -6,7 +6,7 @@ import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import java.time.Duration;
@@ -86,7 +86,7 @@ class LogCutTest {
     assertThat(options.canSnapshotAt(500)).isTrue();
   }
 
-  private void acknowledge(NodeId follower) {
+  private void acknowledge(RaftId follower) {
     node.receive(IsolatedReplica.appended(follower, node.term(), node.lastIndex(), 0));
   }
 

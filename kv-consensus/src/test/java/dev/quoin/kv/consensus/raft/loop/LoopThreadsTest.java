@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.ListMachine;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.tck.Awaits;
@@ -81,7 +82,7 @@ class LoopThreadsTest {
   @Test
   void singleMemberGroupCommitsOnlySyncedEntries() throws Exception {
     ListMachine machine = new ListMachine();
-    NodeId self = new NodeId("a");
+    RaftId self = new RaftId("a");
     try (LoopThreads driver = start()) {
       RaftGroup group =
           RaftGroup.create(
@@ -139,7 +140,7 @@ class LoopThreadsTest {
         };
     try (LoopThreads driver = start(slow)) {
       RaftLoop loop = driver.loop();
-      NodeId other = new NodeId("b");
+      RaftId other = new RaftId("b");
       RejectedAppend response = new RejectedAppend(1L, other, 1, 1, 0, 0, 0);
       loop.execute(() -> loop.send(other, response, true));
       assertThat(working.await(Awaits.patienceSeconds(), TimeUnit.SECONDS)).isTrue();

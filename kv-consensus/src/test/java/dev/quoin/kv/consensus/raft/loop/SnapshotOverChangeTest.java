@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot reaches a follower whose entry 3 is an uncommitted change of members. */
 class SnapshotOverChangeTest {
-  private static final NodeId D = new NodeId("d");
+  private static final RaftId D = new RaftId("d");
 
   private final IsolatedReplica node = new IsolatedReplica(new MemoryLog());
 

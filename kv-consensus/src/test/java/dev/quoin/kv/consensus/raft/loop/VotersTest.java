@@ -8,8 +8,8 @@ import static dev.quoin.kv.consensus.raft.loop.IsolatedReplica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups with one voter, and with members that do not vote. */
 class VotersTest {
-  private static final NodeId LEARNER = new NodeId("d").joined(7);
+  private static final RaftId LEARNER = new RaftId("d@7");
 
   private static IsolatedReplica alone(MemoryLog disk) {
     return new IsolatedReplica(disk, A, List.of(A), 10_000);
@@ -83,7 +83,7 @@ class VotersTest {
         .containsOnly(A, B);
   }
 
-  private static LogEntry removal(long index, NodeId removed, RaftEndpoint... remaining) {
+  private static LogEntry removal(long index, RaftId removed, RaftEndpoint... remaining) {
     return RaftCodec.logEntry(
         index,
         1,
@@ -194,7 +194,7 @@ class VotersTest {
   /** Returns a leader whose first entry is committed. */
   private static IsolatedReplica leaderOfFour() {
     IsolatedReplica node =
-        new IsolatedReplica(new MemoryLog(), A, List.of(A, B, C, new NodeId("d")), 10_000);
+        new IsolatedReplica(new MemoryLog(), A, List.of(A, B, C, new RaftId("d")), 10_000);
     node.receive(IsolatedReplica.preVote(B, 1, true));
     node.receive(IsolatedReplica.preVote(C, 1, true));
     node.receive(IsolatedReplica.grantedVote(B, 1));
@@ -207,7 +207,7 @@ class VotersTest {
   }
 
   /** Responds as these members for some heartbeats, and drops the messages to the others. */
-  private static void respond(IsolatedReplica node, Set<NodeId> members, int heartbeats) {
+  private static void respond(IsolatedReplica node, Set<RaftId> members, int heartbeats) {
     for (int i = 0; i < heartbeats; i++) {
       node.advance(Duration.ofMillis(100));
       respond(node, members);
@@ -216,7 +216,7 @@ class VotersTest {
   }
 
   /** Responds as these members to the requests that were sent to them. */
-  private static void respond(IsolatedReplica node, Set<NodeId> members) {
+  private static void respond(IsolatedReplica node, Set<RaftId> members) {
     List<IsolatedReplica.Sent> requests = List.copyOf(node.sent);
     node.sent.removeIf(one -> members.contains(one.target()));
     for (IsolatedReplica.Sent one : requests) {

@@ -37,7 +37,7 @@ final class HashMachine implements MarkedStateMachine, InternalCommitAware {
   public Object runOperation(long index, Object operation) {
     hash = 31 * hash + ((Operation) operation).payload().hashCode();
     applied.accept(index);
-    return index;
+    return Bytes.EMPTY;
   }
 
   @Override

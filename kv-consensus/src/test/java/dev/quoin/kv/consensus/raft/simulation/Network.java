@@ -1,9 +1,10 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import io.microraft.RaftEndpoint;
@@ -128,9 +129,9 @@ final class Network {
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-      NodeId to = (NodeId) target;
+      NodeId to = RaftId.unwrap(target);
       router.connect(to, links);
-      encoder.send(to, message);
+      encoder.send(target, message);
       encoder.flush();
       queued.add(new Packet(new Link(self, to), message, lastFrame));
     }

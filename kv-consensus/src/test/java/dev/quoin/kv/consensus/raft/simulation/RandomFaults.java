@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.raft.simulation;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.simulation.Network.Link;
 import dev.quoin.kv.consensus.raft.simulation.Network.Packet;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

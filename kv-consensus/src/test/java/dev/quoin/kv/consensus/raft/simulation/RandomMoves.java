@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import dev.quoin.kv.consensus.group.GroupMember;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -51,7 +51,7 @@ final class RandomMoves {
   /** Takes the next step, if the leader is ready for one. A failed step is repeated later. */
   void step(GroupMember leader) {
     if (leader.isChanging()
-        || leader.group().commitIndexAsLeader(leader.term()) < group.checks.commitIndex()
+        || leader.consensus().commitIndexAsLeader(leader.term()) < group.checks.commitIndex()
         || group.checks.commitIndex() == 0) {
       return;
     }
@@ -71,15 +71,15 @@ final class RandomMoves {
       adding = null;
       removing = leader.voters().size() > targetSize ? pickOther(leader.voters(), id) : null;
     } else if (!leader.members().contains(id)) {
-      ignore(leader.addLearner(id));
+      ignore(leader.consensus().addLearner(id));
     } else if (random.nextInt(10) == 0) {
       // The learner is given up, but returns before its move is abandoned.
-      ignore(leader.remove(id));
+      ignore(leader.consensus().remove(id));
     } else if (isAbandoned) {
       adding = null;
       removing = id;
     } else if (group.isRunning(id)) {
-      ignore(leader.add(id));
+      ignore(leader.consensus().addVoter(id));
     }
   }
 
@@ -95,14 +95,14 @@ final class RandomMoves {
     } else if (id.equals(leader.self())) {
       transferLeadership(leader);
     } else {
-      ignore(leader.remove(id));
+      ignore(leader.consensus().remove(id));
     }
   }
 
   /** Starts a transfer to a random voter, which may be the one that is about to be removed. */
   void transferLeadership(GroupMember leader) {
     if (leader.voters().size() > 1) {
-      ignore(leader.transferLeadership(pickOther(leader.voters(), leader.self())));
+      ignore(leader.consensus().transferLeadership(pickOther(leader.voters(), leader.self())));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.spi.consensus.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -140,7 +140,7 @@ final class RandomRun {
     var unused =
         leader
             .member
-            .group()
+            .consensus()
             .readIndex()
             .thenAccept(
                 index -> {

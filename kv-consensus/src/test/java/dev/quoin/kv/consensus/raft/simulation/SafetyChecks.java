@@ -1,10 +1,11 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.LoggedEntry;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
+import dev.quoin.kv.spi.consensus.NodeId;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
 import io.microraft.impl.state.RaftState;
@@ -43,7 +44,7 @@ final class SafetyChecks {
   private long lastCommand;
 
   SafetyChecks(List<NodeId> founders) {
-    votersAt.put(new Position(0, 0), Set.copyOf(founders));
+    votersAt.put(new Position(0, 0), RaftId.wrap(founders));
   }
 
   /** Returns the highest index that any replica has committed. */
@@ -125,7 +126,7 @@ final class SafetyChecks {
     Set<RaftEndpoint> logged = votersAt(replica.log, replica.lastIndex());
     if (logged.size() != state.votingMemberCount() || !logged.containsAll(state.votingMembers())) {
       fail("the voters of %s differ from those in its log, %s".formatted(replica.id, logged));
-    } else if (logged.contains(replica.id) == (state.role() == RaftRole.LEARNER)) {
+    } else if (logged.contains(new RaftId(replica.id)) == (state.role() == RaftRole.LEARNER)) {
       fail("the role of " + replica.id + " contradicts its voters");
     }
   }

@@ -3,9 +3,9 @@ package dev.quoin.kv.consensus.raft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.simulation.Network.Packet;
+import dev.quoin.kv.spi.consensus.NodeId;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
@@ -46,14 +46,14 @@ class ScriptedFaultsTest {
   @Test
   void learnerThatIsRemovedAndAddedAgainCatchesUpAndRestarts() {
     group.start(D);
-    group.onLeader("D to be added", leader -> leader.member.addLearner(D));
-    group.onLeader("D to be given up", leader -> leader.member.remove(D));
-    group.onLeader("D to be added again", leader -> leader.member.addLearner(D));
+    group.onLeader("D to be added", leader -> leader.member.consensus().addLearner(D));
+    group.onLeader("D to be given up", leader -> leader.member.consensus().remove(D));
+    group.onLeader("D to be added again", leader -> leader.member.consensus().addLearner(D));
     group.awaitCaughtUp();
 
     group.kill(D);
     group.start(D);
-    group.onLeader("D to be promoted", leader -> leader.member.add(D));
+    group.onLeader("D to be promoted", leader -> leader.member.consensus().addVoter(D));
 
     assertThat(group.elect(D).member.voters()).containsExactlyInAnyOrder(A, B, C, D);
   }
@@ -71,7 +71,7 @@ class ScriptedFaultsTest {
     network.heal();
     addVoter(D);
     SimulatedReplica leader = group.elect(C);
-    group.onLeader("the removal of A", current -> current.member.remove(A));
+    group.onLeader("the removal of A", current -> current.member.consensus().remove(A));
 
     SimulatedReplica restarted = group.start(B);
     group.await("B to receive the move", () -> restarted.lastIndex() == leader.lastIndex());
@@ -226,7 +226,7 @@ class ScriptedFaultsTest {
   void voterInALaterTermIsElectedAfterALearnersPromotionWasOverwrittenOnTheLearnerOnly() {
     SimulatedReplica promoter = group.elect(A);
     SimulatedReplica learner = group.start(D);
-    group.onLeader("the addition of D", leader -> leader.member.addLearner(D));
+    group.onLeader("the addition of D", leader -> leader.member.consensus().addLearner(D));
     group.awaitCaughtUp();
     long common = learner.lastIndex();
     // Only A stores the promotion. B is elected next, and its entries reach only D.
@@ -237,7 +237,7 @@ class ScriptedFaultsTest {
                 || (packet.from().equals(C) && packet.message() instanceof PreVoteRequest)
                 || (packet.to().equals(C) && packet.message() instanceof AppendEntriesRequest);
     network.drop(lost);
-    var unused = promoter.member.add(D);
+    var unused = promoter.member.consensus().addVoter(D);
     group.await("D to receive an entry of B", () -> learner.lastIndex() > common);
     int overwritingTerm = learner.state().term();
     network.drop(lost.or(packet -> packet.message() instanceof VoteResponse));
@@ -305,11 +305,10 @@ class ScriptedFaultsTest {
   void replicaHaltsWhenItsStoreRejectsAnEntry() {
     SimulatedReplica leader = group.elect(A);
 
-    var unused = leader.member.group().node().replicate("not an Operation");
+    var unused = leader.raft.node().replicate("not an Operation");
 
     assertThatThrownBy(() -> group.run(MOMENT)).hasMessageContaining("MicroRaft logged");
-    assertThat(leader.member.group().loop().haltedBy())
-        .hasMessageContaining("the Raft node failed");
+    assertThat(leader.raft.loop().haltedBy()).hasMessageContaining("the Raft node failed");
   }
 
   @Test
@@ -318,8 +317,8 @@ class ScriptedFaultsTest {
     addVoter(D);
     // The transfer waits for this entry, and looks at its target again after a heartbeat period.
     var unused = group.propose(leader);
-    CompletableFuture<Void> transfer = leader.member.transferLeadership(B);
-    group.onLeader("the removal of B", current -> current.member.remove(B));
+    CompletableFuture<Void> transfer = leader.member.consensus().transferLeadership(B);
+    group.onLeader("the removal of B", current -> current.member.consensus().remove(B));
 
     group.await("the transfer to end", transfer::isDone);
 
@@ -330,9 +329,9 @@ class ScriptedFaultsTest {
 
   private void addVoter(NodeId id) {
     group.start(id);
-    group.onLeader("the addition of " + id, leader -> leader.member.addLearner(id));
+    group.onLeader("the addition of " + id, leader -> leader.member.consensus().addLearner(id));
     group.awaitCaughtUp();
-    group.onLeader("the promotion of " + id, leader -> leader.member.add(id));
+    group.onLeader("the promotion of " + id, leader -> leader.member.consensus().addVoter(id));
   }
 
   /** Replaces a replica's committed entries by a snapshot. */

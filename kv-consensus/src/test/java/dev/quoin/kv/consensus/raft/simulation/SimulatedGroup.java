@@ -3,9 +3,8 @@ package dev.quoin.kv.consensus.raft.simulation;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.Collection;
@@ -111,9 +110,9 @@ final class SimulatedGroup implements AutoCloseable {
     return leader;
   }
 
-  /** Proposes an entry that differs from all others, and returns its index once it is committed. */
-  CompletableFuture<Object> propose(SimulatedReplica replica) {
-    return replica.member.propose(Operation.of(Bytes.utf8("write " + writes++)));
+  /** Proposes an entry that differs from all others. */
+  CompletableFuture<?> propose(SimulatedReplica replica) {
+    return replica.member.consensus().propose(Bytes.utf8("write " + writes++), null);
   }
 
   /** Commits entries one after another, at whichever replica leads. */
@@ -133,6 +132,7 @@ final class SimulatedGroup implements AutoCloseable {
                 ? propose(leader)
                 : leader
                     .member
+                    .consensus()
                     .transferLeadership(id)
                     .thenCompose(done -> CompletableFuture.failedFuture(new Exception("retry"))));
     return replica;

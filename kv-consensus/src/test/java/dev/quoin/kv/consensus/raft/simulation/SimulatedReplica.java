@@ -5,14 +5,17 @@ import dev.quoin.kv.consensus.group.SharedReads;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.peer.Standing;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.RaftMember;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
@@ -36,6 +39,7 @@ final class SimulatedReplica {
   final GroupLog log;
   final HashMachine machine;
   final GroupMember member;
+  final RaftGroup raft;
   final SharedReads reads;
 
   /** The time until which the Raft loop gets no CPU, while the threads that serve reads do. */
@@ -85,9 +89,11 @@ final class SimulatedReplica {
     loop.onWork(() -> turnIn(0));
     this.machine =
         new HashMachine(index -> group.checks.applied(this, index), this::installed, this::fetch);
-    this.member = GroupMember.of(this::open, (leader, term) -> {});
+    RaftMember opened = RaftMember.of(this::open, port.router, (leader, term) -> {});
+    this.member = opened.member();
+    this.raft = opened.raft();
     this.reads = new SharedReads(member, node -> askStanding(new NodeId(node)), group.time);
-    port.router.join(member.group());
+    port.router.join(raft);
   }
 
   private CompletableFuture<Standing> askStanding(NodeId other) {
@@ -115,9 +121,7 @@ final class SimulatedReplica {
   /** Starts the Raft node. As on a real node, messages can arrive before that. */
   void start() {
     var unused =
-        member
-            .group()
-            .start()
+        raft.start()
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
@@ -127,11 +131,12 @@ final class SimulatedReplica {
   }
 
   private RaftGroup open(RaftNodeReportListener reports) {
-    GroupStore store = new GroupStore(log, new PayloadBudget(Long.MAX_VALUE));
+    GroupStore store = new GroupStore(new StoredGroup(log), new PayloadBudget(Long.MAX_VALUE));
     RaftGroup.Parts parts = new RaftGroup.Parts(store, machine, group.random::nextLong, reports);
-    RestoredRaftState restored = RestoredGroup.of(log);
+    RestoredRaftState restored = RestoredGroup.of(log.group(), new StoredGroup(log));
     return restored == null
-        ? RaftGroup.create(GROUP, loop, group.options, parts, id, List.copyOf(group.founders))
+        ? RaftGroup.create(
+            GROUP, loop, group.options, parts, new RaftId(id), RaftId.wrap(group.founders))
         : RaftGroup.restore(GROUP, loop, group.options, parts, restored);
   }
 
@@ -208,7 +213,7 @@ final class SimulatedReplica {
   }
 
   boolean hasStarted() {
-    return member.group().node().getStatus() != RaftNodeStatus.INITIAL;
+    return raft.node().getStatus() != RaftNodeStatus.INITIAL;
   }
 
   void stop() {
@@ -219,12 +224,12 @@ final class SimulatedReplica {
 
   /** Takes a snapshot and drops the entries up to {@code index}, as a node whose log is full. */
   void compactUpTo(long index, NodeId... absent) {
-    member.group().compactUpTo(index, List.of(absent));
+    member.consensus().compact(index, List.of(absent));
   }
 
   /** Returns MicroRaft's state, which the caller must not change. */
   RaftState state() {
-    return ((RaftNodeImpl) member.group().node()).state();
+    return ((RaftNodeImpl) raft.node()).state();
   }
 
   long lastIndex() {

@@ -10,10 +10,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.log.TestLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -37,13 +38,14 @@ import org.junit.jupiter.api.Test;
 
 class GroupStoreTest {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
-  private static final NodeId A = new NodeId("a/1");
-  private static final NodeId B = new NodeId("b/1");
+  private static final RaftId A = new RaftId("a/1");
+  private static final RaftId B = new RaftId("b/1");
 
   private final CrashableFiles disk = new CrashableFiles();
   private final FaultyFiles files = new FaultyFiles(disk);
   private TestLog shared = new TestLog(files);
-  private GroupStore store = new GroupStore(shared.log.group(7), new PayloadBudget(100));
+  private GroupStore store =
+      new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(100));
 
   @AfterEach
   void close() {
@@ -54,8 +56,8 @@ class GroupStoreTest {
   private @Nullable RestoredRaftState reopenAndRestore() {
     close();
     shared = new TestLog(files);
-    store = new GroupStore(shared.log.group(7), new PayloadBudget(100));
-    return RestoredGroup.of(shared.log.group(7));
+    store = new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(100));
+    return RestoredGroup.of(7, new StoredGroup(shared.log.group(7)));
   }
 
   private void begin() throws IOException {
@@ -106,7 +108,7 @@ class GroupStoreTest {
 
   @Test
   void raftStoreRestoresNothingIfTheInitialMembersWereNeverSaved() throws IOException {
-    assertThat(RestoredGroup.of(shared.log.group(7))).isNull();
+    assertThat(RestoredGroup.of(7, new StoredGroup(shared.log.group(7)))).isNull();
     store.persistAndFlushLocalEndpoint(identity(true));
     assertThat(reopenAndRestore()).isNull();
   }
@@ -277,6 +279,6 @@ class GroupStoreTest {
   }
 
   private static void assertDamaged(GroupLog log, String why) {
-    assertThrown(ErrorCode.DAMAGED, () -> RestoredGroup.of(log), why);
+    assertThrown(ErrorCode.DAMAGED, () -> RestoredGroup.of(log.group(), new StoredGroup(log)), why);
   }
 }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.LoggedEntry;
+import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.log.TestLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import io.microraft.RaftConfig;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Cuts the power of a single-member group that takes snapshots but has no durable engine. */
 class RestartedNodeTest {
-  private static final NodeId SELF = new NodeId("self/1");
+  private static final RaftId SELF = new RaftId("self/1");
 
   /** The node from a start to the next crash, run on the caller's thread. */
   private static final class NodeRun implements RaftNodeExecutor, Transport, StateMachine {
@@ -45,7 +46,7 @@ class RestartedNodeTest {
     NodeRun(CrashableFiles disk) {
       shared = new TestLog(disk);
       GroupLog log = shared.log.group(1);
-      RestoredRaftState restored = RestoredGroup.of(log);
+      RestoredRaftState restored = RestoredGroup.of(log.group(), new StoredGroup(log));
       RaftNodeBuilder builder = RaftNode.newBuilder().setGroupId(1L);
       builder =
           restored != null
@@ -57,7 +58,7 @@ class RestartedNodeTest {
               .setExecutor(this)
               .setTransport(this)
               .setStateMachine(this)
-              .setStore(new GroupStore(log, new PayloadBudget(1 << 20)))
+              .setStore(new GroupStore(new StoredGroup(log), new PayloadBudget(1 << 20)))
               .build();
       var unused = node.start();
       turn();

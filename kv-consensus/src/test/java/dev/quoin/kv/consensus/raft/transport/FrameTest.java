@@ -9,11 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.RejectedAppend;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.tck.Seeds;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
@@ -31,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FrameTest {
-  private static final NodeId A = new NodeId("a/1");
-  private static final NodeId B = new NodeId("b/2");
+  private static final RaftId A = new RaftId("a/1");
+  private static final RaftId B = new RaftId("b/2");
   private static final DefaultRaftModelFactory MODELS = new DefaultRaftModelFactory();
   private static final String NODES = "01" + "03612f31" + "03622f32";
 
@@ -205,7 +206,7 @@ class FrameTest {
   }
 
   private static Bytes encode(List<RaftMessage> messages) {
-    return encode(A, B, messages);
+    return encode(A.id(), B.id(), messages);
   }
 
   private static Bytes encode(NodeId from, NodeId to, List<RaftMessage> messages) {
@@ -222,11 +223,11 @@ class FrameTest {
   void raftMessagesEncodeToGoldenBytesAndBack(Golden golden) {
     assertThat(hex(encode(List.of(golden.message)))).isEqualTo(HEAD + golden.hex);
     Frame frame = Frame.decode(bytes(HEAD + golden.hex));
-    assertThat(frame.from()).isEqualTo(A);
-    assertThat(frame.to()).isEqualTo(B);
+    assertThat(frame.from()).isEqualTo(A.id());
+    assertThat(frame.to()).isEqualTo(B.id());
     RaftMessage decoded = frame.envelopes().get(0).message();
     assertThat(frame.envelopes()).hasSize(1);
-    assertThat(frame.envelopes().get(0).to()).isEqualTo(B);
+    assertThat(frame.envelopes().get(0).to()).isEqualTo(B.id());
     assertThat(decoded.getGroupId()).isEqualTo(300L);
     assertThat(decoded.getSender()).isEqualTo(A);
     assertThat(hex(encode(List.of(decoded)))).isEqualTo(HEAD + golden.hex);
@@ -264,17 +265,17 @@ class FrameTest {
         MODELS
             .createVoteResponseBuilder()
             .setGroupId(300L)
-            .setSender(A.joined(57))
+            .setSender(new RaftId(A.id().joined(57)))
             .setTerm(7)
             .setGranted(true)
             .build();
-    BinaryWriter out = Frame.begin(A, B);
-    Frame.add(out, B.joined(200), answer, 0);
+    BinaryWriter out = Frame.begin(A.id(), B.id());
+    Frame.add(out, B.id().joined(200), answer, 0);
     Bytes frame = out.finish();
     assertThat(hex(frame)).isEqualTo(NODES + "39" + "c801" + "09ac0207" + "01");
     Frame.Envelope decoded = Frame.decode(frame).envelopes().get(0);
-    assertThat(decoded.to()).isEqualTo(B.joined(200));
-    assertThat(decoded.message().getSender()).isEqualTo(A.joined(57));
+    assertThat(decoded.to()).isEqualTo(B.id().joined(200));
+    assertThat(decoded.message().getSender()).isEqualTo(new RaftId(A.id().joined(57)));
   }
 
   private static List<RaftMessage> messages(Frame frame) {

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.cluster.ListMachine;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
-import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
@@ -42,7 +43,7 @@ class MessageRouterTest {
     return new DefaultRaftModelFactory()
         .createAppendEntriesRequestBuilder()
         .setGroupId(group)
-        .setSender(sender)
+        .setSender(new RaftId(sender))
         .setTerm(1)
         .setPreviousLogIndex(0)
         .setPreviousLogTerm(0)
@@ -62,7 +63,7 @@ class MessageRouterTest {
   void heartbeatsOfAllGroupsShareOneFramePerFlush() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     for (long group = 1; group <= 200; group++) {
-      outbox.send(B, append(A, group));
+      outbox.send(new RaftId(B), append(A, group));
     }
     assertThat(urgent.sent).isEmpty();
     outbox.flush();
@@ -78,12 +79,12 @@ class MessageRouterTest {
   @Test
   void largeRaftAppendIsSentOnTheConnectionReservedForBulkData() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
-    outbox.send(B, append(A, 1, 100_000));
-    outbox.send(B, append(A, 2, 100));
+    outbox.send(new RaftId(B), append(A, 1, 100_000));
+    outbox.send(new RaftId(B), append(A, 2, 100));
     outbox.flush();
     assertThat(urgent.frames()).singleElement().matches(frame -> frame.envelopes().size() == 1);
     assertThat(bulk.frames()).singleElement().matches(frame -> frame.envelopes().size() == 1);
-    outbox.send(B, append(A, 1, 300_000));
+    outbox.send(new RaftId(B), append(A, 1, 300_000));
     assertThat(bulk.sent).as("a large frame does not wait").hasSize(2);
   }
 
@@ -91,24 +92,24 @@ class MessageRouterTest {
   void raftAppendRequestIsTrimmedToTheByteLimitButKeepsAtLeastOneEntry() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
     int third = PeerOutbox.MAX_ENTRY_BYTES / 3;
-    outbox.send(B, append(A, 1, third, third, third, third));
+    outbox.send(new RaftId(B), append(A, 1, third, third, third, third));
     assertThat(entries(bulk)).isEqualTo(2);
     bulk.sent.clear();
-    outbox.send(B, append(A, 1, 3 * third + 100, third));
+    outbox.send(new RaftId(B), append(A, 1, 3 * third + 100, third));
     assertThat(entries(bulk)).as("at least one").isEqualTo(1);
   }
 
   @Test
   void messagesToADisconnectedPeerAreDropped() {
-    assertThat(outbox.isReachable(B)).isFalse();
-    outbox.send(B, append(A, 1));
+    assertThat(outbox.isReachable(new RaftId(B))).isFalse();
+    outbox.send(new RaftId(B), append(A, 1));
     outbox.flush();
     router.connect(B, new MessageRouter.Links(urgent, bulk));
-    assertThat(outbox.isReachable(B)).isTrue();
+    assertThat(outbox.isReachable(new RaftId(B))).isTrue();
     outbox.flush();
     assertThat(urgent.sent).as("no stale messages after reconnecting").isEmpty();
     router.disconnect(B);
-    outbox.send(B, append(A, 1));
+    outbox.send(new RaftId(B), append(A, 1));
     outbox.flush();
     assertThat(urgent.sent).isEmpty();
   }
@@ -123,7 +124,8 @@ class MessageRouterTest {
     MemoryLog log = new MemoryLog();
     var parts = new RaftGroup.Parts(log.store(4), new ListMachine(), () -> 1, report -> {});
     RaftGroup group =
-        RaftGroup.create(4, loop, GroupOptions.defaults(), parts, A, List.of(A, B, C));
+        RaftGroup.create(
+            4, loop, GroupOptions.defaults(), parts, new RaftId(A), RaftId.wrap(List.of(A, B, C)));
     var started = group.start();
     run(loop);
     assertThat(started).isCompleted();

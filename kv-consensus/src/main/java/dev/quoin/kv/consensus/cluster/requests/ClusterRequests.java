@@ -1,0 +1,371 @@
+package dev.quoin.kv.consensus.cluster.requests;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.cluster.Shard;
+import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
+import dev.quoin.kv.consensus.transaction.TransactionPlan;
+import dev.quoin.kv.core.RequestService;
+import dev.quoin.kv.core.RequestService.Caller;
+import dev.quoin.kv.core.RequestService.Pages;
+import dev.quoin.kv.core.operation.Evictor;
+import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.state.EmptyKeyspace;
+import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Routes requests to the shards of a cluster and executes them. Thread-safe; never blocks. */
+public final class ClusterRequests implements RequestService {
+  private final Cluster cluster;
+  private final Supplier<Map<String, String>> facts;
+  private final Executor executor;
+  private final Shards shards;
+  private final Cutovers cutovers;
+  private final SplitLeases leases;
+  private final MultiShardOperations multiShard;
+  private final RangeDeletions rangeDeletions;
+  private final CatalogOperations catalog;
+  private final SessionRegistration sessions;
+  private final TransactionCoordinator transactions;
+  private final ClusterWatches watches;
+  private final CatalogBarrier barrier;
+  private final UnknownKeyspaces unknown;
+
+  /** The value limit of new keyspaces, and the count at which writes stop creating them. */
+  public record NewKeyspaces(int valueLimitBytes, int maxCount) {}
+
+  /**
+   * Creates the service for one node.
+   *
+   * @param facts supplies the response to {@code Describe}
+   * @param clock the clock that request deadlines refer to
+   * @param scheduler runs timers
+   * @param executor merges the pages of scans
+   */
+  public ClusterRequests(
+      Cluster cluster,
+      NewKeyspaces keyspaces,
+      Supplier<Map<String, String>> facts,
+      Clock clock,
+      Scheduler scheduler,
+      Executor executor) {
+    this.cluster = cluster;
+    this.facts = facts;
+    this.executor = executor;
+    this.shards = new Shards(cluster);
+    this.cutovers = shards.cutovers();
+    this.leases = new SplitLeases(cluster, cutovers);
+    this.multiShard = new MultiShardOperations(shards);
+    this.catalog =
+        new CatalogOperations(
+            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
+    this.sessions = new SessionRegistration(shards, scheduler);
+    this.rangeDeletions = new RangeDeletions(shards);
+    this.transactions = new TransactionCoordinator(cluster, clock);
+    this.barrier = new CatalogBarrier(cluster);
+    this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
+    this.watches = new ClusterWatches(shards, unknown, barrier, clock);
+  }
+
+  @Override
+  public void execute(RequestContext context, Request request, Caller caller) {
+    RequestType type = RequestType.of(request);
+    if (type == RequestType.DESCRIBE) {
+      caller.answer(new Response.Described(facts.get()));
+    } else if (type == RequestType.LIST_REPLICAS) {
+      caller.answer(new Response.Replicas(cluster.replicas()));
+    } else {
+      RoutingContext routing = RoutingContext.of(context, shards.map());
+      start(routing, request, new Reply(routing, caller));
+    }
+  }
+
+  /** Passes the outcome of a whole request to its caller. */
+  private record Reply(RoutingContext routing, Caller caller) implements DirectWrite.Receiver {
+    @Override
+    public void answer(Answer answer) {
+      caller.answer(routing.envelope(answer));
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+      caller.fail(failure);
+    }
+  }
+
+  private void start(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+    RequestType type = RequestType.of(request);
+    boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
+    if (type == RequestType.MANY) {
+      Burst.run(() -> many(routing, (Request.Many) request, receiver));
+    } else if (!isPutOrDelete || !writeDirectly(routing, request, receiver)) {
+      route(routing, request, receiver);
+    }
+  }
+
+  private boolean writeDirectly(
+      RoutingContext routing, Request write, DirectWrite.Receiver receiver) {
+    KeyspaceRoute keyspace = routing.map().keyspaces().get(write.keyspace());
+    if (keyspace == null || cutovers.redirect(routing, write) != null) {
+      return false;
+    }
+    Bytes key = Objects.requireNonNull(write.key());
+    Shard shard = shards.directTarget(routing, routing.map().shard(keyspace, key));
+    if (shard == null) {
+      return false;
+    }
+    Operation operation = Operation.step(keyspace, write);
+    shards.checkFeatures(write);
+    shards.checkQuota(keyspace, write, operation);
+    DirectWrite direct = new DirectWrite(this, routing, shard.group(), write, receiver);
+    return shard.trySubmit(routing.submission(operation), routing.deadlineNanos(), direct);
+  }
+
+  /** The general path, on which a request waits, is forwarded or redirected, and crosses splits. */
+  void route(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+    try {
+      receiver.await(
+          cutovers.isBehind(routing, request)
+              ? barrier
+                  .pass(routing.deadlineNanos())
+                  .thenCompose(
+                      current -> answerAcrossSplits(routing.withMap(shards.map()), request))
+              : answerAcrossSplits(routing, request));
+    } catch (KvException e) {
+      receiver.fail(e);
+    }
+  }
+
+  private CompletableFuture<Answer> answerAcrossSplits(RoutingContext routing, Request request) {
+    return cutovers.across(routing, now -> answer(now, request));
+  }
+
+  /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
+  @Override
+  public boolean takesLong(RequestType type) {
+    return type.takesLong() && type != RequestType.TRANSACT && type != RequestType.SCAN;
+  }
+
+  @Override
+  public Pages scan(RequestContext context, Request.Scan scan) {
+    RoutingContext routing = RoutingContext.of(context, shards.map());
+    Answer moved = cutovers.redirect(routing, scan);
+    if (moved != null) {
+      return new DeferredScan(
+          CompletableFuture.completedFuture(false), () -> pages(routing, scan), moved.response());
+    }
+    return cutovers.isBehind(routing, scan)
+        ? new DeferredScan(
+            barrier.pass(routing.deadlineNanos()).thenApply(current -> true),
+            () -> pages(routing.withMap(shards.map()), scan),
+            EmptyKeyspace.respond(scan))
+        : pages(routing, scan);
+  }
+
+  private Pages pages(RoutingContext routing, Request.Scan scan) {
+    return UnknownKeyspaces.isUnknown(routing, scan)
+        ? new DeferredScan(
+            unknown.find(routing, scan),
+            () -> pages(routing.withMap(shards.map()), scan),
+            routing.envelope(Answer.of(EmptyKeyspace.respond(scan))))
+        : new MergedPages(shards, routing, scan, executor);
+  }
+
+  private CompletableFuture<Answer> answer(RoutingContext routing, Request request) {
+    Answer moved = cutovers.redirect(routing, request);
+    if (moved != null) {
+      return CompletableFuture.completedFuture(moved);
+    }
+    RequestType type = RequestType.of(request);
+    // Watches and transactions look up unknown keyspaces themselves.
+    if (type != RequestType.WATCH
+        && type != RequestType.TRANSACT
+        && UnknownKeyspaces.isUnknown(routing, request)) {
+      return unknown
+          .find(routing, request)
+          .thenCompose(
+              found ->
+                  found
+                      ? answer(routing.withMap(shards.map()), request)
+                      : completed(EmptyKeyspace.respond(request)));
+    }
+    return switch (type) {
+      case GET, GET_EXPIRY -> readKey(routing, request);
+      case PUT, UPDATE, DELETE, BATCH -> writeKeys(routing, request);
+
+      case TRANSACT -> transact(routing, (Request.Transact) request);
+      case WATCH -> watches.watch(routing, (Request.Watch) request);
+      case GET_ALL -> multiShard.getAll(routing, (Request.GetAll) request);
+      case COUNT -> multiShard.count(routing, (Request.Count) request);
+      case DELETE_RANGE -> rangeDeletions.step(routing, (Request.DeleteRange) request);
+      case OPEN_SESSION -> sessions.open(routing, (Request.OpenSession) request);
+      case CREATE_POOL -> {
+        shards.checkFeatures(request);
+        yield catalog.createPool(routing, (Request.CreatePool) request);
+      }
+      case CREATE_KEYSPACE -> catalog.create(routing, (Request.CreateKeyspace) request);
+      case DROP_KEYSPACE -> catalog.drop(routing, (Request.DropKeyspace) request);
+      case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
+      case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
+      case ADMINISTER -> administer(routing, (Request.Administer) request);
+      case GET_CAPACITY ->
+          barrier
+              .pass(routing.deadlineNanos())
+              .thenApply(current -> catalog.capacity((Request.GetCapacity) request));
+      case SET_CAPACITY ->
+          barrier
+              .pass(routing.deadlineNanos())
+              .thenCompose(current -> setCapacity(routing, (Request.SetCapacity) request));
+      case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
+      case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
+      case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
+          throw new IllegalStateException(type.label() + " must be handled before this point");
+    };
+  }
+
+  /**
+   * Decides on the current catalog, because the operator may have just changed it through another
+   * node.
+   */
+  private CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
+    return barrier
+        .pass(routing.deadlineNanos())
+        .thenCompose(
+            current -> {
+              shards.checkFeatures(command);
+              return catalog.administer(routing, command);
+            });
+  }
+
+  private CompletableFuture<Answer> setCapacity(RoutingContext routing, Request.SetCapacity set) {
+    Evictor.check(set.name(), set.capacity());
+    KeyspaceRoute keyspace = cluster.catalog().keyspaces().get(set.name());
+    if (set.capacity().isUnlimited()
+        && (keyspace == null || !cluster.catalog().capacities().containsKey(keyspace.number()))) {
+      return completed(Response.Done.INSTANCE);
+    }
+    shards.checkFeatures(set);
+    if (keyspace == null) {
+      return unknown
+          .create(routing, set.name())
+          .thenCompose(created -> catalog.setCapacity(routing, set));
+    }
+    shards.checkOrdered(keyspace, "capacities");
+    return catalog.setCapacity(routing, set);
+  }
+
+  private CompletableFuture<Answer> readKey(RoutingContext routing, Request read) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(read.keyspace()));
+    Query query = Query.of(keyspace, read);
+    shards.checkFeatures(read);
+    return shards.readOne(
+        routing,
+        routing.map().shard(keyspace, Objects.requireNonNull(read.key())),
+        query,
+        shards.consistency(keyspace, read.consistency()));
+  }
+
+  /** Executes a write whose keys share one route, and therefore one shard. */
+  private CompletableFuture<Answer> writeKeys(RoutingContext routing, Request write) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
+    Operation operation = Operation.of(keyspace, write, RangeDeletions.REMOVED_PER_STEP);
+    shards.checkFeatures(write);
+    shards.checkQuota(keyspace, write, operation);
+    // An empty batch also returns a version, which comes from the shard of the empty key.
+    Bytes key = write.key();
+    return shards.writeOne(
+        routing, routing.map().shard(keyspace, key == null ? Bytes.EMPTY : key), write, operation);
+  }
+
+  private static CompletableFuture<Answer> completed(Response response) {
+    return CompletableFuture.completedFuture(Answer.of(response));
+  }
+
+  private CompletableFuture<Answer> transact(RoutingContext routing, Request.Transact transact) {
+    Request missing = UnknownKeyspaces.missing(routing, transact);
+    return missing == null
+        ? commit(routing, transact)
+        : unknown
+            .find(routing, missing)
+            .thenCompose(
+                found ->
+                    found
+                        ? transact(routing.withMap(shards.map()), transact)
+                        : commit(routing, transact));
+  }
+
+  private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact transact) {
+    // A client that gets UNSUPPORTED falls back to counter-based fencing tokens, which are smaller.
+    // A stale copy of the catalog must not cause that.
+    return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
+        ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> submit(routing, transact))
+        : submit(routing, transact);
+  }
+
+  private CompletableFuture<Answer> submit(RoutingContext routing, Request.Transact transact) {
+    shards.checkFeatures(transact);
+    TransactionPlan.keyspaces(transact)
+        .forEach(name -> shards.checkOrdered(routing.keyspace(name), "transactions"));
+    if (!cluster.catalog().quotas().isEmpty()) {
+      for (Request part : transact.parts()) {
+        KeyspaceRoute keyspace = routing.keyspace(String.valueOf(part.keyspace()));
+        shards.checkQuota(keyspace, part, Operation.step(keyspace, part));
+      }
+    }
+    SortedSet<Long> groups = TransactionPlan.groups(routing, transact, cutovers.lineage().order());
+    long last = groups.last();
+    CompletableFuture<Answer> committed =
+        groups.size() > 1
+            ? transactions.commit(routing, transact, last)
+            : shards.writeOne(
+                routing,
+                new ShardMap.Shard(last, List.of(), null),
+                transact,
+                TransactionPlan.ofOneGroup(routing, transact, last));
+    return transact.needsLeases() && cutovers.lineage().hasCutoverAfter(0, null)
+        ? committed.thenCompose(answer -> leases.renewRelatives(routing, transact, answer))
+        : committed;
+  }
+
+  /** Executes all parts concurrently. Each write gets its own session sequence number. */
+  private void many(RoutingContext routing, Request.Many many, DirectWrite.Receiver receiver) {
+    List<Request> parts = many.requests();
+    if (parts.isEmpty()) {
+      receiver.answer(Answer.of(new Response.Many(List.of())));
+      return;
+    }
+    boolean inSession = routing.context().session() != RequestContext.NO_SESSION;
+    long sequence = routing.context().sequence();
+    ManyAnswers answers = new ManyAnswers(parts.size(), receiver);
+    for (int i = 0; i < parts.size(); i++) {
+      Request part = parts.get(i);
+      try {
+        start(
+            inSession && part.isWrite() ? routing.withSequence(sequence++) : routing,
+            part,
+            answers.part(i));
+      } catch (KvException e) {
+        answers.part(i).fail(e);
+      }
+    }
+  }
+}

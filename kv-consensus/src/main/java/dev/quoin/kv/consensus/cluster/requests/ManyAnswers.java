@@ -1,0 +1,58 @@
+package dev.quoin.kv.consensus.cluster.requests;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.core.ResponseBudget;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Collects the outcomes of the parts of a {@link Request.Many} in one array. Thread-safe. */
+final class ManyAnswers {
+  private final Answer[] answers;
+  private final AtomicInteger missing;
+  private final DirectWrite.Receiver whole;
+
+  /** Creates a collector for at least one part, which reports to {@code whole}. */
+  ManyAnswers(int parts, DirectWrite.Receiver whole) {
+    this.answers = new Answer[parts];
+    this.missing = new AtomicInteger(parts);
+    this.whole = whole;
+  }
+
+  /** Returns the receiver of one part. A {@link KvException} fails only that part. */
+  DirectWrite.Receiver part(int position) {
+    return new DirectWrite.Receiver() {
+      @Override
+      public void answer(Answer answer) {
+        answers[position] = answer;
+        if (missing.decrementAndGet() == 0) {
+          whole.answer(combine());
+        }
+      }
+
+      @Override
+      public void fail(Throwable failure) {
+        if (failure instanceof KvException known) {
+          answer(Answer.of(Response.Failed.of(known)));
+        } else {
+          whole.fail(
+              new IllegalStateException(
+                  "unexpected failure in one part of a combined request", failure));
+        }
+      }
+    };
+  }
+
+  private Answer combine() {
+    ResponseBudget budget = new ResponseBudget();
+    List<Response> responses = new ArrayList<>(answers.length);
+    for (Answer answer : answers) {
+      responses.add(budget.take(answer.response()));
+    }
+    return new Answer(new Response.Many(responses), AnswerCollector.seen(Arrays.asList(answers)));
+  }
+}

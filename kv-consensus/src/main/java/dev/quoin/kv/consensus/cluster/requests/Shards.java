@@ -1,0 +1,322 @@
+package dev.quoin.kv.consensus.cluster.requests;
+
+import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.cluster.Shard;
+import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.ShardQuery;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.ExpireOperation;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends reads and writes to shards, and redirects clients that have a shard map to the leader.
+ * Thread-safe; never blocks.
+ */
+final class Shards {
+  /**
+   * The features to check, highest level first. Eventual pools are left out, because a Raft pool
+   * ignores the acknowledgement level that a request asks for.
+   */
+  private static final List<Feature> GATED =
+      Stream.of(Feature.values())
+          .filter(feature -> feature != Feature.EVENTUAL_POOLS)
+          .sorted(Comparator.comparingInt(Feature::level).reversed())
+          .toList();
+
+  private final long maxGatheredBytes = HeapShare.of(8, 1 << 30);
+
+  private final Cluster cluster;
+  private final Cutovers cutovers;
+  private final Map<String, GatherLimit> gatherLimits = new ConcurrentHashMap<>();
+  private final AtomicLong gatheredBytes = new AtomicLong();
+
+  Shards(Cluster cluster) {
+    this.cluster = cluster;
+    this.cutovers = new Cutovers(cluster);
+  }
+
+  Cutovers cutovers() {
+    return cutovers;
+  }
+
+  /** Returns the current shard map. Throws UNAVAILABLE if the cluster has not formed yet. */
+  ShardMap map() {
+    ShardMap map = cluster.shardMap();
+    if (map.clusterId().isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "node %s has not joined a cluster yet; check that the founders are running"
+              .formatted(cluster.node()));
+    }
+    return map;
+  }
+
+  /** Returns whether the cluster's feature level includes a feature. */
+  boolean has(Feature feature) {
+    return cluster.catalog().featureLevel() >= feature.level();
+  }
+
+  /** Throws UNSUPPORTED if the request needs a higher feature level than the cluster has. */
+  void checkFeatures(Request request) {
+    int level = cluster.catalog().featureLevel();
+    if (level == Feature.LATEST_LEVEL) {
+      return;
+    }
+    for (Feature feature : GATED) {
+      if (level < feature.level() && feature.isNeededBy(request)) {
+        throw KvException.notApplied(
+            ErrorCode.UNSUPPORTED,
+            "%s need feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes have this release"
+                .formatted(feature.description(), feature.level(), level));
+      }
+    }
+  }
+
+  /**
+   * Counts a write toward its keyspace's quota. Throws NO_SPACE if it adds data to a full keyspace.
+   */
+  void checkQuota(KeyspaceRoute keyspace, Request request, Command write) {
+    Map<Integer, CatalogState.Quota> quotas = cluster.catalog().quotas();
+    CatalogState.Quota quota = quotas.isEmpty() ? null : quotas.get(keyspace.number());
+    if (quota == null || !write.addsData() || write instanceof ExpireOperation) {
+      return;
+    }
+    if (quota.isExceeded()) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "keyspace %s has reached its quota of %s bytes; delete entries, or raise the quota with \"kv keyspace quota\""
+              .formatted(keyspace.name(), quota.bytes()));
+    }
+    cluster.countWrite(keyspace.number(), request.bytes());
+  }
+
+  boolean exists(long group) {
+    return cluster.catalog().groups().containsKey(group);
+  }
+
+  boolean hasLevel(int level) {
+    return cluster.catalog().featureLevel() >= level;
+  }
+
+  /** Executes a command that makes up the whole request. May redirect the client to the leader. */
+  CompletableFuture<Answer> writeOne(
+      RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
+    Shard shard = cluster.shard(location.group());
+    return shouldRedirect(routing)
+        ? orRedirect(routing, shard, write(routing, shard.here(), request, command))
+        : write(routing, shard, request, command);
+  }
+
+  /** Returns the shard if a {@link DirectWrite} may use it, or else null. */
+  @Nullable Shard directTarget(RoutingContext routing, ShardMap.Shard location) {
+    RequestContext context = routing.context();
+    Shard shard = cluster.shard(location.group());
+    // This node must retry a write in a session that is in doubt, unless the client routes it.
+    boolean isDirect =
+        context.trace() == null
+            && context.stamp() == RequestContext.NO_STAMP
+            && (context.session() == RequestContext.NO_SESSION || shouldRedirect(routing));
+    return isDirect && !shard.isEventual() && cluster.node().equals(shard.leader()) ? shard : null;
+  }
+
+  /** Executes a command, forwarding it to the leader if necessary. */
+  CompletableFuture<Answer> write(
+      RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
+    return write(routing, cluster.shard(location.group()), request, command);
+  }
+
+  private static CompletableFuture<Answer> write(
+      RoutingContext routing, Shard target, Request request, Command command) {
+    long stamp = routing.context().stamp();
+    Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
+    Submission submission = routing.submission(command);
+    CompletableFuture<Applied> applying =
+        RequestType.acknowledgement(request) == Acknowledgement.STRONG
+            ? shard.submitStrongly(submission, routing.deadlineNanos())
+            : shard.submit(submission, routing.deadlineNanos());
+    return applying.thenApply(
+        applied ->
+            new Answer(
+                applied.result().toResponse(request),
+                seen(routing, shard.group(), applied.index())));
+  }
+
+  /** Executes a query that makes up the whole request. May redirect the client to the leader. */
+  CompletableFuture<Answer> readOne(
+      RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    Shard shard = cluster.shard(location.group());
+    return consistency == Consistency.LINEARIZABLE && shouldRedirect(routing)
+        ? orRedirect(routing, shard, read(routing, shard.here(), query, consistency))
+        : read(routing, shard, query, consistency);
+  }
+
+  /** Executes a query, forwarding it to another node if necessary. */
+  CompletableFuture<Answer> read(
+      RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    return read(routing, cluster.shard(location.group()), query, consistency);
+  }
+
+  /** Executes one query on each of several shards, and returns their answers in the same order. */
+  CompletableFuture<List<Answer>> readAll(
+      RoutingContext routing,
+      KeyspaceRoute keyspace,
+      List<ShardMap.Shard> locations,
+      IntFunction<Query> queries,
+      Consistency consistency) {
+    GatherLimit limit = gatherLimits.get(keyspace.name());
+    if (limit == null) {
+      gatherLimits.keySet().retainAll(routing.map().keyspaces().keySet());
+      long firstBytes = (long) locations.size() * keyspace.valueLimitBytes();
+      limit =
+          gatherLimits.computeIfAbsent(
+              keyspace.name(),
+              name -> new GatherLimit(maxGatheredBytes, gatheredBytes, firstBytes));
+    }
+    return limit.run(() -> gather(routing, locations, queries, consistency));
+  }
+
+  private CompletableFuture<List<Answer>> gather(
+      RoutingContext routing,
+      List<ShardMap.Shard> locations,
+      IntFunction<Query> queries,
+      Consistency consistency) {
+    List<ShardQuery> parts = new ArrayList<>(locations.size());
+    for (ShardMap.Shard location : locations) {
+      parts.add(
+          new ShardQuery(
+              location.group(),
+              queries.apply(parts.size()),
+              routing.seen().index(location.group())));
+    }
+    List<CompletableFuture<ReadResult>> results =
+        cluster.read(parts, routing.effective(consistency), routing.deadlineNanos());
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              List<Answer> answers = new ArrayList<>(parts.size());
+              for (int i = 0; i < parts.size(); i++) {
+                ReadResult result = results.get(i).join();
+                answers.add(
+                    new Answer(
+                        result.response(), seen(routing, parts.get(i).group(), result.index())));
+              }
+              return answers;
+            });
+  }
+
+  private CompletableFuture<Answer> read(
+      RoutingContext routing, Shard shard, Query query, Consistency consistency) {
+    boolean mayMissWrites =
+        consistency == Consistency.SEQUENTIAL && cutovers.isNewTo(routing, shard.group());
+    return shard
+        .read(
+            query,
+            mayMissWrites ? Consistency.LINEARIZABLE : routing.effective(consistency),
+            routing.seen().index(shard.group()),
+            routing.deadlineNanos())
+        .thenApply(
+            reading ->
+                new Answer(reading.response(), seen(routing, shard.group(), reading.index())));
+  }
+
+  /** Builds a read token only if the client uses them, to avoid the allocation. */
+  static ReadToken seen(RoutingContext routing, long group, long index) {
+    return routing.context().readToken() == null
+        ? ReadToken.NOTHING
+        : ReadToken.NOTHING.with(group, index);
+  }
+
+  /** Clients with a shard map contact the leader themselves, and no request is forwarded twice. */
+  private static boolean shouldRedirect(RoutingContext routing) {
+    RequestContext context = routing.context();
+    return context.mapEpoch() != 0 || context.hops() >= RequestContext.MAX_HOPS;
+  }
+
+  /** Converts UNAVAILABLE into a redirect that names the leader, if one is known. */
+  private CompletableFuture<Answer> orRedirect(
+      RoutingContext routing, Shard shard, CompletableFuture<Answer> answer) {
+    return answer.exceptionallyCompose(
+        failure -> {
+          String leader = shard.leader();
+          String other = cluster.node().equals(leader) ? null : leader;
+          // The client cannot wait for an election in an eventual shard, or in one that a split
+          // replaces.
+          boolean mayElect = !shard.isEventual() && !cutovers.lineage().isChanging(shard.group());
+          return Failure.isUnserved(failure) && (other != null || mayElect)
+              ? CompletableFuture.completedFuture(
+                  Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())))
+              : answer;
+        });
+  }
+
+  CompletableFuture<Response.Changes.Part> changes(
+      long group, Query.ReadChanges query, long deadlineNanos) {
+    return cluster.shard(group).changes(query, deadlineNanos);
+  }
+
+  boolean isEventual(String poolName) {
+    CatalogState.Pool pool = cluster.catalog().pools().get(poolName);
+    return pool != null && pool.mode() == PoolMode.EVENTUAL;
+  }
+
+  /** Throws UNSUPPORTED for a keyspace in an eventual pool, whose writes have no total order. */
+  void checkOrdered(KeyspaceRoute keyspace, String use) {
+    if (isEventual(keyspace.pool())) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "%s require a pool in raft mode, but keyspace %s is in the eventual pool %s"
+              .formatted(use, keyspace.name(), keyspace.pool()));
+    }
+  }
+
+  /** Returns the requested or default consistency. Throws UNSUPPORTED if the pool lacks it. */
+  Consistency consistency(KeyspaceRoute keyspace, @Nullable Consistency consistency) {
+    if (isEventual(keyspace.pool())) {
+      if (consistency == Consistency.LINEARIZABLE || consistency == Consistency.SEQUENTIAL) {
+        throw KvException.notApplied(
+            ErrorCode.UNSUPPORTED,
+            "consistency: %s (expected: LOCAL or QUORUM in an eventual pool)"
+                .formatted(consistency));
+      }
+      return consistency == null ? Consistency.LOCAL : consistency;
+    } else if (consistency == null) {
+      return Consistency.LINEARIZABLE;
+    } else if (consistency == Consistency.LOCAL || consistency == Consistency.QUORUM) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "consistency: %s (expected: LINEARIZABLE, SEQUENTIAL or EVENTUAL in a raft pool)"
+              .formatted(consistency));
+    }
+    return consistency;
+  }
+}

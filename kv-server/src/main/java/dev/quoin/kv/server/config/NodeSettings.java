@@ -1,0 +1,120 @@
+package dev.quoin.kv.server.config;
+
+import com.typesafe.config.ConfigUtil;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The validated settings of a node, for {@link dev.quoin.kv.server.NodeBuilder#settings}. Unlike a
+ * {@link NodeConfig}, they record which values the user has set, so that a component chosen in code
+ * can replace a default, and they include {@code quoin.cluster.consensus}. Immutable.
+ *
+ * <p>The factory methods throw a {@link dev.quoin.kv.KvException} with the code {@code
+ * INVALID_ARGUMENT}, whose message gives the location, the value and what was expected.
+ */
+public final class NodeSettings {
+  static final String CONSENSUS = "consensus";
+
+  /** A setting that a choice in code can replace. */
+  private record Replaceable(Object value, List<String> path) {
+    Replaceable(Object value, String... path) {
+      this(value, List.of(path));
+    }
+  }
+
+  private final NodeConfig config;
+  private final String consensus;
+  private final Set<String> set = new HashSet<>();
+
+  private NodeSettings(NodeConfig config, String consensus, Predicate<Replaceable> isSet) {
+    this.config = config;
+    this.consensus = consensus;
+    List<Replaceable> all = new ArrayList<>();
+    all.add(new Replaceable(config.store().engine(), "store", "engine"));
+    all.add(new Replaceable(config.store().data(), "store", "data"));
+    config
+        .listeners()
+        .forEach(
+            it -> all.add(new Replaceable(it.transport(), "listeners", it.name(), "transport")));
+    all.add(new Replaceable(consensus, "cluster", CONSENSUS));
+    if (config.cluster() != null) {
+      all.add(new Replaceable(config.cluster().peerTransport(), "cluster", "peer", "transport"));
+    }
+    all.stream()
+        .filter(isSet)
+        .forEach(it -> set.add(Layers.ROOT + "." + String.join(".", it.path)));
+  }
+
+  /**
+   * Reads a configuration file. Environment variables override the file, and defaults fill in the
+   * rest.
+   *
+   * @param environment the variables by name, as from {@link System#getenv()}
+   */
+  public static NodeSettings read(Path file, Map<String, String> environment) {
+    return of(Layers.file(file), environment);
+  }
+
+  /**
+   * Like {@link #read}, but parses a string.
+   *
+   * @param origin a name for the text's source, used in error messages
+   */
+  public static NodeSettings parse(String text, String origin, Map<String, String> environment) {
+    return of(Layers.text(text, origin), environment);
+  }
+
+  /**
+   * Like {@link #parse}, but takes the values by path, such as {@code quoin.store.data}. They are
+   * used literally, without substitutions.
+   */
+  public static NodeSettings of(
+      Map<String, String> values, String origin, Map<String, String> environment) {
+    return of(Layers.values(values, origin), environment);
+  }
+
+  /**
+   * Returns the settings of a configuration. A value counts as set unless it is a default that one
+   * of {@link NodeConfig}'s factory methods has filled in.
+   */
+  public static NodeSettings of(NodeConfig config) {
+    return new NodeSettings(
+        config,
+        ConsensusFactory.DEFAULT_NAME,
+        it -> !it.path.equals(List.of("cluster", CONSENSUS)) && !DefaultValues.contains(it.value));
+  }
+
+  private static NodeSettings of(Layers layers, Map<String, String> environment) {
+    Settings settings = layers.withEnvironment(environment);
+    return new NodeSettings(
+        NodeConfig.read(settings, environment),
+        settings.block("cluster").text(CONSENSUS),
+        it -> settings.isSet(ConfigUtil.joinPath(it.path)));
+  }
+
+  /** Returns the values, with defaults for those that are not set. */
+  public NodeConfig config() {
+    return config;
+  }
+
+  /** Returns {@code quoin.cluster.consensus}. */
+  public String consensus() {
+    return consensus;
+  }
+
+  /**
+   * Returns whether the user has set a value that code can also choose: the engine, the directory,
+   * a transport or the consensus.
+   *
+   * @param path the setting's name, such as {@code quoin.store.engine}
+   */
+  public boolean isSet(String path) {
+    return set.contains(path);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.quoin.kv.tck.consensus;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.consensus.ConsensusContext;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.consensus.ConsensusGroup;
+import dev.quoin.kv.spi.consensus.GroupConfig;
+import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** One node of a {@link TestGroup}, from its start until it stops or loses power. */
+final class TestMember implements ConsensusContext {
+  private static final long CHANNEL = 7;
+
+  final NodeId id;
+  final MemoryStorage storage;
+  final WordList machine;
+  final Consensus consensus;
+  final ConsensusGroup group;
+  final CompletableFuture<Throwable> halted = new CompletableFuture<>();
+
+  /** Syncs wait for this future, and fail if it does. */
+  private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+
+  volatile boolean isSyncHeld;
+
+  TestMember(TestGroup all, ConsensusFactory factory, GroupConfig config, MemoryStorage storage) {
+    this.id = config.self();
+    this.storage = storage;
+    this.machine = new WordList(all);
+    this.consensus = factory.start(this);
+    this.group = consensus.open(config, storage, machine);
+  }
+
+  /** Proposes a word. The result is its index. */
+  CompletableFuture<Long> propose(String word) {
+    return group.propose(Bytes.utf8(word), word).thenApply(index -> Long.valueOf(index.toUtf8()));
+  }
+
+  boolean leads() {
+    return id.equals(group.leader()) && group.commitIndexAsLeader(group.term()) > 0;
+  }
+
+  void holdSyncs() {
+    isSyncHeld = false;
+    disk = new CompletableFuture<>();
+  }
+
+  void releaseSyncs() {
+    disk.complete(null);
+  }
+
+  /** Fails the syncs that are held, and all later ones. */
+  void failSyncs() {
+    KvException failure = new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the sync failed");
+    CompletableFuture<Void> held = disk;
+    disk = CompletableFuture.failedFuture(failure);
+    held.completeExceptionally(failure);
+  }
+
+  void close() {
+    releaseSyncs();
+    consensus.await(group.stop());
+    consensus.close();
+  }
+
+  @Override
+  public NodeId node() {
+    return id.node();
+  }
+
+  @Override
+  public Platform platform() {
+    return Platform.system();
+  }
+
+  @Override
+  public Duration heartbeat() {
+    return Duration.ofMillis(50);
+  }
+
+  @Override
+  public long channel() {
+    return CHANNEL;
+  }
+
+  @Override
+  public long written() {
+    return storage.written();
+  }
+
+  @Override
+  public void sync() {
+    int written = storage.written();
+    CompletableFuture<Void> now = disk;
+    isSyncHeld |= !now.isDone();
+    try {
+      now.join();
+    } catch (CompletionException e) {
+      throw KvException.inDoubt(ErrorCode.IO_ERROR, "the sync failed", e);
+    }
+    storage.syncUpTo(written);
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    return true;
+  }
+
+  @Override
+  public void halted(Throwable cause) {
+    halted.complete(cause);
+  }
+}
