@@ -32,6 +32,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.client,
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,
+      dev.quoin.kv.http,
       dev.quoin.kv.member,
       dev.quoin.kv.netty,
       dev.quoin.kv.resp,
@@ -66,6 +67,8 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.internal.serialization to
       dev.quoin.kv.boot;
   exports dev.quoin.kv.spi.internal.wiring to
+      dev.quoin.kv.consensus,
+      dev.quoin.kv.core,
       dev.quoin.kv.server,
       dev.quoin.kv.storage.lmdb,
       dev.quoin.kv.storage.mmap,

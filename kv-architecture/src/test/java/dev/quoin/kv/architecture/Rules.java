@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.spi.watch.WatchableStore;
+import dev.quoin.kv.transport.grpc.GrpcPeerTransportFactory;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -225,7 +226,8 @@ final class Rules {
             belongToAnyOf(KvClient.class, KvClientBuilder.class, ClusterAdmin.class),
             resideInAPackage("dev.quoin.kv.client.*"))
         .ignoreDependency(
-            equivalentTo(GrpcTransport.class), resideInAPackage("dev.quoin.kv.transport.grpc.*"))
+            belongToAnyOf(GrpcTransport.class, GrpcPeerTransportFactory.class),
+            resideInAPackage("dev.quoin.kv.transport.grpc.*"))
         .allowEmptyShould(true);
   }
 

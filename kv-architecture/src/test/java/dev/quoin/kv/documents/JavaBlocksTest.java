@@ -114,7 +114,7 @@ final class JavaBlocksTest {
     } else if (block.text().contains("KvMember.builder(")) {
       int port = FreePorts.next(2);
       run(block, "localhost:%s/%s".formatted(port, port + 1));
-    } else if (block.text().contains("Node.start(")) {
+    } else if (block.text().contains("Node.start(") || block.text().contains("Node.builder(")) {
       run(block, "localhost:" + FreePorts.next(1));
     } else {
       run(block, String.valueOf(node.endpoints().get("main")));

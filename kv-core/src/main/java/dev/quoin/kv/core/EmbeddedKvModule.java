@@ -1,15 +1,40 @@
 package dev.quoin.kv.core;
 
 import com.google.inject.AbstractModule;
+import com.google.inject.Binding;
+import com.google.inject.Injector;
+import com.google.inject.Key;
 import com.google.inject.Provider;
+import com.google.inject.TypeLiteral;
+import com.google.inject.spi.ElementSource;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Once;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.trace.Tracer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A Guice module that binds {@link Kv} and {@link EmbeddedKv} to one store, on the {@link
- * StorageEngine} that another module binds. The store opens on first injection, in every {@link
- * com.google.inject.Stage}. The application must close the store, which closes the engine.
+ * A Guice module that binds {@link Kv} and {@link EmbeddedKv} to one store. The store opens on
+ * first injection, in every {@link com.google.inject.Stage}. The application must close the store,
+ * which closes the engine.
+ *
+ * <p>As on a node, the engine comes from the bound {@link StorageEngineFactory}, which needs a
+ * {@linkplain StorageEngineFactory#defaultDirectory directory}, and gets the bound {@link
+ * StorageListener} and {@link Platform}. A bound {@link StorageEngine} is used as it is. The store
+ * records spans with a bound {@link Tracer}.
  */
 public final class EmbeddedKvModule extends AbstractModule {
   private final EmbeddedOptions options;
@@ -26,10 +51,96 @@ public final class EmbeddedKvModule extends AbstractModule {
 
   @Override
   protected void configure() {
-    Provider<StorageEngine> engine = getProvider(StorageEngine.class);
+    Provider<Injector> injector = getProvider(Injector.class);
     // Not a Guice singleton, which Stage.PRODUCTION would open eagerly.
-    Provider<EmbeddedKv> store = new Once<>(() -> EmbeddedKv.open(engine.get(), options))::get;
+    Provider<EmbeddedKv> store = new Once<>(() -> open(injector.get()))::get;
     bind(EmbeddedKv.class).toProvider(store);
     bind(Kv.class).to(EmbeddedKv.class);
+  }
+
+  private EmbeddedKv open(Injector injector) {
+    Function<Class<?>, @Nullable Object> bound =
+        type ->
+            injector.getExistingBinding(Key.get(type)) == null ? null : injector.getInstance(type);
+    checkNothingIsIgnored(injector);
+    Platform platform =
+        bound.apply(Platform.class) instanceof Platform it
+            ? Wiring.platform(options.platform(), it)
+            : options.platform();
+    if (bound.apply(Tracer.class) instanceof Tracer tracer) {
+      platform = platform.withTracer(tracer);
+    }
+    StorageEngine engine =
+        bound.apply(StorageEngine.class) instanceof StorageEngine it
+            ? it
+            : Wiring.openEmbedded(bound, directory(injector));
+    return EmbeddedKv.open(engine, options.platform(platform));
+  }
+
+  private static Path directory(Injector injector) {
+    Binding<StorageEngineFactory> factory =
+        injector.getExistingBinding(Key.get(StorageEngineFactory.class));
+    if (factory == null) {
+      throw invalid(
+          "EmbeddedKvModule has no engine; install a module such as new MmapStorageModule(MmapOptions.at(directory))");
+    }
+    return factory
+        .getProvider()
+        .get()
+        .defaultDirectory()
+        .orElseThrow(
+            () ->
+                invalid(
+                    "%s chooses an engine without a directory, which EmbeddedKvModule needs; create the module or the factory with options, as in RocksOptions.at(directory)"
+                        .formatted(modules(factory).get(0))));
+  }
+
+  private static void checkNothingIsIgnored(Injector injector) {
+    // An engine's modules with and without options bind different keys, so neither replaces the
+    // other.
+    List<List<String>> engines =
+        injector.findBindingsByType(TypeLiteral.get(StorageEngineFactory.class)).stream()
+            .filter(
+                it -> String.valueOf(it.getKey().getAnnotationType()).contains("OptionalBinder"))
+            .map(EmbeddedKvModule::modules)
+            .toList();
+    if (engines.size() > 1
+        && engines.stream().allMatch(it -> it.contains("Modules$OverrideModule"))) {
+      throw invalid(
+          "%s and %s both choose the engine; give options to both, so that one overrides the other"
+              .formatted(engines.get(0).get(0), engines.get(1).get(0)));
+    }
+    boolean hasNode =
+        injector.getAllBindings().keySet().stream()
+            .anyMatch(
+                key -> key.getTypeLiteral().getRawType().getSimpleName().equals("NodeBuilder"));
+    for (Class<?> layer : List.of(ConsensusFactory.class, PhysicalLogFactory.class)) {
+      Binding<?> binding = injector.getExistingBinding(Key.get(layer));
+      if (binding != null && !hasNode) {
+        throw invalid(
+            "%s would have no effect: it binds %s, but EmbeddedKvModule replicates nothing; remove it, or use KvMemberModule"
+                .formatted(modules(binding).get(0), layer.getSimpleName()));
+      }
+    }
+  }
+
+  /** Returns the names of the module that declared a binding, and of those that installed it. */
+  private static List<String> modules(Binding<?> binding) {
+    Deque<String> names = new ArrayDeque<>();
+    for (Object at = binding.getSource();
+        at instanceof ElementSource source;
+        at = source.getOriginalElementSource()) {
+      List<String> level = source.getModuleClassNames();
+      for (int i = level.size() - 1; i >= 0; i--) {
+        names.push(level.get(i).substring(level.get(i).lastIndexOf('.') + 1));
+      }
+    }
+    names.removeIf(name -> name.contains("OptionalBinder"));
+    names.add("a module");
+    return List.copyOf(names);
+  }
+
+  private static KvException invalid(String message) {
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

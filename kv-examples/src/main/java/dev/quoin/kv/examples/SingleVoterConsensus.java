@@ -34,10 +34,8 @@ public final class SingleVoterConsensus implements Consensus {
     }
 
     @Override
-    public void check(int founders) {
-      if (founders > 1) {
-        throw SingleVoterGroup.unsupported("found a cluster of " + founders + " nodes");
-      }
+    public boolean replicates() {
+      return false;
     }
 
     @Override

@@ -118,10 +118,10 @@ class SingleVoterClusterTest {
   }
 
   @Test
-  void severalFoundersAreRefusedBeforeTheDirectoryIsCreated() {
+  void otherNodesAreRefusedBeforeTheDirectoryIsCreated() {
     NodeBuilder builder = node("a", port, SINGLE + "\nquoin.cluster.founders.b = \"127.0.0.1:1\"");
 
-    assertThatThrownBy(builder::start).hasMessageContaining("cannot found a cluster of 2 nodes");
+    assertThatThrownBy(builder::start).hasMessageContaining("supports only a cluster of one node");
     assertThat(directory).isEmptyDirectory();
   }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.netty.server.ListenerContext;
 import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
@@ -50,7 +51,8 @@ record HttpServerTransport(HttpOptions options) implements ServerTransport {
             listen,
             options.platform().clock(),
             Kv.DEFAULT_KEYSPACE,
-            MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes()));
+            MemoryBudget.of(
+                options.heldBytes(), listen.maxFrameBytes(), new HeapShare(node.memoryBytes())));
     return new NettyServer(List.of(new HttpProtocol(options, node)))
         .listen(EventLoops.open("quoin-http-server", options.threads(), true), shared);
   }

@@ -3,9 +3,10 @@ package dev.quoin.kv.member;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ClientProbe {
-  /** Short, because a starting member is not ready before the first response. */
-  private static final Duration FIRST_INTERVAL = Duration.ofMillis(50);
-
   /** Long, because each rejected login costs a node a password hash. */
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -29,17 +27,18 @@ final class ClientProbe {
           + " NettyOptions.builder().tls(…) or GrpcOptions.defaults().tls(…)";
 
   private final KvClient client;
-  private final Scheduler scheduler;
-  private final BooleanSupplier isClosed;
+  private final Platform platform;
   private final boolean needsOwnTls;
   private volatile @Nullable String problem = "its client has not connected yet";
-  private volatile Duration interval = FIRST_INTERVAL;
+  private volatile Duration interval = Duration.ZERO;
+  private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
+  private long checkedNanos;
 
   /** {@code needsOwnTls} says that the node has TLS, and the application made the transport. */
-  ClientProbe(KvClient client, Scheduler scheduler, BooleanSupplier isClosed, boolean needsOwnTls) {
+  ClientProbe(KvClient client, Platform platform, boolean needsOwnTls) {
     this.client = client;
-    this.scheduler = scheduler;
-    this.isClosed = isClosed;
+    this.platform = platform;
+    this.checkedNanos = platform.clock().nanos();
     this.needsOwnTls = needsOwnTls;
   }
 
@@ -48,17 +47,15 @@ final class ClientProbe {
     return Optional.ofNullable(problem);
   }
 
-  /** Checks until the member is closed, but only while its node serves calls. */
-  void start(BooleanSupplier isServing) {
-    scheduler.executeBlocking(
-        () -> {
-          if (!isClosed.getAsBoolean() && isServing.getAsBoolean()) {
-            check();
-          }
-          if (!isClosed.getAsBoolean()) {
-            scheduler.schedule(() -> start(isServing), interval);
-          }
-        });
+  /**
+   * Starts a check if one is due and the node serves calls. Only for one thread. Does not block.
+   */
+  void checkIfDue(BooleanSupplier isServing) {
+    long now = platform.clock().nanos();
+    if (running.isDone() && now - checkedNanos >= interval.toNanos() && isServing.getAsBoolean()) {
+      checkedNanos = now;
+      running = CompletableFuture.runAsync(this::check, platform.scheduler()::executeBlocking);
+    }
   }
 
   private void check() {

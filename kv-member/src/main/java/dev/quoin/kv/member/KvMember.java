@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a cluster that runs inside an application: a node, and a client for the whole
@@ -32,36 +33,41 @@ import java.util.function.BooleanSupplier;
  * }
  * }</pre>
  *
- * <p>The cluster forms once all members have started. From then on it needs a majority of them.
+ * <p>The cluster forms once all members have started. From then on it needs a majority of them. A
+ * member restarts its node after an error that is not the disk's; see {@link MemberState}.
  */
 public final class KvMember implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(KvMember.class.getName());
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private final Node node;
+  private final NodeSupervisor nodes;
   private final KvClient client;
   private final Platform platform;
   private final BooleanSupplier isClosed;
   private final ClientProbe probe;
 
-  KvMember(
-      Node node, KvClient client, Platform platform, BooleanSupplier isClosed, ClientProbe probe) {
+  /** The last node with which this member was ready. */
+  private volatile @Nullable Node wasReady;
+
+  KvMember(NodeSupervisor nodes, KvClient client, BooleanSupplier isClosed, ClientProbe probe) {
     this.probe = probe;
-    this.node = node;
+    this.nodes = nodes;
     this.client = client;
-    this.platform = platform;
+    this.platform = nodes.node().platform();
     this.isClosed = isClosed;
-    var unused =
-        node.deviceFailure()
-            .thenAccept(
-                failure ->
-                    LOG.log(
-                        System.Logger.Level.ERROR,
-                        "member {0} has stopped, and the application must be restarted: {1}",
-                        node.name(),
-                        failure.getMessage()));
-    Cluster cluster = Objects.requireNonNull(node.cluster());
-    probe.start(() -> cluster.catalog().isBootstrapped() && node.isReady());
+  }
+
+  /** Starts the checks of the node and the client, and reports their results. */
+  void watch(MemberEvents events) {
+    events.update(node(), state());
+    nodes.start(
+        () -> {
+          probe.checkIfDue(() -> isServing(node()));
+          events.update(node(), state());
+        });
+  }
+
+  private static boolean isServing(Node node) {
+    return Objects.requireNonNull(node.cluster()).catalog().isBootstrapped() && node.isReady();
   }
 
   /** Returns a new builder. */
@@ -74,9 +80,28 @@ public final class KvMember implements AutoCloseable {
     return client;
   }
 
-  /** Returns this member's node, for its endpoints and its state. The member closes it. */
+  /**
+   * Returns this member's current node, for its endpoints and its state. The member closes it, and
+   * replaces it on a restart.
+   */
   public Node node() {
-    return node;
+    return nodes.node();
+  }
+
+  /** Returns this member's state. Does not block. */
+  public MemberState state() {
+    Node node = node();
+    if (isClosed.getAsBoolean()) {
+      return MemberState.CLOSED;
+    } else if (nodes.failure() != null) {
+      return MemberState.FAILED;
+    } else if (nodes.restartingAfter() != null) {
+      return MemberState.RESTARTING;
+    } else if (isServing(node) && probe.problem().isEmpty()) {
+      wasReady = node;
+      return MemberState.READY;
+    }
+    return node.equals(wasReady) ? MemberState.UNAVAILABLE : MemberState.STARTING;
   }
 
   /**
@@ -89,6 +114,7 @@ public final class KvMember implements AutoCloseable {
    * serve calls, because an orchestrator may start the next member only then.
    */
   public boolean isReady() {
+    Node node = node();
     boolean isFormed = Objects.requireNonNull(node.cluster()).catalog().isBootstrapped();
     return node.isReady() && (!isFormed || probe.problem().isEmpty());
   }
@@ -99,26 +125,31 @@ public final class KvMember implements AutoCloseable {
    * cannot connect or log in. Does not block.
    */
   public Optional<String> problem() {
+    Node node = node();
     Cluster cluster = Objects.requireNonNull(node.cluster());
-    KvException failure = node.deviceFailure().getNow(null);
+    KvException failure = nodes.failure();
+    KvException restart = nodes.restartingAfter();
     if (failure != null) {
       return Optional.of("it has stopped: " + failure.getMessage());
     } else if (isClosed.getAsBoolean()) {
       return Optional.of("it is closed");
+    } else if (restart != null) {
+      return Optional.of("it is restarting: " + restart.getMessage());
     }
     CatalogState catalog = cluster.catalog();
     if (catalog.isBootstrapped() && node.isReady()) {
       return probe.problem();
     }
     StringJoiner reasons = new StringJoiner("; ");
-    reasons.add(whyNotServing(catalog));
+    reasons.add(whyNotServing(node, catalog));
     cluster.warnings().values().forEach(reasons::add);
     return Optional.of(reasons.toString());
   }
 
-  private String whyNotServing(CatalogState catalog) {
+  private static String whyNotServing(Node node, CatalogState catalog) {
     if (!catalog.isBootstrapped()) {
-      return "it has not found its cluster, which forms only when all members run";
+      return "it has not found its cluster, which forms only when all members run, and waits for "
+          + Objects.requireNonNull(node.cluster()).awaited();
     }
     CatalogState.Node self = catalog.nodes().get(node.name());
     if (self != null && self.state() == CatalogState.NodeState.JOINING) {
@@ -138,20 +169,20 @@ public final class KvMember implements AutoCloseable {
    *
    * @throws KvException with the {@link #problem} in its message: {@code DEADLINE_EXCEEDED} after
    *     {@code timeout}, which leaves the member running; {@code CLOSED}; or the code of the
-   *     failure that has stopped the node. {@code CANCELLED} if the thread is interrupted
+   *     failure that has stopped the node for good. {@code CANCELLED} if the thread is interrupted
    */
   public void awaitCluster(Duration timeout) {
     Arguments.checkTimeout(timeout);
     long startNanos = platform.clock().nanos();
     while (true) {
       // Read first, so that the problem is never older than the code.
-      KvException failure = node.deviceFailure().getNow(null);
+      KvException failure = nodes.failure();
       boolean wasClosed = isClosed.getAsBoolean();
       String problem = problem().orElse(null);
       if (problem == null) {
         return;
       }
-      String message = "member %s is not ready: %s".formatted(node.name(), problem);
+      String message = "member %s is not ready: %s".formatted(node().name(), problem);
       if (failure != null) {
         throw KvException.notApplied(failure.code(), message, failure);
       } else if (wasClosed) {

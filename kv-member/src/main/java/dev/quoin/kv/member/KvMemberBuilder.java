@@ -10,20 +10,24 @@ import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * builder is not thread-safe.
  */
 public final class KvMemberBuilder {
-  static final long MIN_MEMORY_BYTES = 32L << 20;
+  private static final long MIN_MEMORY_BYTES = 32L << 20;
 
   @Nullable NodeParts parts;
   @Nullable ClientTransport clientTransport;
@@ -42,6 +46,7 @@ public final class KvMemberBuilder {
   private List<MemberAddress> members = List.of();
   private @Nullable String bindHost;
   private long memoryBytes;
+  private final List<MemberListener> listeners = new ArrayList<>();
   private Consumer<NodeBuilder> nodeOptions = node -> {};
   private Consumer<KvClientBuilder> clientOptions = client -> {};
 
@@ -90,8 +95,8 @@ public final class KvMemberBuilder {
   /**
    * Sets the part of the heap from which the node derives its limits for indexes, change history,
    * in-flight requests and buffers. The default is the limit of {@link
-   * dev.quoin.kv.spi.runtime.ProcessMemory}, normally half of the heap. All stores of the process
-   * share this budget while the member runs.
+   * dev.quoin.kv.spi.runtime.ProcessMemory}, normally half of the heap. The member changes no limit
+   * of the process.
    *
    * @param bytes from 32 MiB to the maximum heap size
    */
@@ -168,6 +173,12 @@ public final class KvMemberBuilder {
     return this;
   }
 
+  /** Adds a listener for the member's state. */
+  public KvMemberBuilder listener(MemberListener listener) {
+    listeners.add(Objects.requireNonNull(listener, "listener"));
+    return this;
+  }
+
   /**
    * Opens the directory and starts listening. Does not wait for the other members. If a step fails,
    * everything opened so far is closed.
@@ -175,22 +186,35 @@ public final class KvMemberBuilder {
    * @throws KvException as for {@link Node#start(NodeConfig, NodeParts)}
    */
   public KvMember start() {
-    return start(parts == null ? Node.builder() : Node.builder().parts(parts), () -> null);
+    return start(
+        parts == null ? Node.builder() : Node.builder().parts(parts), () -> null, List.of());
   }
 
   /** {@code bound} supplies the client's transport if this builder has none, or returns null. */
-  KvMember start(NodeBuilder nodes, Supplier<@Nullable ClientTransport> bound) {
+  KvMember start(
+      NodeBuilder nodes,
+      Supplier<@Nullable ClientTransport> bound,
+      List<MemberListener> boundListeners) {
     AtomicBoolean closed = new AtomicBoolean();
     Closers closers = new Closers();
-    closers.add(() -> closed.set(true));
     try {
       MemberAddress self = self();
       Path data = required(directory, "directory");
-      MemberMemory.acquire(memoryBytes);
-      closers.add(MemberMemory::release);
+      long defaultBytes =
+          Math.min(
+              HeapShare.WHOLE.heapBytes(), Math.max(ProcessMemory.limitBytes(), MIN_MEMORY_BYTES));
+      if (memoryBytes > 0 || defaultBytes >= MIN_MEMORY_BYTES) {
+        nodes.memoryBytes(memoryBytes > 0 ? memoryBytes : defaultBytes);
+      }
       nodeOptions.accept(nodes);
-      Node node = startNode(self, data, nodes);
-      closers.add(node::close);
+      explained(self, data, () -> nodes.settings(settings.of(self, data, members, bindHost)));
+      NodeSupervisor supervisor = new NodeSupervisor(() -> explained(self, data, nodes::start));
+      MemberEvents events =
+          new MemberEvents(Stream.concat(listeners.stream(), boundListeners.stream()).toList());
+      closers.add(events::closed);
+      closers.add(supervisor::close);
+      closers.add(() -> closed.set(true));
+      Node node = supervisor.node();
       DirectoryCheck.check(node, members);
       Platform platform = node.platform();
       ClientTransport given = clientTransport == null ? bound.get() : clientTransport;
@@ -217,8 +241,10 @@ public final class KvMemberBuilder {
         closers.add(given::close);
       }
       boolean needsOwnTls = given != null && listener.tls() != null;
-      ClientProbe probe = new ClientProbe(kv, platform.scheduler(), closed::get, needsOwnTls);
-      return new KvMember(node, kv, platform, closed::get, probe);
+      KvMember member =
+          new KvMember(supervisor, kv, closed::get, new ClientProbe(kv, platform, needsOwnTls));
+      member.watch(events);
+      return member;
     } catch (RuntimeException | Error e) {
       closers.closeAfter(e);
       throw e;
@@ -240,9 +266,9 @@ public final class KvMemberBuilder {
                         .formatted(own, members.stream().map(MemberAddress::name).toList())));
   }
 
-  private Node startNode(MemberAddress self, Path data, NodeBuilder nodes) {
+  private static <T> T explained(MemberAddress self, Path data, Supplier<T> step) {
     try {
-      return nodes.settings(settings.of(self, data, members, bindHost)).start();
+      return step.get();
     } catch (KvException e) {
       throw new KvException(
           e.code(),

@@ -10,8 +10,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -101,25 +103,34 @@ final class KvMemberTest {
   }
 
   @Test
-  void budgetLimitsTheNodeUntilItsKvIsClosed() {
+  void budgetLimitsItsOwnNodeAndNothingElse() throws Exception {
     long before = ProcessMemory.limitBytes();
-    long buffersBefore = HeapShare.ofBuffers(4);
-    KvMember member =
-        members.start(
-            members
-                .builder(home, 0, 1)
-                .memoryBytes(72 << 20)
-                .setting("listeners.main.max-frame", "2 MiB"));
-    assertThat(ProcessMemory.limitBytes()).isEqualTo(32 << 20);
-    assertThat(member.node().config().dispatch().byteLimit()).isEqualTo(9 << 20);
-    assertThat(HeapShare.ofBuffers(4)).isEqualTo(18 << 20);
-    assertThat(member.node().config().cluster().heartbeat()).isEqualTo(Duration.ofMillis(250));
+    List<KvMember> both =
+        List.of(
+            members.start(
+                members
+                    .builder(home, 0, 2)
+                    .memoryBytes(72 << 20)
+                    .setting("listeners.main.max-frame", "2 MiB")),
+            members.start(
+                members
+                    .builder(home, 1, 2)
+                    .memoryBytes(112 << 20)
+                    .setting("listeners.main.max-frame", "2 MiB")));
+    both.forEach(member -> member.awaitCluster(Members.TIMEOUT));
+    Cluster cluster = Objects.requireNonNull(both.get(0).node().cluster());
+    Awaits.until(() -> cluster.fullness().size() == 2);
 
-    member.kv().close();
     assertThat(ProcessMemory.limitBytes()).isEqualTo(before);
-    assertThat(HeapShare.ofBuffers(4)).isEqualTo(buffersBefore);
-    members.start(members.builder(home, 0, 1));
-    assertThat(ProcessMemory.limitBytes()).isLessThan(before);
+    assertThat(both)
+        .map(member -> member.node().config().dispatch().byteLimit())
+        .containsExactly(9L << 20, 14L << 20);
+    assertThat(cluster.fullness().values())
+        .map(it -> it.memory().limitBytes())
+        .containsExactly(
+            Fullness.Use.ofMemory(0, 32 << 20).limitBytes(),
+            Fullness.Use.ofMemory(0, 64 << 20).limitBytes());
+    assertThat(both.get(0).node().config().cluster().heartbeat()).isEqualTo(Duration.ofMillis(250));
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.quoin.kv.resp.command.RespSession;
 import dev.quoin.kv.resp.command.ScanCursors;
 import dev.quoin.kv.resp.pubsub.Subscriptions;
 import dev.quoin.kv.resp.rewrite.Rewrites;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -43,10 +44,14 @@ public final class RespProtocol implements WireProtocol {
   private final AtomicLong connections = new AtomicLong();
 
   public RespProtocol(Platform platform, Duration timeout) {
+    this(platform, timeout, HeapShare.WHOLE);
+  }
+
+  public RespProtocol(Platform platform, Duration timeout, HeapShare heap) {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
     this.counts = new KeyCounts(platform, timeout);
-    this.collected = new CollectedKeys(platform.clock(), timeout);
+    this.collected = new CollectedKeys(platform.clock(), timeout, heap);
     this.timeout = timeout;
   }
 

@@ -8,7 +8,6 @@ import com.google.inject.Key;
 import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
-import com.google.inject.name.Named;
 import com.google.inject.spi.Element;
 import com.google.inject.spi.ElementSource;
 import com.google.inject.spi.Elements;
@@ -23,7 +22,6 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -38,7 +36,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads the parts of a node from a Guice injector, by the rules that {@link NodeModule} lists. */
 final class BoundParts {
@@ -81,6 +82,18 @@ final class BoundParts {
       }
       throw e;
     }
+  }
+
+  /** Returns a new builder with the bound components, or with the application's own parts. */
+  NodeBuilder builder() {
+    NodeBuilder node = Node.builder();
+    List<Binding<NodeParts>> parts = bindings(NodeParts.class);
+    if (parts.isEmpty() || module(parts.get(0)).equals(NodeBuilderModule.class.getName())) {
+      addTo(node);
+      return node;
+    }
+    add(node.consensus, ConsensusFactory.class, Consensus.class);
+    return node.parts(parts.get(0).getProvider().get());
   }
 
   void addTo(NodeBuilder node) {
@@ -130,29 +143,58 @@ final class BoundParts {
     factories(factory, product).forEach(it -> layer.choose(source(it), it.getProvider().get()));
   }
 
-  /** Returns the bindings of a factory, and rejects a module that binds only its product. */
+  /**
+   * Returns the bindings that choose a factory, and rejects a product that the node would ignore.
+   */
   private <F> List<Binding<F>> factories(Class<F> factory, Class<?> product) {
     List<Binding<F>> factories = bindings(factory);
-    List<? extends Binding<?>> products = bindings(product);
-    if (factories.isEmpty() && !products.isEmpty() && set(factory).isEmpty()) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "%s would have no effect: it binds %s, but a node creates its own from its configuration; bind %s instead"
-              .formatted(
-                  source(products.get(0)), product.getSimpleName(), factory.getSimpleName()));
+    // An engine's module binds its key through an OptionalBinder, unless the key is overridden.
+    List<Binding<F>> optional =
+        bindings(
+            factory, key -> String.valueOf(key.getAnnotationType()).contains("OptionalBinder"));
+    if (!factories.isEmpty()
+        && optional.stream().map(BoundParts::source).anyMatch(source(factories.get(0))::equals)) {
+      factories = optional;
+    }
+    for (Binding<?> own : bindings(product)) {
+      boolean hasOwnFactory =
+          factories.isEmpty()
+              ? !set(factory).isEmpty()
+              : factories.stream().anyMatch(it -> !isBundled(it));
+      if (!isBundled(own)
+          && !hasOwnFactory
+          && (factories.isEmpty() || !isInjected(own.getKey()::equals))) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "%s would have no effect: it binds %s, but a node creates its own from %s; bind %s instead"
+                .formatted(
+                    source(own),
+                    product.getSimpleName(),
+                    factories.isEmpty()
+                        ? "its configuration"
+                        : "the factory of " + source(factories.get(0)),
+                    factory.getSimpleName()));
+      }
     }
     return factories;
   }
 
+  private static boolean isBundled(Binding<?> binding) {
+    return module(binding).matches("dev\\.quoin\\.kv\\.(storage|transport)\\.\\w+\\.\\w+Module");
+  }
+
+  /** Returns whether any other binding depends on one of some keys. */
+  private boolean isInjected(Predicate<Key<?>> keys) {
+    return injector.getAllBindings().values().stream()
+        .filter(binding -> !keys.test(binding.getKey()) && binding instanceof HasDependencies)
+        .flatMap(binding -> ((HasDependencies) binding).getDependencies().stream())
+        .anyMatch(dependency -> keys.test(dependency.getKey()));
+  }
+
   /** Rejects a store or client that nothing in the node's own injector could ever use. */
   private void checkNoOtherStore() {
-    boolean isInjected =
-        injector.getAllBindings().values().stream()
-            .filter(binding -> !isStore(binding.getKey()) && binding instanceof HasDependencies)
-            .flatMap(binding -> ((HasDependencies) binding).getDependencies().stream())
-            .anyMatch(dependency -> isStore(dependency.getKey()));
     List<Binding<Kv>> stores = bindings(Kv.class);
-    if (!stores.isEmpty() && !isInjected) {
+    if (!stores.isEmpty() && !isInjected(BoundParts::isStore)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "%s would have no effect: it binds Kv, which Node.start neither uses nor returns; install it in the application's injector instead"
@@ -164,20 +206,15 @@ final class BoundParts {
     return Kv.class.isAssignableFrom(key.getTypeLiteral().getRawType());
   }
 
-  /** Returns the bindings of a type that have no annotation, or that of one of Quoin's modules. */
   private <T> List<Binding<T>> bindings(Class<T> type) {
-    List<Binding<T>> found = new ArrayList<>();
-    for (Injector level = injector; level != null; level = level.getParent()) {
-      for (Binding<T> binding : level.findBindingsByType(TypeLiteral.get(type))) {
-        Key<T> key = binding.getKey();
-        if (key.getAnnotationType() == null
-            || (key.getAnnotation() instanceof Named named
-                && named.value().startsWith(Wiring.CHOSEN))) {
-          found.add(binding);
-        }
-      }
-    }
-    return found;
+    return bindings(type, key -> key.getAnnotationType() == null);
+  }
+
+  private <T> List<Binding<T>> bindings(Class<T> type, Predicate<Key<T>> keys) {
+    return Stream.iterate(injector, Objects::nonNull, Injector::getParent)
+        .flatMap(level -> level.findBindingsByType(TypeLiteral.get(type)).stream())
+        .filter(binding -> keys.test(binding.getKey()))
+        .toList();
   }
 
   /** Returns the elements of a type's {@code Multibinder}, which need not exist. */
@@ -189,6 +226,11 @@ final class BoundParts {
 
   /** Returns the name of the module that declared a binding, without its package. */
   private static String source(Binding<?> binding) {
+    String module = module(binding);
+    return module.substring(module.lastIndexOf('.') + 1);
+  }
+
+  private static String module(Binding<?> binding) {
     if (!(binding.getSource() instanceof ElementSource source)) {
       return "a module";
     }
@@ -196,7 +238,9 @@ final class BoundParts {
     while (original.getOriginalElementSource() != null) {
       original = original.getOriginalElementSource();
     }
-    String module = original.getModuleClassNames().get(0);
-    return module.substring(module.lastIndexOf('.') + 1);
+    return original.getModuleClassNames().stream()
+        .filter(name -> !name.startsWith("com.google.inject."))
+        .findFirst()
+        .orElse("a module");
   }
 }

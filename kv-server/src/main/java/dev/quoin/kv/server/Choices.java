@@ -17,12 +17,9 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * replaces a default. It never overrides a setting that the user wrote, and is never ignored.
  */
 final class Choices {
+  private static final String ENGINE = "quoin.store.engine";
   private static final String CONSENSUS = "quoin.cluster.consensus";
   private static final String PEER_TRANSPORT = "quoin.cluster.peer.transport";
 
@@ -38,9 +36,6 @@ final class Choices {
 
   private final NodeSettings settings;
   private final NodeBuilder code;
-
-  /** The layers that are not available, so that a check can report all of them. */
-  private final List<KvException> missing = new ArrayList<>();
 
   Choices(NodeSettings settings, NodeBuilder code) {
     this.settings = settings;
@@ -50,68 +45,31 @@ final class Choices {
   /**
    * Returns the configuration in effect, and its factories.
    *
-   * @throws KvException INVALID_ARGUMENT if a choice contradicts a setting or would have no effect,
-   *     or if a layer is not available. Further such layers are its suppressed exceptions
+   * @throws KvException INVALID_ARGUMENT if a choice contradicts a setting or would have no effect
    */
   Components resolve() {
     NodeConfig config = config();
-    StorageEngineFactory engine =
-        find(
-            () ->
-                code.engines.named(
-                    "quoin.store.engine", config.store().engine(), StorageEngineFactory::name));
-    Map<String, ServerTransportFactory> transports = new HashMap<>();
-    for (ListenerConfig it : config.listeners()) {
-      transports.put(
-          it.name(),
-          find(
-              () ->
-                  code.transports.named(
-                      settingOf(it), it.transport(), ServerTransportFactory::name)));
-    }
-    Supplier<PhysicalLogFactory> log = new Once<>(this::log);
-    ClusterConfig cluster = config.cluster();
-    Components.OfCluster layers = cluster == null ? null : layersOf(cluster, log);
-    if (engine == null || !missing.isEmpty()) {
-      missing.subList(1, missing.size()).forEach(missing.get(0)::addSuppressed);
-      throw missing.get(0);
-    }
+    String consensus =
+        agreed(
+            code.consensus, ConsensusFactory::name, "consensus", CONSENSUS, settings.consensus());
     warnOfUnused(config);
     return new Components(
         config,
         code.platform(),
-        engine,
-        transports,
-        (directory, platform) -> log.get().open(directory, platform),
-        layers,
+        code.heap,
+        new Once<>(
+            () -> code.engines.named(ENGINE, config.store().engine(), StorageEngineFactory::name)),
+        it -> code.transports.named(settingOf(it), it.transport(), ServerTransportFactory::name),
+        new Once<>(this::log),
+        () ->
+            code.peers.named(
+                PEER_TRANSPORT,
+                Objects.requireNonNull(config.cluster()).peerTransport(),
+                PeerTransportFactory::name),
+        () -> code.consensus.named(CONSENSUS, consensus, ConsensusFactory::name),
         List.copyOf(code.dispatchListeners),
         code.storageListener(),
         code.clusterListener());
-  }
-
-  private Components.@Nullable OfCluster layersOf(
-      ClusterConfig cluster, Supplier<PhysicalLogFactory> log) {
-    find(log);
-    PeerTransportFactory peers =
-        find(
-            () ->
-                code.peers.named(
-                    PEER_TRANSPORT, cluster.peerTransport(), PeerTransportFactory::name));
-    String name =
-        agreed(
-            code.consensus, ConsensusFactory::name, "consensus", CONSENSUS, settings.consensus());
-    ConsensusFactory consensus =
-        find(() -> code.consensus.named(CONSENSUS, name, ConsensusFactory::name));
-    return peers == null || consensus == null ? null : new Components.OfCluster(peers, consensus);
-  }
-
-  private <F> @Nullable F find(Supplier<F> lookup) {
-    try {
-      return lookup.get();
-    } catch (KvException e) {
-      missing.add(e);
-      return null;
-    }
   }
 
   private PhysicalLogFactory log() {
@@ -126,7 +84,7 @@ final class Choices {
   }
 
   private NodeConfig config() {
-    NodeConfig config = settings.config();
+    NodeConfig config = settings.config(code.heap.heapBytes());
     ClusterConfig cluster = config.cluster();
     if (cluster == null) {
       checkStandalone();
@@ -156,7 +114,9 @@ final class Choices {
     // A transport's module chooses for clients and peers alike, and has an effect on the former.
     Layer.Chosen<?> peers = code.peers.chosen();
     Layer.Chosen<?> clients = code.transports.chosen();
-    if (peers != null && (clients == null || !clients.source().equals(peers.source()))) {
+    if (peers != null
+        && !peers.source().endsWith("TransportModule")
+        && (clients == null || !clients.source().equals(peers.source()))) {
       throw needsCluster(peers.source(), "transport between nodes");
     }
     if (code.clusterListenerSource != null) {
@@ -191,12 +151,7 @@ final class Choices {
       return store;
     }
     String engine =
-        agreed(
-            code.engines,
-            StorageEngineFactory::name,
-            "engine",
-            "quoin.store.engine",
-            store.engine());
+        agreed(code.engines, StorageEngineFactory::name, "engine", ENGINE, store.engine());
     Path data = choice.factory().defaultDirectory().orElse(store.data());
     if (!absolute(data).equals(absolute(store.data()))) {
       if (settings.isSet("quoin.store.data")) {
@@ -300,10 +255,7 @@ final class Choices {
   private void warnOfUnused(NodeConfig config) {
     ClusterConfig cluster = config.cluster();
     warnOfUnused(
-        code.engines,
-        StorageEngineFactory::name,
-        List.of(config.store().engine()),
-        "quoin.store.engine");
+        code.engines, StorageEngineFactory::name, List.of(config.store().engine()), ENGINE);
     warnOfUnused(
         code.transports,
         ServerTransportFactory::name,
@@ -324,7 +276,7 @@ final class Choices {
   private static <F> void warnOfUnused(
       Layer<F> layer, Function<F, String> name, List<String> used, String setting) {
     List<String> names = layer.offered().stream().map(name).toList();
-    if (!names.isEmpty() && names.stream().noneMatch(used::contains)) {
+    if (layer.chosen() == null && !names.isEmpty() && names.stream().noneMatch(used::contains)) {
       LOG.log(
           System.Logger.Level.WARNING,
           "a Multibinder makes {0} available, but the node uses {1}; set {2}, or bind the factory"

@@ -15,6 +15,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -25,7 +26,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerTransport;
-import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,14 +42,16 @@ final class ClusterBackend implements NodeBackend {
   private final NodeConfig config;
   private final ClusterConfig clusterConfig;
   private final Platform platform;
+  private final HeapShare heap;
   private final Cluster cluster;
   private final ClusterReadiness readiness;
 
   private ClusterBackend(
-      NodeConfig config, ClusterConfig clusterConfig, Platform platform, Cluster cluster) {
+      NodeConfig config, ClusterConfig clusterConfig, Components parts, Cluster cluster) {
     this.config = config;
     this.clusterConfig = clusterConfig;
-    this.platform = platform;
+    this.platform = parts.platform();
+    this.heap = parts.heap();
     this.cluster = cluster;
     this.readiness =
         new ClusterReadiness(
@@ -70,9 +72,9 @@ final class ClusterBackend implements NodeBackend {
     closers.add(peers::close);
     Cluster cluster =
         ClusterNode.start(
-            options(config, clusterConfig, tuning), tuning.cluster().apply(parts(parts, peers)));
+            options(parts, clusterConfig, tuning), tuning.cluster().apply(parts(parts, peers)));
     closers.add(cluster::close);
-    return new ClusterBackend(config, clusterConfig, parts.platform(), cluster);
+    return new ClusterBackend(config, clusterConfig, parts, cluster);
   }
 
   private static @Nullable Tls tls(ClusterConfig clusterConfig, Components parts) {
@@ -80,8 +82,7 @@ final class ClusterBackend implements NodeBackend {
   }
 
   private static PeerTransport peers(Components parts, @Nullable Tls tls) {
-    PeerTransportFactory factory = Objects.requireNonNull(parts.cluster()).peers();
-    return tls == null ? factory.create(parts.platform()) : factory.create(parts.platform(), tls);
+    return parts.peers().get().create(parts.platform(), tls, parts.heap().heapBytes());
   }
 
   /** Implements {@link NodeBuilder#createFrom}. */
@@ -96,7 +97,7 @@ final class ClusterBackend implements NodeBackend {
     }
     try (PeerTransport unused = peers(parts, tls(clusterConfig, parts))) {
       return ClusterNode.create(
-          options(config, clusterConfig, NodeAssembly.Tuning.DEFAULTS),
+          options(parts, clusterConfig, NodeAssembly.Tuning.DEFAULTS),
           parts(parts, unused),
           store,
           new RouteChanges(routes));
@@ -104,15 +105,15 @@ final class ClusterBackend implements NodeBackend {
   }
 
   private static ClusterParts parts(Components parts, PeerTransport peers) {
-    return ClusterParts.of(
-            Objects.requireNonNull(parts.cluster()).consensus(), parts.log(), parts.engine(), peers)
+    return ClusterParts.of(parts.consensus().get(), parts.log().get(), parts.engine().get(), peers)
         .platform(parts.platform())
         .engine(parts.config().store().settings(), parts.storageListener())
         .listener(parts.clusterListener());
   }
 
   private static ClusterOptions options(
-      NodeConfig config, ClusterConfig clusterConfig, NodeAssembly.Tuning tuning) {
+      Components parts, ClusterConfig clusterConfig, NodeAssembly.Tuning tuning) {
+    NodeConfig config = parts.config();
     return new ClusterOptions(
         config.name(),
         config.store().data(),
@@ -126,7 +127,8 @@ final class ClusterBackend implements NodeBackend {
         config.sessions(),
         tuning.snapshotEvery(),
         clusterConfig.maxClockSkew(),
-        new Upkeep(clusterConfig.zone(), clusterConfig.repairDelay(), tuning.parentRetention()));
+        new Upkeep(clusterConfig.zone(), clusterConfig.repairDelay(), tuning.parentRetention()),
+        parts.heap());
   }
 
   @Override
@@ -138,7 +140,8 @@ final class ClusterBackend implements NodeBackend {
         facts,
         platform.clock(),
         platform.scheduler(),
-        platform.scheduler()::execute);
+        platform.scheduler()::execute,
+        heap);
   }
 
   @Override

@@ -88,7 +88,7 @@ final class Layer<F> {
     if (found == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s: %s is not on the class path (available: %s); add its jar, and merge the files under META-INF/services if you build one jar from several"
+          "%s: %s is not on the class path (available: %s); add its jar, or merge the files in META-INF/services if you have shaded it"
               .formatted(
                   setting, name, known.isEmpty() ? "none" : String.join(", ", known.keySet())));
     }

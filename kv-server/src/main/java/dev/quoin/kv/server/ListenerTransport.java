@@ -9,7 +9,6 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A listener's transport and TLS context, created first so that bad settings fail fast. */
@@ -17,8 +16,7 @@ record ListenerTransport(ListenerConfig config, ServerTransport transport, @Null
   /** Throws INVALID_ARGUMENT for invalid settings, UNSUPPORTED if the transport lacks TLS. */
   static ListenerTransport of(ListenerConfig config, Components parts) {
     ServerTransport transport =
-        Objects.requireNonNull(parts.transports().get(config.name()))
-            .create(parts.platform(), config.settings());
+        parts.transports().apply(config).create(parts.platform(), config.settings());
     if (config.tls() == null) {
       return new ListenerTransport(config, transport, null);
     }

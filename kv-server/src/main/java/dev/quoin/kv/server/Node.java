@@ -7,6 +7,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.HeapExhaustion;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -226,14 +227,11 @@ public final class Node implements AutoCloseable {
     probe.markStopping();
     if (stopping.compareAndSet(false, true)) {
       try {
-        long startNanos = platform.clock().nanos();
-        boolean isFailed = backend.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
-        Duration limit = isFailed ? FAILED_TIMEOUT : timeout;
-        dispatcher.endWatches();
-        boolean completed = drain(limit);
-        Duration left = limit.minusNanos(platform.clock().nanos() - startNanos);
-        completed &= dispatcher.close(left.isNegative() ? Duration.ZERO : left);
-        closers.close();
+        boolean completed;
+        // A node that has failed must release its directory even if it cannot drain.
+        try (closers) {
+          completed = finishRequests(timeout);
+        }
         stopped.complete(completed && !backend.failure().isDone());
       } catch (RuntimeException | Error e) {
         if (!backend.failure().isDone()) {
@@ -244,6 +242,23 @@ public final class Node implements AutoCloseable {
       }
     }
     return Futures.join(stopped);
+  }
+
+  private boolean finishRequests(Duration timeout) {
+    long startNanos = platform.clock().nanos();
+    boolean isFailed = backend.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
+    Duration limit = isFailed ? FAILED_TIMEOUT : timeout;
+    dispatcher.endWatches();
+    boolean completed = drain(limit);
+    Duration left = limit.minusNanos(platform.clock().nanos() - startNanos);
+    return dispatcher.close(left.isNegative() ? Duration.ZERO : left) && completed;
+  }
+
+  void closeAfterFailure() {
+    if (Futures.hasCause(backend.failure().join(), OutOfMemoryError.class)) {
+      HeapExhaustion.awaitRoom();
+    }
+    close();
   }
 
   /** Drains all listeners in parallel, so that none accepts requests while another is draining. */

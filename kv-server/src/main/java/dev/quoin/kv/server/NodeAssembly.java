@@ -116,7 +116,9 @@ public final class NodeAssembly {
     RequestHandler traced = TracedRequests.before(dispatcher, parts.platform().tracer());
     AccessControl control = startAccessControl(traced);
     RequestHandler handler = gate(control == null ? traced : control, backend);
-    Probe probe = new Probe(backend, telemetry, () -> control != null && control.lacksTokenKeys());
+    Probe probe =
+        new Probe(
+            backend, telemetry, parts.heap(), () -> control != null && control.lacksTokenKeys());
     Map<String, Listener> listeners = listen(transports, handler, probe);
     backend.advertise(clientEndpoints);
     SecurityWarnings.warn(config);
@@ -124,7 +126,8 @@ public final class NodeAssembly {
     Node node =
         new Node(config, platform, events, dispatcher, facts, listeners, backend, probe, closers);
     telemetry.watch(node, backend, probe);
-    var unused = backend.failure().thenRun(() -> platform.scheduler().execute(node::close));
+    var unused =
+        backend.failure().thenRun(() -> platform.scheduler().execute(node::closeAfterFailure));
     return node;
   }
 
@@ -154,7 +157,11 @@ public final class NodeAssembly {
       return;
     }
     NodeStorage storage =
-        new NodeStorage(platform, supplied.log(), supplied.engine(), config.store().settings());
+        new NodeStorage(
+            platform,
+            (directory, logPlatform) -> supplied.log().get().open(directory, logPlatform),
+            supplied.engine().get(),
+            config.store().settings());
     NodeBackups backups =
         new NodeBackups(
             backup, config.store().data(), backend.export(), backend.cluster(), storage);

@@ -7,10 +7,12 @@ import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
@@ -55,6 +57,8 @@ public final class NodeBuilder {
   /** The module or method that has added a listener which only a cluster node notifies. */
   @Nullable String clusterListenerSource;
 
+  HeapShare heap = HeapShare.WHOLE;
+
   private final List<StorageListener> storageListeners = new ArrayList<>();
   private Platform platform = Platform.system();
   private @Nullable Tracer tracer;
@@ -98,6 +102,20 @@ public final class NodeBuilder {
   /** Chooses the consensus of a cluster node. */
   public NodeBuilder consensus(ConsensusFactory factory) {
     consensus.choose(SOURCE + "consensus", factory);
+    return this;
+  }
+
+  /**
+   * Sets the part of the heap from which the node derives its limits for in-flight requests and
+   * buffers and, in a cluster, for indexes and change history. The default is the whole heap. The
+   * indexes also count against {@link dev.quoin.kv.spi.runtime.ProcessMemory}.
+   *
+   * @param bytes from 32 MiB to the maximum heap size
+   */
+  public NodeBuilder memoryBytes(long bytes) {
+    heap =
+        new HeapShare(
+            SettingsReader.inRange("memoryBytes", bytes, 32 << 20, HeapShare.WHOLE.heapBytes()));
     return this;
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
@@ -19,12 +20,9 @@ import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Finds problems that would prevent a node from starting. The check opens neither the store nor a
@@ -50,15 +48,13 @@ public final class NodeCheck {
     try {
       parts = builder.resolve();
     } catch (KvException e) {
-      return Stream.concat(Stream.of(e), Arrays.stream(e.getSuppressed()))
-          .map(KvException.class::cast)
-          .toList();
+      return List.of(e);
     }
     return new NodeCheck(parts).run();
   }
 
   private List<KvException> run() {
-    check(() -> parts.engine().checkSettings(config.store().settings()));
+    check(() -> parts.engine().get().checkSettings(config.store().settings()));
     check(this::checkDirectory);
     config.listeners().forEach(listener -> check(() -> ListenerTransport.of(listener, parts)));
     for (ListenerConfig listener : config.listeners()) {
@@ -72,7 +68,10 @@ public final class NodeCheck {
     if (cluster != null) {
       check(
           () ->
-              Objects.requireNonNull(parts.cluster()).consensus().check(cluster.founders().size()));
+              ClusterNode.checkConsensus(
+                  parts.consensus().get(), config.name(), cluster.founders().keySet()));
+      check(parts.log()::get);
+      check(parts.peers()::get);
       check(() -> checkPeers(cluster));
     }
     if (config.security().enabled()) {

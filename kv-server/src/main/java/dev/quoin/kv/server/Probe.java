@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import java.util.function.BooleanSupplier;
 
@@ -8,10 +9,12 @@ final class Probe implements NodeProbe {
   private final NodeBackend backend;
   private final Telemetry telemetry;
   private final BooleanSupplier lacksTokenKeys;
+  private final HeapShare heap;
   private volatile boolean isStopping;
 
-  Probe(NodeBackend backend, Telemetry telemetry, BooleanSupplier lacksTokenKeys) {
+  Probe(NodeBackend backend, Telemetry telemetry, HeapShare heap, BooleanSupplier lacksTokenKeys) {
     this.lacksTokenKeys = lacksTokenKeys;
+    this.heap = heap;
     this.backend = backend;
     this.telemetry = telemetry;
   }
@@ -33,5 +36,10 @@ final class Probe implements NodeProbe {
   @Override
   public String metrics() {
     return telemetry.text();
+  }
+
+  @Override
+  public long memoryBytes() {
+    return heap.heapBytes();
   }
 }

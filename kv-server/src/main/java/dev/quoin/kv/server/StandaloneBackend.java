@@ -65,7 +65,7 @@ final class StandaloneBackend implements NodeBackend {
       StoreConfig config, Components parts, DeviceFailureListener device) {
     StorageListener listener = StorageListener.both(parts.storageListener(), device);
     StorageEngine engine =
-        parts.engine().open(config.data(), parts.platform(), listener, config.settings());
+        parts.engine().get().open(config.data(), parts.platform(), listener, config.settings());
     EmbeddedOptions options =
         EmbeddedOptions.defaults()
             .durability(config.durability())

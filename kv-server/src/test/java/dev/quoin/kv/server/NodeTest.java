@@ -246,7 +246,9 @@ class NodeTest {
             KvException.class,
             () -> Node.start(Nodes.config(directory, "quoin.store.engine = magic"), nodes.parts()));
     assertThat(engine)
-        .hasMessage("quoin.store.engine: magic is not on the class path (available: reference)");
+        .hasMessageStartingWith(
+            "quoin.store.engine: magic is not on the class path (available: reference)")
+        .hasMessageContaining("META-INF/services");
     KvException transport =
         catchThrowableOfType(
             KvException.class,
@@ -257,7 +259,7 @@ class NodeTest {
     assertThat(transport)
         .hasMessage(
             "quoin.listeners.main.transport: smoke is not on the class path (available:"
-                + " loopback)");
+                + " loopback); add its jar, or merge the files in META-INF/services if you have shaded it");
     KvException setting =
         catchThrowableOfType(
             KvException.class,

@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.member.KvMember;
 import dev.quoin.kv.member.KvMemberBuilder;
+import dev.quoin.kv.member.MemberState;
 import dev.quoin.kv.spi.internal.Units;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -14,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class MemberFactory {
   private MemberFactory() {}
 
-  static StoreFactory.Opened start(MemberProperties properties, Consumer<KvClientBuilder> client) {
+  static StoreFactory.Opened start(
+      MemberProperties properties, Consumer<KvClientBuilder> client, StoreObserver observer) {
     KvMemberBuilder builder = builder(properties).client(client);
+    if (!observer.equals(StoreObserver.NONE)) {
+      MemberMetrics.register(builder, observer);
+    }
     KvMember member;
     try {
       member = builder.start();
@@ -26,10 +31,11 @@ final class MemberFactory {
         member.kv(),
         member::close,
         new Membership(
+            member,
             member.node().name(),
             member::problem,
             member::isReady,
-            member.node().deviceFailure()::isDone));
+            () -> member.state() == MemberState.FAILED));
   }
 
   private static String action(KvException failure) {

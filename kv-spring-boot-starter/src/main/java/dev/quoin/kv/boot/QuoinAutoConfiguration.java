@@ -1,6 +1,7 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.member.KvMember;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -94,6 +95,19 @@ public final class QuoinAutoConfiguration {
     @ConditionalOnMissingBean(ApplicationAvailability.class)
     MemberAvailability applicationAvailability(StoreFactory.Opened store) {
       return new MemberAvailability(store.membership());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "dev.quoin.kv.member.KvMember")
+    @Conditional(MemberIsSet.class)
+    static class Member {
+      /** Closed through {@code store}. Absent if connection details have replaced the member. */
+      @Bean(destroyMethod = "")
+      @ConditionalOnMissingBean
+      @Nullable KvMember kvMember(StoreFactory.Opened store) {
+        Membership membership = store.membership();
+        return membership == null ? null : (KvMember) membership.member();
+      }
     }
   }
 

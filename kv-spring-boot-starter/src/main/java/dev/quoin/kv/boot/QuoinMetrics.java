@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class QuoinMetrics implements StoreObserver, MeterBinder {
   private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
 
+  MeterRegistry meters() {
+    return meters;
+  }
+
   @Override
   public void bindTo(MeterRegistry registry) {
     meters.add(registry);

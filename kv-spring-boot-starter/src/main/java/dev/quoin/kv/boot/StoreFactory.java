@@ -105,7 +105,8 @@ record StoreFactory(
         client -> {
           opener.configure(client);
           observer.configure(client);
-        });
+        },
+        observer);
   }
 
   private static void rejectWithMember(boolean isSet, String property, String action) {

@@ -7,8 +7,11 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.member.KvMember;
+import dev.quoin.kv.member.MemberState;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.FreePorts;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -68,6 +71,24 @@ final class MemberConfigurationTest {
   private static void assertSpread(KvClient kv, String... keyspaces) {
     var routes = kv.admin().map().keyspaces();
     assertThat(keyspaces).allMatch(name -> routes.get(name).rule().equals(RouteRule.whole()));
+  }
+
+  @Test
+  void memberIsABeanAndItsNodeHasMetrics() {
+    member()
+        .run(
+            context -> {
+              MeterRegistry registry = new SimpleMeterRegistry();
+              context.getBean(QuoinMetrics.class).bindTo(registry);
+              KvMember member = context.getBean(KvMember.class);
+
+              assertThat(member.kv()).isSameAs(context.getBean(Kv.class));
+              assertThat(member.state()).isEqualTo(MemberState.STARTING);
+              assertThat(registry.get("quoin.server.connections").tag("node", "a").gauge().value())
+                  .isNotNaN();
+              assertThat(registry.get("quoin.raft.replicas").tag("node", "a").gauge().value())
+                  .isZero();
+            });
   }
 
   @Test

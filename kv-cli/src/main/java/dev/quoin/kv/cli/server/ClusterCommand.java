@@ -2,17 +2,30 @@ package dev.quoin.kv.cli.server;
 
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
+import dev.quoin.kv.cli.command.StoreOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
+import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.StoreImage;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.routing.RouteRule;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,11 +40,15 @@ public final class ClusterCommand {
   @Command(
       name = "create",
       description = {
-        "Create the data directory of a cluster's first node from an existing store.",
-        "The store must not be in use, and is not modified. Afterwards, start the node by running"
-            + " 'kv server' with the same configuration."
+        "Create the data directories of a new cluster from an existing store.",
+        "With --config, creates that of the first node; start it by running 'kv server' with the same"
+            + " configuration. With --nodes and --data, creates one for each node or member. The store"
+            + " must not be in use, and is not modified."
       })
   static final class Create extends TerminalCommand implements Callable<Integer> {
+    /** The default of quoin.cluster.shards. */
+    private static final int SHARDS = 3;
+
     @Option(
         names = "--from",
         paramLabel = "DIR",
@@ -42,10 +59,22 @@ public final class ClusterCommand {
     @Option(
         names = "--config",
         paramLabel = "FILE",
-        required = true,
         description =
             "Configuration file of the node. Its quoin.store.data directory must be empty.")
-    Path config = Path.of("");
+    @Nullable Path config;
+
+    @Option(
+        names = "--nodes",
+        paramLabel = "NAME",
+        split = ",",
+        description = "Names of all nodes or members, instead of --config.")
+    @Nullable List<String> nodes;
+
+    @Option(
+        names = "--data",
+        paramLabel = "DIR",
+        description = "New directory that gets one subdirectory for each of --nodes.")
+    @Nullable Path data;
 
     @Mixin RouteOption route = new RouteOption();
 
@@ -55,6 +84,44 @@ public final class ClusterCommand {
 
     @Override
     public Integer call() throws Exception {
+      if (config != null && nodes == null && data == null) {
+        createFirst(config);
+      } else if (config == null && nodes != null && data != null) {
+        createAll(nodes, data);
+      } else {
+        throw new UsageException("use either --config, or both --nodes and --data");
+      }
+      return 0;
+    }
+
+    private void createAll(List<String> names, Path parent) {
+      StoreOptions source = new StoreOptions();
+      source.data = from;
+      source.useReadOnly();
+      try (OpenStore opened = source.open(terminal(), true);
+          StoreExport frozen = StoreExport.frozen((EmbeddedKv) opened.kv())) {
+        Image image =
+            route
+                .changes()
+                .applyTo(new StoreImage(frozen, names, ClusterOptions.InitialLayout.NAME, SHARDS));
+        NodeStorage storage = Engines.storage(image.layout().engine(), Map.of());
+        try (NewDirectory target = new NewDirectory(storage.platform().files(), parent)) {
+          target.fill(image, names, storage);
+          target.keep();
+        }
+        terminal()
+            .out()
+            .printf(
+                "created %s with keyspaces %s; start each node or member with its directory and engine %s%n",
+                names.stream()
+                    .map(name -> parent.resolve(name).toString())
+                    .collect(Collectors.joining(", ")),
+                String.join(", ", image.layout().routes().keySet()),
+                storage.engine().name());
+      }
+    }
+
+    private void createFirst(Path config) throws NoSuchFileException {
       Map<String, RouteRule> routes = route.changes().rules();
       NodeSettings settings = ServerCommand.read(config);
       NodeConfig node = settings.config();
@@ -76,7 +143,6 @@ public final class ClusterCommand {
               routes.isEmpty()
                   ? "kv: keyspaces with the route single will stay on one shard; to let them spread, empty the new directory and add --route"
                   : "kv: the keyspaces start on one shard; spread them with: kv pool split store");
-      return 0;
     }
   }
 }

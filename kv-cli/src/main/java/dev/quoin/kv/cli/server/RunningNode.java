@@ -47,7 +47,7 @@ public final class RunningNode {
   public int run(NodeSettings settings) throws InterruptedException {
     Engines.check(settings.config().store().engine());
     if (settings.config().cluster() != null) {
-      ProcessMemory.setLimitBytes(HeapShare.nodeIndexBytes());
+      ProcessMemory.setLimitBytes(HeapShare.WHOLE.nodeIndexBytes());
     }
     return run(
         Node.builder()

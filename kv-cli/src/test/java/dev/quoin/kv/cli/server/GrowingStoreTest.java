@@ -5,20 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.TestNodes;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -106,5 +114,60 @@ class GrowingStoreTest {
       assertThat(dump("--endpoints", rest)).isEqualTo(served);
     }
     assertThat(dump("--data", store)).isEqualTo(served);
+  }
+
+  @Test
+  void oneCommandImportsAStoreIntoAllNodesOfANewCluster() throws Exception {
+    Path store = directory.resolve("store");
+    Version version;
+    try (EmbeddedKv embedded = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)))) {
+      for (int i = 0; i < 2_000; i++) {
+        embedded.keyspace("users").put(Bytes.utf8("user" + i), Bytes.utf8("x".repeat(200) + i));
+      }
+      version =
+          embedded
+              .keyspace("counters")
+              .put(
+                  Bytes.utf8("visits"),
+                  Bytes.utf8("7"),
+                  PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
+    }
+    Object[] create = {"cluster", "create", "--from", store, "--nodes", "a,b,c"};
+    assertThat(kv.run(create).err()).contains("both --nodes and --data");
+    Path all = directory.resolve("all");
+    assertThat(kv.succeed(create, "--data", all, "--route", "users=whole").out())
+        .contains("counters, default, users");
+    assertThat(kv.run(create, "--data", all).err()).contains("is not empty");
+
+    int port = FreePorts.next(3);
+    String founders =
+        "a = \"localhost:%s\", b = \"localhost:%s\", c = \"localhost:%s\""
+            .formatted(port, port + 1, port + 2);
+    try (Closers nodes = new Closers()) {
+      List<String> endpoints = new ArrayList<>();
+      for (String name : List.of("a", "b", "c")) {
+        String text =
+            "quoin { node.name = %s, store.data = \"%s\", cluster.founders { %s }, listeners.main.endpoint = \"localhost:0\" }"
+                .formatted(name, all.resolve(name), founders);
+        Node node = Node.builder().settings(NodeSettings.parse(text, "test", Map.of())).start();
+        nodes.add(node::close);
+        endpoints.add(String.valueOf(node.endpoints().get("main")));
+      }
+      try (KvClient client =
+          KvClient.builder()
+              .transport(NettyTransport.client())
+              .endpoints(endpoints.toArray(String[]::new))
+              .build()) {
+        Keyspace counters = client.keyspace("counters").withTimeout(Duration.ofMinutes(1));
+        assertThat(counters.get(Bytes.utf8("visits")).orElseThrow().version()).isEqualTo(version);
+        assertThat(
+                kv.succeed(
+                        "ttl", "visits", "--keyspace", "counters", "--endpoints", endpoints.get(0))
+                    .out())
+            .containsPattern("\\d");
+        client.keyspace("new").put(Bytes.utf8("key"), Bytes.utf8("value"));
+        assertThat(dump("--endpoints", endpoints.get(0))).isEqualTo(dump("--data", store));
+      }
+    }
   }
 }

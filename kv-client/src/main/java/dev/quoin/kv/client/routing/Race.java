@@ -134,6 +134,7 @@ public abstract class Race implements Pending {
 
   private final class Attempt extends StagedCall implements Reply {
     private final int index;
+    private volatile boolean isSent;
 
     Attempt(int index) {
       this.index = index;
@@ -141,6 +142,7 @@ public abstract class Race implements Pending {
 
     @Override
     public void sent() {
+      isSent = true;
       reply.sent();
     }
 
@@ -159,7 +161,10 @@ public abstract class Race implements Pending {
       nextStage();
       synchronized (Race.this) {
         open--;
-        failure = Outcomes.stronger(failure, cause);
+        // A node's answer explains more than a failure to reach the next node.
+        if (isSent || failure == null || failure.code() != cause.code()) {
+          failure = Outcomes.stronger(failure, cause);
+        }
         stopped |= !triesNextAfter(cause.code()) && !UnusableNodeException.hasAlternative(cause);
       }
       tryTarget(index + 1, false);

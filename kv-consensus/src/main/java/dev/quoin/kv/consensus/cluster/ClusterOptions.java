@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.core.session.SessionOptions;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
  * @param snapshotEvery the number of entries between two snapshots of a shard
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  * @param upkeep the node's zone, and the delays of self-repair and splits
+ * @param heap the part of the heap from which the node derives its limits
  */
 @Internal
 public record ClusterOptions(
@@ -43,7 +45,8 @@ public record ClusterOptions(
     SessionOptions sessions,
     int snapshotEvery,
     Duration maxClockSkew,
-    Upkeep upkeep) {
+    Upkeep upkeep,
+    HeapShare heap) {
   /** The default of {@link #maxClockSkew}. */
   public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
@@ -88,7 +91,8 @@ public record ClusterOptions(
         SessionOptions.defaults(),
         DEFAULT_SNAPSHOT_EVERY,
         DEFAULT_MAX_CLOCK_SKEW,
-        Upkeep.DEFAULTS);
+        Upkeep.DEFAULTS,
+        HeapShare.WHOLE);
   }
 
   public ClusterOptions first(InitialLayout other) {
@@ -105,7 +109,8 @@ public record ClusterOptions(
         sessions,
         snapshotEvery,
         maxClockSkew,
-        upkeep);
+        upkeep,
+        heap);
   }
 
   public ClusterOptions heartbeat(Duration other) {
@@ -122,6 +127,7 @@ public record ClusterOptions(
         sessions,
         snapshotEvery,
         maxClockSkew,
-        upkeep);
+        upkeep,
+        heap);
   }
 }

@@ -20,8 +20,7 @@ import java.util.function.Supplier;
  * @param log opens the log that the node's replicas share
  * @param engine opens the storage engine of each replica
  * @param peers the transport between nodes; the node closes it
- * @param memoryBytes the budget for the indexes of the node's replicas, or 0 to share {@link
- *     dev.quoin.kv.spi.runtime.ProcessMemory} with the other stores of the process
+ * @param memoryBytes a simulated node's budget for the indexes of its replicas, or 0
  * @param executions creates an observer for each replica
  */
 @Internal

@@ -139,4 +139,9 @@ public interface ClusterReports {
         KvException.notApplied(
             ErrorCode.UNSUPPORTED, "this cluster does not support node status reports"));
   }
+
+  /** Describes what a node that has not joined its cluster waits for, as a noun phrase. */
+  default String awaited() {
+    return "the founders; check that they are running";
+  }
 }

@@ -61,7 +61,7 @@ public final class EventualReplica implements AutoCloseable {
   private final SerialTask logging;
   private final SerialTask merging;
 
-  private final PendingWrites pending = new PendingWrites();
+  private final PendingWrites pending;
   private final Queue<Logged> durable = new ConcurrentLinkedQueue<>();
 
   /** Accessed only by the merge task, as are the next three fields. */
@@ -91,6 +91,7 @@ public final class EventualReplica implements AutoCloseable {
     this.spec = spec;
     this.parts = parts;
     this.home = home;
+    this.pending = new PendingWrites(parts.heap());
     this.engine = engine;
     this.store = store;
     this.log = parts.log().group(spec.number());

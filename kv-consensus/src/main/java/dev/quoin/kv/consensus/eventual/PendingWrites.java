@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** The writes that a replica has accepted but not yet made visible to reads. Thread-safe. */
 final class PendingWrites {
   /** The maximum total size of the pending writes. A single write may be larger. */
-  final long maxBytes = HeapShare.of(64, 64 << 20);
+  final long maxBytes;
+
+  PendingWrites(HeapShare heap) {
+    this.maxBytes = heap.of(64, 64 << 20);
+  }
 
   record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
 

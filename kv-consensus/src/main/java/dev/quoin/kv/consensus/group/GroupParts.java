@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.consensus.Consensus;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -37,6 +38,7 @@ public record GroupParts(
     DiskSpace diskSpace,
     Admission admission,
     PeerHealth peerHealth,
+    HeapShare heap,
     HistoryBudget history,
     Consensus consensus,
     Executor applyExecutor,

@@ -7,6 +7,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.PeerHandler;
@@ -112,7 +113,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final Map<Integer, PeerService> services = new ConcurrentHashMap<>();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
-  private final UnsentReplies unsent = new UnsentReplies();
+  private final UnsentReplies unsent;
   private final AtomicLong ids;
   private final AtomicInteger serving = new AtomicInteger();
   private volatile boolean closed;
@@ -123,6 +124,12 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
    * channel} to {@link PeerLink#send} as their group number.
    */
   public PeerCalls(String self, long channel, Platform platform) {
+    this(self, channel, platform, HeapShare.WHOLE);
+  }
+
+  /** Like the other constructor, for calls whose responses may take much of {@code heap}. */
+  public PeerCalls(String self, long channel, Platform platform, HeapShare heap) {
+    this.unsent = new UnsentReplies(heap);
     this.self = self;
     this.channel = channel;
     this.clock = platform.clock();

@@ -19,7 +19,11 @@ final class UnsentReplies {
   /** By then the caller has timed out, or has noticed that this node is silent. */
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final long maxBytes = HeapShare.of(32, 64 << 20);
+  private final long maxBytes;
+
+  UnsentReplies(HeapShare heap) {
+    this.maxBytes = heap.of(32, 64 << 20);
+  }
 
   private record Reply(String node, CallMessage message, long sinceNanos) {
     long bytes() {

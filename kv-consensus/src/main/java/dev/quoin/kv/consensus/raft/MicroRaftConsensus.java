@@ -35,12 +35,14 @@ public final class MicroRaftConsensus implements Consensus {
   private final RaftLoop loop;
 
   /** The cache of log entries is small, because every GC copies them. */
-  private final PayloadBudget payloads = new PayloadBudget(HeapShare.of(64, 32 << 20));
+  private final PayloadBudget payloads;
 
   /** Starts a loop that {@code loops} drives. */
   public MicroRaftConsensus(ConsensusContext context, LoopDriver.Starter loops) {
     this.context = context;
-    this.router = new MessageRouter(context.node(), context.channel());
+    HeapShare heap = new HeapShare(context.memoryBytes());
+    this.payloads = new PayloadBudget(heap.of(64, 32 << 20));
+    this.router = new MessageRouter(context.node(), context.channel(), heap);
     int scale = (int) (Duration.ofSeconds(1).toNanos() / context.heartbeat().toNanos());
     this.driver =
         loops.start(

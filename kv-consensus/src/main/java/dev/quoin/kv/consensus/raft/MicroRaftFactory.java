@@ -23,7 +23,7 @@ public final class MicroRaftFactory implements ConsensusFactory {
   }
 
   @Override
-  public void check(int founders) {
+  public void check() {
     try {
       MicroRaftVersion.check();
     } catch (NoClassDefFoundError e) {

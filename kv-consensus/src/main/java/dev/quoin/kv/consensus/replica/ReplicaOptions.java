@@ -42,12 +42,16 @@ public record ReplicaOptions(
   }
 
   public static ReplicaOptions defaults() {
+    return defaults(HeapShare.WHOLE);
+  }
+
+  public static ReplicaOptions defaults(HeapShare heap) {
     return new ReplicaOptions(
         16_384,
         64L << 20,
         1,
         16_384,
-        HeapShare.of(256, 8 << 20),
+        heap.of(256, 8 << 20),
         Duration.ofSeconds(1),
         32L << 20,
         Duration.ofHours(1),

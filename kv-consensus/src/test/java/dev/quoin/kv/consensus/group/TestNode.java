@@ -22,6 +22,7 @@ import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -100,6 +101,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
                     id,
                     platform,
                     Duration.ofMillis(100),
+                    HeapShare.WHOLE.heapBytes(),
                     0,
                     log,
                     diskSpace,
@@ -120,6 +122,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             diskSpace,
             new Admission(id.name(), keyspace -> false),
             new PeerHealth(),
+            HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
             consensus,
             platform.scheduler()::execute,

@@ -36,8 +36,7 @@ class ConsensusMutantsTest {
             machine -> machine,
             group -> group);
 
-    assertNoticed(
-        mutant, "commandIsNotCommittedBeforeItIsDurable", "was applied while it was durable on 0");
+    assertNoticed(mutant, "commandIsNotCommittedBeforeItIsDurable", "durable");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -38,12 +39,18 @@ public final class HistoryBudget {
   private static final HistoryBudget EMBEDDED = defaults(Platform.system().clock());
 
   private final long limitBytes;
+  private final LongSupplier spareBytes;
   private final Clock clock;
   private final AtomicLong bytes = new AtomicLong();
   private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
   private volatile long unreadFromNanos;
 
   public HistoryBudget(long limitBytes, Clock clock) {
+    this(limitBytes, ProcessMemory::spareBytes, clock);
+  }
+
+  private HistoryBudget(long limitBytes, LongSupplier spareBytes, Clock clock) {
+    this.spareBytes = spareBytes;
     this.limitBytes = limitBytes;
     this.clock = clock;
     this.unreadFromNanos = clock.nanos();
@@ -54,8 +61,13 @@ public final class HistoryBudget {
     return new HistoryBudget(defaultLimitBytes(), clock);
   }
 
+  /** Returns the budget of a node. {@code spareBytes} returns what its indexes leave, cheaply. */
+  public static HistoryBudget of(HeapShare heap, LongSupplier spareBytes, Clock clock) {
+    return new HistoryBudget(heap.of(SHARE_OF_HEAP, MAX_BYTES), spareBytes, clock);
+  }
+
   static int defaultLimitBytes() {
-    return HeapShare.of(SHARE_OF_HEAP, MAX_BYTES);
+    return HeapShare.WHOLE.of(SHARE_OF_HEAP, MAX_BYTES);
   }
 
   /** Returns the budget that the embedded stores of this process share. */
@@ -92,8 +104,7 @@ public final class HistoryBudget {
   }
 
   private long limit(boolean isRead) {
-    long limit =
-        Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, ProcessMemory.spareBytes()));
+    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, spareBytes.getAsLong()));
     return isRead ? limit : Math.min(limit, MAX_UNREAD_BYTES);
   }
 

@@ -18,7 +18,8 @@ public final class PreviousValues {
   /** Returns a previous value, or null if the write has collected too much already. */
   public @Nullable Bytes keep(@Nullable Bytes previous) {
     if (previous == null
-        || bytes >= Math.max(HistoryBudget.defaultLimitBytes(), HeapShare.of(8, STEP_BYTES))) {
+        || bytes
+            >= Math.max(HistoryBudget.defaultLimitBytes(), HeapShare.WHOLE.of(8, STEP_BYTES))) {
       return null;
     }
     bytes += previous.length();

@@ -33,7 +33,12 @@ public final class MemoryBudget {
    *     direct memory allows
    */
   public static MemoryBudget of(long limitBytes, int maxRequestBytes) {
-    long wanted = limitBytes == 0 ? HeapShare.ofBuffers(DIVISOR) : limitBytes;
+    return of(limitBytes, maxRequestBytes, HeapShare.WHOLE);
+  }
+
+  /** Like {@link #of(long, int)}, but derives the default from a node's part of the heap. */
+  public static MemoryBudget of(long limitBytes, int maxRequestBytes, HeapShare heap) {
+    long wanted = limitBytes == 0 ? heap.ofBuffers(DIVISOR) : limitBytes;
     return new MemoryBudget(Math.max(HeapShare.minListenerBytes(maxRequestBytes), wanted));
   }
 

@@ -11,7 +11,7 @@ import java.util.Map;
 public final class CollectedKeys {
   private record Share(long bytes, long untilNanos) {}
 
-  private final long maxBytes = HeapShare.of(8, 256 << 20);
+  private final long maxBytes;
   private final Clock clock;
   private final Duration pageTimeout;
 
@@ -19,7 +19,8 @@ public final class CollectedKeys {
   @GuardedBy("this")
   private final Map<Long, Share> shares = new HashMap<>();
 
-  public CollectedKeys(Clock clock, Duration pageTimeout) {
+  public CollectedKeys(Clock clock, Duration pageTimeout, HeapShare heap) {
+    this.maxBytes = heap.of(8, 256 << 20);
     this.clock = clock;
     this.pageTimeout = pageTimeout;
   }

@@ -11,8 +11,8 @@ class CollectedKeysTest {
   @Test
   void commandsShareOneLimitUntilTheyEndOrStopRenewing() {
     VirtualTime time = new VirtualTime(1);
-    CollectedKeys keys = new CollectedKeys(time, Duration.ofSeconds(10));
-    long limit = HeapShare.of(8, 256 << 20);
+    CollectedKeys keys = new CollectedKeys(time, Duration.ofSeconds(10), HeapShare.WHOLE);
+    long limit = HeapShare.WHOLE.of(8, 256 << 20);
     assertThat(keys.hold(1, limit)).isTrue();
     assertThat(keys.hold(2, 1)).isFalse();
     keys.release(1);

@@ -148,7 +148,7 @@ public record NodeConfig(
   /** Rejects the settings for which this record has no component, because they would be lost. */
   private static NodeConfig of(Layers layers, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
-    NodeConfig config = read(settings, environment);
+    NodeConfig config = read(settings, environment, HeapShare.WHOLE);
     Settings cluster = settings.block("cluster");
     if (!cluster.text(NodeSettings.CONSENSUS).equals(ConsensusFactory.DEFAULT_NAME)) {
       throw cluster.unexpected(
@@ -158,7 +158,7 @@ public record NodeConfig(
     return config;
   }
 
-  static NodeConfig read(Settings settings, Map<String, String> environment) {
+  static NodeConfig read(Settings settings, Map<String, String> environment, HeapShare heap) {
     Settings node = settings.block("node");
     String name = node.name("name");
     String zone = node.text("zone").isEmpty() ? "" : node.identifier("zone");
@@ -171,7 +171,7 @@ public record NodeConfig(
     DispatchOptions dispatch =
         dispatch(
             settings.block("dispatch"),
-            limits(settings, listeners),
+            limits(settings, listeners, heap),
             cluster != null,
             store.durability());
     Settings shutdown = settings.block("shutdown");
@@ -216,7 +216,7 @@ public record NodeConfig(
   private record Limits(int requests, long bytes) {}
 
   /** The byte limit must fit every listener's largest frame, or that request could never run. */
-  private static Limits limits(Settings parent, List<ListenerConfig> listeners) {
+  private static Limits limits(Settings parent, List<ListenerConfig> listeners, HeapShare heap) {
     Settings settings = parent.block("limits");
     int largest = MIN_BYTE_LIMIT;
     for (ListenerConfig listener : listeners) {
@@ -226,7 +226,7 @@ public record NodeConfig(
         new Limits(
             settings.number("requests", 1, DispatchOptions.MAX_REQUESTS),
             settings.text("bytes").equals("auto")
-                ? Math.max(largest, HeapShare.of(8, 128 << 20))
+                ? Math.max(largest, heap.of(8, 128 << 20))
                 : settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
     settings.rejectUnknown();
     return limits;

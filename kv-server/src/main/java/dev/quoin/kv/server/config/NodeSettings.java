@@ -2,12 +2,14 @@ package dev.quoin.kv.server.config;
 
 import com.typesafe.config.ConfigUtil;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.internal.HeapShare;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -29,11 +31,14 @@ public final class NodeSettings {
   }
 
   private final NodeConfig config;
+  private final Function<HeapShare, NodeConfig> sized;
   private final String consensus;
   private final Set<String> set = new HashSet<>();
 
-  private NodeSettings(NodeConfig config, String consensus, Predicate<Replaceable> isSet) {
-    this.config = config;
+  private NodeSettings(
+      Function<HeapShare, NodeConfig> sized, String consensus, Predicate<Replaceable> isSet) {
+    this.sized = sized;
+    this.config = sized.apply(HeapShare.WHOLE);
     this.consensus = consensus;
     List<Replaceable> all = new ArrayList<>();
     all.add(new Replaceable(config.store().engine(), "store", "engine"));
@@ -85,7 +90,7 @@ public final class NodeSettings {
    */
   public static NodeSettings of(NodeConfig config) {
     return new NodeSettings(
-        config,
+        heap -> config,
         ConsensusFactory.DEFAULT_NAME,
         it -> !it.path.equals(List.of("cluster", CONSENSUS)) && !DefaultValues.contains(it.value));
   }
@@ -93,14 +98,22 @@ public final class NodeSettings {
   private static NodeSettings of(Layers layers, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
     return new NodeSettings(
-        NodeConfig.read(settings, environment),
-        settings.block("cluster").text(CONSENSUS),
+        heap -> NodeConfig.read(settings.unread(), environment, heap),
+        settings.unread().block("cluster").text(CONSENSUS),
         it -> settings.isSet(ConfigUtil.joinPath(it.path)));
   }
 
   /** Returns the values, with defaults for those that are not set. */
   public NodeConfig config() {
     return config;
+  }
+
+  /**
+   * Like {@link #config()}, but derives the sizes that are {@code auto} from a part of the heap.
+   */
+  public NodeConfig config(long memoryBytes) {
+    HeapShare heap = new HeapShare(memoryBytes);
+    return heap.equals(HeapShare.WHOLE) ? config : sized.apply(heap);
   }
 
   /** Returns {@code quoin.cluster.consensus}. */

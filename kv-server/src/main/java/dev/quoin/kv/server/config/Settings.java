@@ -47,6 +47,11 @@ final class Settings {
     this.config = config;
   }
 
+  /** Returns a copy from which nothing has been read. */
+  Settings unread() {
+    return new Settings(path, config);
+  }
+
   /** Returns the names of the settings and blocks directly in this block. */
   Set<String> names() {
     return new TreeSet<>(config.root().keySet());

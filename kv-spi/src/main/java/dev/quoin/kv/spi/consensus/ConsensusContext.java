@@ -17,6 +17,12 @@ public interface ConsensusContext {
   /** Returns the interval between a leader's heartbeats, which is the same on all nodes. */
   Duration heartbeat();
 
+  /**
+   * Returns the heap that the whole node may use. The implementation's caches and queues should
+   * take only a small part of it.
+   */
+  long memoryBytes();
+
   /** Returns the number to pass to {@link dev.quoin.kv.spi.transport.PeerLink#send}. */
   long channel();
 

@@ -19,10 +19,17 @@ public interface ConsensusFactory {
    * Checks that this implementation can run, before the node opens its directory. Does no I/O. By
    * default, does nothing.
    *
-   * @param founders the number of nodes that found the cluster, or through which this node joins
    * @throws dev.quoin.kv.KvException {@code UNSUPPORTED}, with the remedy in its message
    */
-  default void check(int founders) {}
+  default void check() {}
+
+  /**
+   * Returns whether a group may have several members, which is the default. If not, a node refuses
+   * to found a cluster with others, or to join one.
+   */
+  default boolean replicates() {
+    return true;
+  }
 
   /** Starts the implementation without any groups. The node closes the result. */
   Consensus start(ConsensusContext context);

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * then may it reach a {@link GroupStateMachine}.
  *
  * <p><b>Failures.</b> Futures may complete on the loop, so the node's callbacks do not block. They
- * fail with a {@link dev.quoin.kv.KvException}: {@code UNAVAILABLE} and {@code NOT_APPLIED} if this
- * member is not the leader, is stopped or has too much pending; or {@code IN_DOUBT} if it loses its
- * leadership after it has appended the entry.
+ * fail with a {@link dev.quoin.kv.KvException}. It is {@code UNAVAILABLE} and {@code NOT_APPLIED}
+ * if this member appends nothing, because it is not the leader, has stopped or has too much
+ * pending. Once the entry is appended, any failure must be {@code IN_DOUBT}, also after a loss of
+ * leadership or a {@link #stop}, because another leader may still commit it.
  */
 public interface ConsensusGroup {
   /**

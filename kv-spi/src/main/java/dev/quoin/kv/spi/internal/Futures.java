@@ -1,7 +1,9 @@
 package dev.quoin.kv.spi.internal;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Removes the {@link CompletionException}s in which dependent futures wrap a failure. */
 public final class Futures {
@@ -20,5 +22,13 @@ public final class Futures {
     } catch (CompletionException e) {
       throw unwrap(e) instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  /** Returns whether a failure, or any of its causes, has a type. */
+  public static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+    // The limit guards against a cycle of causes.
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(100)
+        .anyMatch(type::isInstance);
   }
 }

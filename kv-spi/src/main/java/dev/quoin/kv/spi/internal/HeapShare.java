@@ -4,28 +4,24 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Sizes buffers and queues by the memory that the JVM has, so that a node with little memory keeps
- * less in flight. "The heap" below is the part of it that {@link #limitTo} leaves to Quoin.
+ * Sizes buffers and queues by the memory that a node may use, so that a node with little memory
+ * keeps less in flight.
+ *
+ * @param heapBytes the whole heap for a server, or the budget of a node inside an application
  */
-public final class HeapShare {
+public record HeapShare(long heapBytes) {
   private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+  /** The shares of a node that has the heap to itself. */
+  public static final HeapShare WHOLE = new HeapShare(MAX_HEAP_BYTES);
 
   /** The maximum size of the commands that a node logs, sends or applies in one step. */
   public static final int BATCH_BYTES = (int) Math.min(4 << 20, MAX_HEAP_BYTES / 128);
 
   private static final long NODE_BASE_BYTES = 32L << 20;
 
-  private static volatile long heapBytes = MAX_HEAP_BYTES;
-
-  private HeapShare() {}
-
-  /** Derives all later shares from at most {@code bytes}, to leave room for an application. */
-  public static void limitTo(long bytes) {
-    heapBytes = Math.min(bytes, MAX_HEAP_BYTES);
-  }
-
-  /** Returns the maximum heap size divided by {@code divisor}, but at most {@code maxBytes}. */
-  public static int of(int divisor, int maxBytes) {
+  /** Returns the heap divided by {@code divisor}, but at most {@code maxBytes}. */
+  public int of(int divisor, int maxBytes) {
     return (int) Math.min(maxBytes, heapBytes / divisor);
   }
 
@@ -33,7 +29,7 @@ public final class HeapShare {
    * Returns a share for data in network buffers. Such data passes through both the heap and direct
    * memory, so the result is the smaller of the two divided by {@code divisor}.
    */
-  public static long ofBuffers(int divisor) {
+  public long ofBuffers(int divisor) {
     return Math.min(heapBytes, Direct.BYTES) / divisor;
   }
 
@@ -46,10 +42,10 @@ public final class HeapShare {
   }
 
   /**
-   * Returns the budget for the indexes of a cluster node that has the heap to itself. The rest is
-   * for the shares above, and for the memory that a node needs whatever its heap.
+   * Returns the budget for the indexes of a cluster node. The rest is for the shares above, and for
+   * the memory that a node needs whatever its heap.
    */
-  public static long nodeIndexBytes() {
+  public long nodeIndexBytes() {
     return Math.max(heapBytes / 4, (heapBytes - NODE_BASE_BYTES) / 5 * 4);
   }
 

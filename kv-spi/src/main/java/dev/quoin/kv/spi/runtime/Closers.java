@@ -21,20 +21,22 @@ public final class Closers implements AutoCloseable {
   /** Runs all actions, then throws the first failure with any others suppressed. Idempotent. */
   @Override
   public void close() {
-    RuntimeException first = null;
+    Throwable first = null;
     while (!closers.isEmpty()) {
       try {
         closers.pop().run();
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         if (first == null) {
           first = e;
-        } else {
+        } else if (!first.equals(e)) {
           first.addSuppressed(e);
         }
       }
     }
-    if (first != null) {
-      throw first;
+    if (first instanceof Error error) {
+      throw error;
+    } else if (first != null) {
+      throw (RuntimeException) first;
     }
   }
 

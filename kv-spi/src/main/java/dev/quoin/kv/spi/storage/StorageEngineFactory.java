@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Opens engines of one type, for programs that select the engine by name at run time. Discovered
@@ -71,5 +72,15 @@ public interface StorageEngineFactory {
    */
   default boolean recognizes(FileStore files, Path directory) {
     return false;
+  }
+
+  /**
+   * Returns a factory with the same name, directory and settings, which passes each engine that it
+   * opens through {@code decorator}.
+   *
+   * @see ForwardingStorageEngine
+   */
+  default StorageEngineFactory decorate(UnaryOperator<StorageEngine> decorator) {
+    return new DecoratingFactory(this, decorator);
   }
 }

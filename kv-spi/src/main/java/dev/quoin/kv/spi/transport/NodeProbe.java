@@ -10,4 +10,12 @@ public interface NodeProbe {
 
   /** Returns the node's metrics in Prometheus text format, or an empty string if it has none. */
   String metrics();
+
+  /**
+   * Returns the heap that the whole node may use, of which a listener's buffers should take no more
+   * than a quarter. By default, the maximum heap size.
+   */
+  default long memoryBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
 }

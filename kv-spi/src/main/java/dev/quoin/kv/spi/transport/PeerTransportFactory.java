@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the peer transport that a node's configuration names. Discovered through {@link
@@ -26,5 +27,15 @@ public interface PeerTransportFactory {
     throw KvException.notApplied(
         ErrorCode.UNSUPPORTED,
         "transport " + name() + " does not support TLS between nodes; use netty");
+  }
+
+  /**
+   * Creates the transport of a node. By default, calls one of the other two methods.
+   *
+   * @param tls null for plaintext
+   * @param memoryBytes the heap that the whole node may use, by which to size buffers and queues
+   */
+  default PeerTransport create(Platform platform, @Nullable Tls tls, long memoryBytes) {
+    return tls == null ? create(platform) : create(platform, tls);
   }
 }

@@ -1,17 +1,17 @@
 package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OptionValues;
+import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /** Options for opening an {@link LmdbEngine}. Immutable. */
 public final class LmdbOptions {
-  private static final long DEFAULT_MAP_BYTES = 64L << 30;
-
   /** Smaller than the usual default, because a writable map extends the file to the map's size. */
   private static final long DEFAULT_WRITE_MAP_BYTES = 1L << 30;
 
@@ -20,20 +20,46 @@ public final class LmdbOptions {
   /** Small enough to be doubled twice without overflow. */
   private static final long MAX_MAP_BYTES = Long.MAX_VALUE / 4;
 
-  private static final long MAX_DURATION_MILLIS = 86_400_000;
+  private static final Setting<CrashSafety> CRASH_SAFETY =
+      Setting.choice(
+          "crash-safety",
+          Map.of("power-loss", CrashSafety.POWER_LOSS, "process-end", CrashSafety.PROCESS_END),
+          CrashSafety.POWER_LOSS);
+  private static final Setting<Boolean> WRITE_MAP = Setting.flag("write-map", false);
+  private static final Setting<Boolean> READ_AHEAD = Setting.flag("read-ahead", true);
+  private static final Setting<Long> MAP_BYTES =
+      Setting.size("map-bytes", 64L << 30)
+          .within("mapBytes", Long::longValue, MIN_MAP_BYTES, MAX_MAP_BYTES);
+  private static final Setting<Integer> MAX_READERS =
+      Setting.number("max-readers", 512).within("maxReaders", Integer::longValue, 4, 100_000);
+  private static final Setting<Integer> MAX_TABLES =
+      Setting.number("max-tables", EngineLimits.GUARANTEED_TABLES)
+          .within("maxTables", Integer::longValue, 1, 100_000);
+  private static final Setting<Duration> READER_WAIT =
+      Setting.upToADay("reader-wait-millis", "readerWait (ms)", Duration.ofSeconds(1));
+  private static final Setting<Duration> LONG_READ =
+      Setting.upToADay("long-read-millis", "longRead (ms)", Duration.ofMinutes(1));
+  private static final List<Setting<?>> SETTINGS =
+      List.of(
+          Setting.READ_ONLY,
+          Setting.SYNC_INTERVAL,
+          CRASH_SAFETY,
+          WRITE_MAP,
+          READ_AHEAD,
+          MAP_BYTES,
+          MAX_READERS,
+          MAX_TABLES,
+          READER_WAIT,
+          LONG_READ);
 
+  private final OptionValues values;
   final Path directory;
   final Platform platform;
   final StorageListener listener;
-  private final boolean hasOwnListener;
   final CrashSafety crashSafety;
   final boolean writeMap;
   final boolean readAhead;
   final long mapBytes;
-
-  /** 0 if {@link #mapBytes} is a default. */
-  final long givenMapBytes;
-
   final int maxReaders;
   final int maxTables;
   final Duration readerWait;
@@ -43,23 +69,20 @@ public final class LmdbOptions {
 
   private LmdbOptions(Builder builder) {
     directory = builder.directory;
-    platform = builder.platform;
-    listener = builder.listener;
-    hasOwnListener = builder.hasOwnListener;
-    crashSafety = builder.crashSafety;
-    writeMap = builder.writeMap && !builder.readOnly;
-    readAhead = builder.readAhead;
+    values = builder.values;
+    platform = values.get(Setting.PLATFORM);
+    listener = values.get(Setting.LISTENER);
+    readOnly = values.get(Setting.READ_ONLY);
+    syncInterval = values.get(Setting.SYNC_INTERVAL);
+    crashSafety = values.get(CRASH_SAFETY);
+    readAhead = values.get(READ_AHEAD);
+    maxReaders = values.get(MAX_READERS);
+    maxTables = values.get(MAX_TABLES);
+    readerWait = values.get(READER_WAIT);
+    longRead = values.get(LONG_READ);
+    writeMap = values.get(WRITE_MAP) && !readOnly;
     mapBytes =
-        builder.mapBytes != 0
-            ? builder.mapBytes
-            : writeMap ? DEFAULT_WRITE_MAP_BYTES : DEFAULT_MAP_BYTES;
-    givenMapBytes = builder.mapBytes;
-    maxReaders = builder.maxReaders;
-    maxTables = builder.maxTables;
-    readerWait = builder.readerWait;
-    longRead = builder.longRead;
-    readOnly = builder.readOnly;
-    syncInterval = builder.syncInterval;
+        writeMap && !values.isSet(MAP_BYTES) ? DEFAULT_WRITE_MAP_BYTES : values.get(MAP_BYTES);
   }
 
   /** Returns default options for an engine in {@code directory}, which is created if missing. */
@@ -72,40 +95,21 @@ public final class LmdbOptions {
     return new Builder(directory);
   }
 
-  /** Returns a builder with these options, for an engine that a node opens. */
-  Builder forNode(Path other, Platform nodePlatform, StorageListener nodeListener) {
+  /** Returns a builder with these options and a node's settings, for an engine that it opens. */
+  Builder forNode(
+      Path other, Platform platform, StorageListener listener, Map<String, String> settings) {
     Builder copy = new Builder(other);
-    copy.platform = Wiring.platform(platform, nodePlatform);
-    copy.listener(hasOwnListener ? StorageListener.both(nodeListener, listener) : nodeListener);
-    copy.crashSafety = crashSafety;
-    copy.writeMap = writeMap;
-    copy.readAhead = readAhead;
-    copy.mapBytes = givenMapBytes;
-    copy.maxReaders = maxReaders;
-    copy.maxTables = maxTables;
-    copy.readerWait = readerWait;
-    copy.longRead = longRead;
-    copy.readOnly = readOnly;
-    copy.syncInterval = syncInterval;
+    copy.values =
+        values
+            .onNode(platform, listener)
+            .merge("engine " + LmdbEngine.NAME, LmdbOptions.class, SETTINGS, settings);
     return copy;
   }
 
   /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
-    private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.logging();
-    private boolean hasOwnListener;
-    private boolean readOnly;
-    private Duration syncInterval = Duration.ofSeconds(1);
-    private CrashSafety crashSafety = CrashSafety.POWER_LOSS;
-    private boolean writeMap;
-    private boolean readAhead = true;
-    private long mapBytes;
-    private int maxReaders = 512;
-    private int maxTables = EngineLimits.GUARANTEED_TABLES;
-    private Duration readerWait = Duration.ofSeconds(1);
-    private Duration longRead = Duration.ofMinutes(1);
+    private OptionValues values = OptionValues.NONE;
 
     private Builder(Path directory) {
       this.directory = directory;
@@ -113,8 +117,7 @@ public final class LmdbOptions {
 
     /** Sets the clock, scheduler and file access to use. Default: {@link Platform#system()}. */
     public Builder platform(Platform value) {
-      platform = value;
-      return this;
+      return with(Setting.PLATFORM, value);
     }
 
     /**
@@ -122,15 +125,12 @@ public final class LmdbOptions {
      * StorageListener#logging()}.
      */
     public Builder listener(StorageListener value) {
-      listener = StorageListener.guarded(value);
-      hasOwnListener = true;
-      return this;
+      return with(Setting.LISTENER, value);
     }
 
     /** Sets the kind of crash the store must survive. Default: {@link CrashSafety#POWER_LOSS}. */
     public Builder crashSafety(CrashSafety value) {
-      crashSafety = value;
-      return this;
+      return with(CRASH_SAFETY, value);
     }
 
     /**
@@ -139,8 +139,7 @@ public final class LmdbOptions {
      * engine rejects writes while less than 128 MiB is free. Default: false.
      */
     public Builder writeMap(boolean value) {
-      writeMap = value;
-      return this;
+      return with(WRITE_MAP, value);
     }
 
     /**
@@ -148,8 +147,7 @@ public final class LmdbOptions {
      * larger than memory. Default: true.
      */
     public Builder readAhead(boolean value) {
-      readAhead = value;
-      return this;
+      return with(READ_AHEAD, value);
     }
 
     /**
@@ -158,14 +156,12 @@ public final class LmdbOptions {
      * pause briefly. Default: 64 GiB, or 1 GiB with {@link #writeMap}.
      */
     public Builder mapBytes(long value) {
-      mapBytes = SettingsReader.inRange("mapBytes", value, MIN_MAP_BYTES, MAX_MAP_BYTES);
-      return this;
+      return with(MAP_BYTES, value);
     }
 
     /** Sets the maximum number of concurrent reads, snapshots and cursors. Default: 512. */
     public Builder maxReaders(int value) {
-      maxReaders = (int) SettingsReader.inRange("maxReaders", value, 4, 100_000);
-      return this;
+      return with(MAX_READERS, value);
     }
 
     /**
@@ -173,15 +169,12 @@ public final class LmdbOptions {
      * have.
      */
     public Builder maxTables(int value) {
-      maxTables = (int) SettingsReader.inRange("maxTables", value, 1, 100_000);
-      return this;
+      return with(MAX_TABLES, value);
     }
 
     /** Sets how long a read waits for a reader before failing with OVERLOADED. Default: 1 s. */
     public Builder readerWait(Duration value) {
-      SettingsReader.inRange("readerWait (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
-      readerWait = value;
-      return this;
+      return with(READER_WAIT, value);
     }
 
     /**
@@ -189,9 +182,7 @@ public final class LmdbOptions {
      * read prevents the reuse of freed pages and so makes the file grow. Default: 1 min.
      */
     public Builder longRead(Duration value) {
-      SettingsReader.inRange("longRead (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
-      longRead = value;
-      return this;
+      return with(LONG_READ, value);
     }
 
     /**
@@ -199,8 +190,7 @@ public final class LmdbOptions {
      * read-only mount. Writes then fail with UNSUPPORTED. Default: false.
      */
     public Builder readOnly(boolean value) {
-      readOnly = value;
-      return this;
+      return with(Setting.READ_ONLY, value);
     }
 
     /**
@@ -208,8 +198,11 @@ public final class LmdbOptions {
      * the task off, as does {@link CrashSafety#PROCESS_END}. Default: 1 s.
      */
     public Builder syncInterval(Duration value) {
-      SettingsReader.inRange("syncInterval (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
-      syncInterval = value;
+      return with(Setting.SYNC_INTERVAL, value);
+    }
+
+    private <T> Builder with(Setting<T> setting, T value) {
+      values = values.with(setting, value);
       return this;
     }
 

@@ -1,20 +1,24 @@
 package dev.quoin.kv.storage.lmdb;
 
 import com.google.inject.AbstractModule;
+import com.google.inject.Injector;
+import com.google.inject.Key;
 import com.google.inject.Provider;
-import com.google.inject.name.Names;
+import com.google.inject.multibindings.OptionalBinder;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Guice module that chooses this engine for an embedded store, a node or a member of a cluster.
  *
- * <p>If created with options, it binds {@link StorageEngine} to a single {@link LmdbEngine}, which
- * is opened on first injection in every {@link com.google.inject.Stage}, and which the application
- * must then close. A node does not inject it, but opens its own engines with the options.
+ * <p>It binds {@link StorageEngineFactory}. If created with options, it also binds {@link
+ * StorageEngine} to a single engine from the bound factory. That engine is opened on first
+ * injection in every {@link com.google.inject.Stage}, and the application must then close it. A
+ * node does not inject it, but opens its own engines.
  */
 public final class LmdbStorageModule extends AbstractModule {
   private final @Nullable LmdbOptions options;
@@ -34,12 +38,24 @@ public final class LmdbStorageModule extends AbstractModule {
     LmdbOptions chosen = options;
     StorageEngineFactory factory =
         chosen == null ? new LmdbEngineFactory() : new LmdbEngineFactory(chosen);
-    bind(StorageEngineFactory.class)
-        .annotatedWith(Names.named(Wiring.CHOSEN + factory.name()))
-        .toInstance(factory);
+    // One module without options may stand beside another with options, which then takes the key.
+    var key = OptionalBinder.newOptionalBinder(binder(), StorageEngineFactory.class);
+    (chosen == null ? key.setDefault() : key.setBinding()).toInstance(factory);
     if (chosen != null) {
+      Provider<Injector> injector = getProvider(Injector.class);
+      Function<Class<?>, @Nullable Object> bound =
+          type ->
+              injector.get().getExistingBinding(Key.get(type)) == null
+                  ? null
+                  : injector.get().getInstance(type);
       // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
-      Provider<StorageEngine> engine = new Once<StorageEngine>(() -> LmdbEngine.open(chosen))::get;
+      Provider<StorageEngine> engine =
+          new Once<StorageEngine>(
+                  () ->
+                      Wiring.isUnchanged(bound, factory)
+                          ? LmdbEngine.open(chosen)
+                          : Wiring.openEmbedded(bound, factory.defaultDirectory().orElseThrow()))
+              ::get;
       bind(StorageEngine.class).toProvider(engine);
     }
   }

@@ -1,11 +1,10 @@
 package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -17,12 +16,10 @@ import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Opens a {@link MmapEngine} from string settings. The settings are {@code read-only}, {@code
@@ -36,26 +33,6 @@ public final class MmapEngineFactory implements StorageEngineFactory {
   /** The values are weak too, because they refer to their keys. The engines keep them alive. */
   private final Map<Scheduler, WeakReference<CompactionQueue>> queues = new WeakHashMap<>();
 
-  /** Reads the value that each setting controls. */
-  private static final Map<String, Function<MmapOptions, Object>> VALUES =
-      Map.of(
-          "read-only",
-          MmapOptions::readOnly,
-          "segment-bytes",
-          MmapOptions::segmentBytes,
-          "index-memory-bytes",
-          MmapOptions::indexMemoryBytes,
-          "sync-interval-millis",
-          MmapOptions::syncInterval,
-          "garbage-ratio",
-          MmapOptions::garbageRatio,
-          "busy-garbage-ratio",
-          MmapOptions::givenBusyGarbageRatio,
-          "compact-in-background",
-          MmapOptions::compactInBackground,
-          "mapped-writes",
-          MmapOptions::mappedWrites);
-
   private final MmapOptions base;
   private final boolean hasDirectory;
 
@@ -67,7 +44,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
 
   /**
    * Creates a factory whose engines have these options, each in the directory that it is opened in.
-   * Settings may change only the options that are defaults.
+   * A setting may not contradict an option that was set.
    */
   public MmapEngineFactory(MmapOptions options) {
     this.base = options;
@@ -87,15 +64,15 @@ public final class MmapEngineFactory implements StorageEngineFactory {
   @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-    MmapOptions.Builder options = base.forNode(directory, platform, listener);
-    return MmapEngine.open(readChecked(settings, options), queue(platform.scheduler()));
+    MmapOptions options = base.forNode(directory, platform, listener, settings).build();
+    return OpenedEngines.opened(listener, MmapEngine.open(options, queue(platform.scheduler())));
   }
 
   @Override
   public StorageEngine openDamaged(
       Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
-    MmapOptions.Builder options = MmapOptions.builder(directory).platform(platform);
-    read(settings, options);
+    MmapOptions.Builder options =
+        MmapOptions.at(directory).forNode(directory, platform, StorageListener.logging(), settings);
     try {
       return EngineOpener.open(
           options.readOnly(true).build(),
@@ -128,25 +105,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
 
   @Override
   public void checkSettings(Map<String, String> settings) {
-    readChecked(settings, base.forNode(Path.of(""), Platform.system(), StorageListener.NONE));
-  }
-
-  private MmapOptions readChecked(Map<String, String> settings, MmapOptions.Builder options) {
-    return Wiring.agreed(
-        MmapOptions.at(Path.of("")), base, read(settings, options), settings, VALUES);
-  }
-
-  private MmapOptions read(Map<String, String> settings, MmapOptions.Builder options) {
-    new SettingsReader("engine " + name(), settings)
-        .flag("read-only", options::readOnly)
-        .smallSize("segment-bytes", options::segmentBytes)
-        .size("index-memory-bytes", options::indexMemoryBytes)
-        .duration("sync-interval-millis", ChronoUnit.MILLIS, options::syncInterval)
-        .decimal("garbage-ratio", options::garbageRatio)
-        .decimal("busy-garbage-ratio", options::busyGarbageRatio)
-        .flag("compact-in-background", options::compactInBackground)
-        .flag("mapped-writes", options::mappedWrites)
-        .end();
-    return options.build();
+    var unused =
+        base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
   }
 }

@@ -3,49 +3,61 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OptionValues;
+import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /** Immutable options for opening a {@link MmapEngine}. Use {@link #at} for the defaults. */
 public final class MmapOptions {
   private static final int MIN_SEGMENT_BYTES = 4 << 10;
-  private static final double BUSY_GARBAGE_RATIO = 0.5;
+
+  private static final Setting<Integer> SEGMENT_BYTES =
+      Setting.smallSize("segment-bytes", 64 << 20)
+          .within("segmentBytes", Integer::longValue, MIN_SEGMENT_BYTES, Address.MAX_SEGMENT_BYTES)
+          .checked(bytes -> bytes & -8);
+  private static final Setting<Long> INDEX_MEMORY_BYTES =
+      Setting.size("index-memory-bytes", Runtime.getRuntime().maxMemory() / 10 * 7)
+          .within("indexMemoryBytes", Long::longValue, 64 << 10, Long.MAX_VALUE);
+  private static final Setting<Double> GARBAGE_RATIO = ratio("garbage-ratio", "garbageRatio", 0.12);
+  private static final Setting<Double> BUSY_GARBAGE_RATIO =
+      ratio("busy-garbage-ratio", "busyGarbageRatio", 0.5);
+  private static final Setting<Boolean> COMPACT_IN_BACKGROUND =
+      Setting.flag("compact-in-background", true);
+  private static final Setting<Boolean> MAPPED_WRITES = Setting.flag("mapped-writes", true);
+  private static final List<Setting<?>> SETTINGS =
+      List.of(
+          Setting.READ_ONLY,
+          Setting.SYNC_INTERVAL,
+          SEGMENT_BYTES,
+          INDEX_MEMORY_BYTES,
+          GARBAGE_RATIO,
+          BUSY_GARBAGE_RATIO,
+          COMPACT_IN_BACKGROUND,
+          MAPPED_WRITES);
 
   private final Path directory;
-  private final boolean readOnly;
-  private final int segmentBytes;
-  private final long indexMemoryBytes;
-  private final boolean hasOwnMemoryLimit;
-  private final Duration syncInterval;
-  private final double garbageRatio;
-
-  /** NaN if the ratio follows from {@link #garbageRatio}. */
-  private final double givenBusyGarbageRatio;
-
-  private final boolean compactInBackground;
-  private final boolean mappedWrites;
-  private final Platform platform;
-  private final StorageListener listener;
-  private final boolean hasOwnListener;
+  private final OptionValues values;
 
   private MmapOptions(Builder builder) {
     this.directory = builder.directory;
-    this.readOnly = builder.readOnly;
-    this.segmentBytes = builder.segmentBytes;
-    this.indexMemoryBytes = builder.indexMemoryBytes;
-    this.hasOwnMemoryLimit = builder.hasOwnMemoryLimit;
-    this.syncInterval = builder.syncInterval;
-    this.garbageRatio = builder.garbageRatio;
-    this.givenBusyGarbageRatio = builder.busyGarbageRatio;
-    this.compactInBackground = builder.compactInBackground;
-    this.mappedWrites = builder.mappedWrites;
-    this.platform = builder.platform;
-    this.listener = builder.listener;
-    this.hasOwnListener = builder.hasOwnListener;
+    this.values = builder.values;
+  }
+
+  private static Setting<Double> ratio(String name, String label, double defaultValue) {
+    return Setting.decimal(name, defaultValue)
+        .checked(
+            ratio -> {
+              if (!(ratio >= 0.01 && ratio <= 0.9)) {
+                throw KvException.notApplied(
+                    ErrorCode.INVALID_ARGUMENT, label + ": " + ratio + " (expected: 0.01 to 0.9)");
+              }
+              return ratio;
+            });
   }
 
   /** Returns the default options for an engine in {@code directory}. */
@@ -58,20 +70,14 @@ public final class MmapOptions {
     return new Builder(directory);
   }
 
-  /** Returns a builder with these options, for an engine that a node opens. */
-  Builder forNode(Path other, Platform nodePlatform, StorageListener nodeListener) {
+  /** Returns a builder with these options and a node's settings, for an engine that it opens. */
+  Builder forNode(
+      Path other, Platform platform, StorageListener listener, Map<String, String> settings) {
     Builder copy = new Builder(other);
-    copy.platform = Wiring.platform(platform, nodePlatform);
-    copy.listener(hasOwnListener ? StorageListener.both(nodeListener, listener) : nodeListener);
-    copy.readOnly = readOnly;
-    copy.segmentBytes = segmentBytes;
-    copy.indexMemoryBytes = indexMemoryBytes;
-    copy.hasOwnMemoryLimit = hasOwnMemoryLimit;
-    copy.syncInterval = syncInterval;
-    copy.garbageRatio = garbageRatio;
-    copy.busyGarbageRatio = givenBusyGarbageRatio;
-    copy.compactInBackground = compactInBackground;
-    copy.mappedWrites = mappedWrites;
+    copy.values =
+        values
+            .onNode(platform, listener)
+            .merge("engine " + MmapEngine.NAME, MmapOptions.class, SETTINGS, settings);
     return copy;
   }
 
@@ -82,62 +88,57 @@ public final class MmapOptions {
 
   /** Returns whether the engine only reads its files. */
   public boolean readOnly() {
-    return readOnly;
+    return values.get(Setting.READ_ONLY);
   }
 
   /** Returns the segment size in bytes. A batch that exceeds it gets a larger segment. */
   public int segmentBytes() {
-    return segmentBytes;
+    return values.get(SEGMENT_BYTES);
   }
 
   /** Returns the memory limit for the hash index and the ordered index together, in bytes. */
   public long indexMemoryBytes() {
-    return indexMemoryBytes;
+    return values.get(INDEX_MEMORY_BYTES);
   }
 
   boolean hasOwnMemoryLimit() {
-    return hasOwnMemoryLimit;
+    return values.isSet(INDEX_MEMORY_BYTES);
   }
 
   /** Returns the time after which buffered writes are synced, or zero for no background sync. */
   public Duration syncInterval() {
-    return syncInterval;
+    return values.get(Setting.SYNC_INTERVAL);
   }
 
   /** Returns the fraction of used disk space that may be garbage while the engine is idle. */
   public double garbageRatio() {
-    return garbageRatio;
+    return values.get(GARBAGE_RATIO);
   }
 
   /** Returns the fraction of used disk space that may be garbage under sustained writes. */
   public double busyGarbageRatio() {
-    return Double.isNaN(givenBusyGarbageRatio)
-        ? Math.max(BUSY_GARBAGE_RATIO, garbageRatio)
-        : givenBusyGarbageRatio;
-  }
-
-  double givenBusyGarbageRatio() {
-    return givenBusyGarbageRatio;
+    double ratio = values.get(BUSY_GARBAGE_RATIO);
+    return values.isSet(BUSY_GARBAGE_RATIO) ? ratio : Math.max(ratio, garbageRatio());
   }
 
   /** Returns whether compaction runs automatically in the background. */
   public boolean compactInBackground() {
-    return compactInBackground;
+    return values.get(COMPACT_IN_BACKGROUND);
   }
 
   /** Returns whether records are appended through a memory mapping where that is safe. */
   public boolean mappedWrites() {
-    return mappedWrites;
+    return values.get(MAPPED_WRITES);
   }
 
   /** Returns the platform that provides the clock, scheduler, randomness and file system. */
   public Platform platform() {
-    return platform;
+    return values.get(Setting.PLATFORM);
   }
 
   /** Returns the listener for events such as syncs, compactions and background failures. */
   public StorageListener listener() {
-    return listener;
+    return values.get(Setting.LISTENER);
   }
 
   /**
@@ -146,18 +147,7 @@ public final class MmapOptions {
    */
   public static final class Builder {
     private final Path directory;
-    private boolean readOnly;
-    private int segmentBytes = 64 << 20;
-    private long indexMemoryBytes = Runtime.getRuntime().maxMemory() / 10 * 7;
-    private boolean hasOwnMemoryLimit;
-    private Duration syncInterval = Duration.ofSeconds(1);
-    private double garbageRatio = 0.12;
-    private double busyGarbageRatio = Double.NaN;
-    private boolean compactInBackground = true;
-    private boolean mappedWrites = true;
-    private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.logging();
-    private boolean hasOwnListener;
+    private OptionValues values = OptionValues.NONE;
 
     private Builder(Path directory) {
       this.directory = directory;
@@ -168,8 +158,7 @@ public final class MmapOptions {
      * compactions and checkpoints then fail with UNSUPPORTED. The default is false.
      */
     public Builder readOnly(boolean enabled) {
-      readOnly = enabled;
-      return this;
+      return with(Setting.READ_ONLY, enabled);
     }
 
     /**
@@ -177,9 +166,7 @@ public final class MmapOptions {
      * compacted sooner; larger ones need fewer memory mappings.
      */
     public Builder segmentBytes(int bytes) {
-      SettingsReader.inRange("segmentBytes", bytes, MIN_SEGMENT_BYTES, Address.MAX_SEGMENT_BYTES);
-      segmentBytes = bytes & -8;
-      return this;
+      return with(SEGMENT_BYTES, bytes);
     }
 
     /**
@@ -190,10 +177,7 @@ public final class MmapOptions {
      * new keys fail with NO_SPACE.
      */
     public Builder indexMemoryBytes(long bytes) {
-      SettingsReader.inRange("indexMemoryBytes", bytes, 64 << 10, Long.MAX_VALUE);
-      hasOwnMemoryLimit = true;
-      indexMemoryBytes = bytes;
-      return this;
+      return with(INDEX_MEMORY_BYTES, bytes);
     }
 
     /**
@@ -201,12 +185,7 @@ public final class MmapOptions {
      * bounds what a power loss can take. The default is one second, and zero turns it off.
      */
     public Builder syncInterval(Duration interval) {
-      if (interval.isNegative() || interval.compareTo(Duration.ofDays(1)) > 0) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT, "syncInterval: " + interval + " (expected: 0 to 1 day)");
-      }
-      syncInterval = interval;
-      return this;
+      return with(Setting.SYNC_INTERVAL, interval);
     }
 
     /**
@@ -214,8 +193,7 @@ public final class MmapOptions {
      * to 0.9. The default is 0.12.
      */
     public Builder garbageRatio(double ratio) {
-      garbageRatio = checked("garbageRatio", ratio);
-      return this;
+      return with(GARBAGE_RATIO, ratio);
     }
 
     /**
@@ -224,16 +202,12 @@ public final class MmapOptions {
      * ratio causes more compaction I/O, which competes with writes.
      */
     public Builder busyGarbageRatio(double ratio) {
-      busyGarbageRatio = checked("busyGarbageRatio", ratio);
-      return this;
+      return with(BUSY_GARBAGE_RATIO, ratio);
     }
 
-    private static double checked(String name, double ratio) {
-      if (!(ratio >= 0.01 && ratio <= 0.9)) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT, name + ": " + ratio + " (expected: 0.01 to 0.9)");
-      }
-      return ratio;
+    private <T> Builder with(Setting<T> setting, T value) {
+      values = values.with(setting, value);
+      return this;
     }
 
     /**
@@ -241,8 +215,7 @@ public final class MmapOptions {
      * MmapEngine#compact} reclaims disk space.
      */
     public Builder compactInBackground(boolean enabled) {
-      compactInBackground = enabled;
-      return this;
+      return with(COMPACT_IN_BACKGROUND, enabled);
     }
 
     /**
@@ -251,21 +224,17 @@ public final class MmapOptions {
      * system call. The durability and the file format are the same either way.
      */
     public Builder mappedWrites(boolean enabled) {
-      mappedWrites = enabled;
-      return this;
+      return with(MAPPED_WRITES, enabled);
     }
 
     /** Sets the platform. The default is {@link Platform#system}. */
     public Builder platform(Platform newPlatform) {
-      platform = newPlatform;
-      return this;
+      return with(Setting.PLATFORM, newPlatform);
     }
 
     /** Sets the listener for engine events. The default is {@link StorageListener#logging}. */
     public Builder listener(StorageListener newListener) {
-      listener = StorageListener.guarded(newListener);
-      hasOwnListener = true;
-      return this;
+      return with(Setting.LISTENER, newListener);
     }
 
     /**
@@ -275,13 +244,14 @@ public final class MmapOptions {
      *     {@link #garbageRatio}
      */
     public MmapOptions build() {
-      if (busyGarbageRatio < garbageRatio) {
+      MmapOptions options = new MmapOptions(this);
+      if (options.busyGarbageRatio() < options.garbageRatio()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
             "busyGarbageRatio: %s (expected: >= garbageRatio %s)"
-                .formatted(busyGarbageRatio, garbageRatio));
+                .formatted(options.busyGarbageRatio(), options.garbageRatio()));
       }
-      return new MmapOptions(this);
+      return options;
     }
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordBuffers {
   private static final int INITIAL_BYTES = 4 << 10;
 
-  static final RecordBuffers SINGLE = new RecordBuffers(64, HeapShare.of(2048, 256 << 10));
+  static final RecordBuffers SINGLE = new RecordBuffers(64, HeapShare.WHOLE.of(2048, 256 << 10));
   static final RecordBuffers BATCH = new RecordBuffers(4, HeapShare.BATCH_BYTES);
 
   private final int stripes;

@@ -1,20 +1,16 @@
 package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
-import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
 import java.nio.file.Path;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Opens a {@link RocksEngine} from named settings: {@code compression} (none, lz4), {@code
@@ -24,31 +20,6 @@ import java.util.function.Function;
  * the same name.
  */
 public final class RocksEngineFactory implements StorageEngineFactory {
-  private static final Map<String, Compression> COMPRESSION =
-      Map.of("none", Compression.NONE, "lz4", Compression.LZ4);
-
-  /** Reads the value that each setting controls. */
-  private static final Map<String, Function<RocksOptions, Object>> VALUES =
-      Map.of(
-          "compression",
-          RocksOptions::compression,
-          "external-log",
-          RocksOptions::externalLog,
-          "table-buffer-bytes",
-          RocksOptions::tableBufferBytes,
-          "block-bytes",
-          RocksOptions::blockBytes,
-          "bloom-bits-per-key",
-          RocksOptions::bloomBitsPerKey,
-          "max-open-files",
-          RocksOptions::maxOpenFiles,
-          "background-jobs",
-          RocksOptions::backgroundJobs,
-          "read-only",
-          RocksOptions::readOnly,
-          "sync-interval-millis",
-          RocksOptions::syncInterval);
-
   private final RocksOptions base;
   private final boolean hasDirectory;
 
@@ -60,8 +31,8 @@ public final class RocksEngineFactory implements StorageEngineFactory {
 
   /**
    * Creates a factory whose engines have these options, each in the directory that it is opened in.
-   * Settings may change only the options that are defaults. The options' {@link RocksResources}
-   * must stay open while the factory is in use.
+   * A setting may not contradict an option that was set. The options' {@link RocksResources} must
+   * stay open while the factory is in use.
    */
   public RocksEngineFactory(RocksOptions options) {
     this.base = options;
@@ -81,15 +52,18 @@ public final class RocksEngineFactory implements StorageEngineFactory {
   @Override
   public StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
-    RocksOptions.Builder options = base.forNode(directory, platform, listener);
-    return RocksEngine.open(readChecked(settings, options));
+    RocksOptions options = base.forNode(directory, platform, listener, settings).build();
+    return OpenedEngines.opened(listener, RocksEngine.open(options));
   }
 
   @Override
   public StorageEngine openDamaged(
       Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
     return RocksEngine.open(
-        read(settings, RocksOptions.builder(directory).platform(platform).salvage(findings)));
+        RocksOptions.at(directory)
+            .forNode(directory, platform, StorageListener.NONE, settings)
+            .salvage(findings)
+            .build());
   }
 
   @Override
@@ -99,26 +73,7 @@ public final class RocksEngineFactory implements StorageEngineFactory {
 
   @Override
   public void checkSettings(Map<String, String> settings) {
-    readChecked(settings, base.forNode(Path.of(""), Platform.system(), StorageListener.NONE));
-  }
-
-  private RocksOptions readChecked(Map<String, String> settings, RocksOptions.Builder options) {
-    return Wiring.agreed(
-        RocksOptions.at(Path.of("")), base, read(settings, options), settings, VALUES);
-  }
-
-  private RocksOptions read(Map<String, String> settings, RocksOptions.Builder options) {
-    new SettingsReader("engine " + name(), settings)
-        .choice("compression", COMPRESSION, options::compression)
-        .flag("external-log", options::externalLog)
-        .size("table-buffer-bytes", options::tableBufferBytes)
-        .smallSize("block-bytes", options::blockBytes)
-        .smallNumber("bloom-bits-per-key", options::bloomBitsPerKey)
-        .smallNumber("max-open-files", options::maxOpenFiles)
-        .smallNumber("background-jobs", options::backgroundJobs)
-        .flag("read-only", options::readOnly)
-        .duration("sync-interval-millis", ChronoUnit.MILLIS, options::syncInterval)
-        .end();
-    return options.build();
+    var unused =
+        base.forNode(Path.of(""), Platform.system(), StorageListener.NONE, settings).build();
   }
 }

@@ -1,12 +1,15 @@
 package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OptionValues;
+import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.Damage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,39 +27,49 @@ public final class RocksOptions {
     LZ4
   }
 
-  private static final long MAX_DURATION_MILLIS = 86_400_000;
+  private static final Setting<Compression> COMPRESSION =
+      Setting.choice(
+          "compression", Map.of("none", Compression.NONE, "lz4", Compression.LZ4), Compression.LZ4);
+  private static final Setting<Boolean> EXTERNAL_LOG = Setting.flag("external-log", false);
+  private static final Setting<Long> TABLE_BUFFER_BYTES =
+      Setting.size("table-buffer-bytes", 64L << 20)
+          .within("tableBufferBytes", Long::longValue, 64 << 10, 4L << 30);
+  private static final Setting<Integer> BLOCK_BYTES =
+      Setting.smallSize("block-bytes", 4 << 10)
+          .within("blockBytes", Integer::longValue, 1 << 10, 1 << 20);
+  private static final Setting<Integer> BLOOM_BITS_PER_KEY =
+      Setting.number("bloom-bits-per-key", 10).within("bloomBitsPerKey", Integer::longValue, 0, 64);
+  private static final Setting<Integer> MAX_OPEN_FILES =
+      Setting.number("max-open-files", -1)
+          .checked(
+              files ->
+                  files == -1
+                      ? -1
+                      : (int) SettingsReader.inRange("maxOpenFiles", files, 16, 1 << 20));
+  private static final Setting<Integer> BACKGROUND_JOBS =
+      Setting.number("background-jobs", Math.max(2, Runtime.getRuntime().availableProcessors()))
+          .within("backgroundJobs", Integer::longValue, 2, 256);
+  private static final List<Setting<?>> SETTINGS =
+      List.of(
+          Setting.READ_ONLY,
+          Setting.SYNC_INTERVAL,
+          COMPRESSION,
+          EXTERNAL_LOG,
+          TABLE_BUFFER_BYTES,
+          BLOCK_BYTES,
+          BLOOM_BITS_PER_KEY,
+          MAX_OPEN_FILES,
+          BACKGROUND_JOBS);
 
   private final Path directory;
-  private final Platform platform;
-  private final StorageListener listener;
-  private final boolean hasOwnListener;
+  private final OptionValues values;
   private final @Nullable RocksResources resources;
-  private final Compression compression;
-  private final boolean externalLog;
-  private final long tableBufferBytes;
-  private final int blockBytes;
-  private final int bloomBitsPerKey;
-  private final int maxOpenFiles;
-  private final int backgroundJobs;
-  private final boolean readOnly;
-  private final Duration syncInterval;
   private final @Nullable Consumer<Damage> findings;
 
   private RocksOptions(Builder from) {
     directory = from.directory;
-    platform = from.platform;
-    listener = from.listener;
-    hasOwnListener = from.hasOwnListener;
+    values = from.values;
     resources = from.resources;
-    compression = from.compression;
-    externalLog = from.externalLog;
-    tableBufferBytes = from.tableBufferBytes;
-    blockBytes = from.blockBytes;
-    bloomBitsPerKey = from.bloomBitsPerKey;
-    maxOpenFiles = from.maxOpenFiles;
-    backgroundJobs = from.backgroundJobs;
-    readOnly = from.readOnly || from.findings != null;
-    syncInterval = from.syncInterval;
     findings = from.findings;
   }
 
@@ -70,21 +83,15 @@ public final class RocksOptions {
     return new Builder(directory);
   }
 
-  /** Returns a builder with these options, for an engine that a node opens. */
-  Builder forNode(Path other, Platform nodePlatform, StorageListener nodeListener) {
+  /** Returns a builder with these options and a node's settings, for an engine that it opens. */
+  Builder forNode(
+      Path other, Platform platform, StorageListener listener, Map<String, String> settings) {
     Builder copy = new Builder(other);
-    copy.platform = Wiring.platform(platform, nodePlatform);
-    copy.listener(hasOwnListener ? StorageListener.both(nodeListener, listener) : nodeListener);
+    copy.values =
+        values
+            .onNode(platform, listener)
+            .merge("engine " + RocksEngine.NAME, RocksOptions.class, SETTINGS, settings);
     copy.resources = resources;
-    copy.compression = compression;
-    copy.externalLog = externalLog;
-    copy.tableBufferBytes = tableBufferBytes;
-    copy.blockBytes = blockBytes;
-    copy.bloomBitsPerKey = bloomBitsPerKey;
-    copy.maxOpenFiles = maxOpenFiles;
-    copy.backgroundJobs = backgroundJobs;
-    copy.readOnly = readOnly;
-    copy.syncInterval = syncInterval;
     return copy;
   }
 
@@ -93,11 +100,11 @@ public final class RocksOptions {
   }
 
   Platform platform() {
-    return platform;
+    return values.get(Setting.PLATFORM);
   }
 
   StorageListener listener() {
-    return listener;
+    return values.get(Setting.LISTENER);
   }
 
   @Nullable RocksResources resources() {
@@ -105,39 +112,39 @@ public final class RocksOptions {
   }
 
   Compression compression() {
-    return compression;
+    return values.get(COMPRESSION);
   }
 
   boolean externalLog() {
-    return externalLog;
+    return values.get(EXTERNAL_LOG);
   }
 
   long tableBufferBytes() {
-    return tableBufferBytes;
+    return values.get(TABLE_BUFFER_BYTES);
   }
 
   int blockBytes() {
-    return blockBytes;
+    return values.get(BLOCK_BYTES);
   }
 
   int bloomBitsPerKey() {
-    return bloomBitsPerKey;
+    return values.get(BLOOM_BITS_PER_KEY);
   }
 
   int maxOpenFiles() {
-    return maxOpenFiles;
+    return values.get(MAX_OPEN_FILES);
   }
 
   int backgroundJobs() {
-    return backgroundJobs;
+    return values.get(BACKGROUND_JOBS);
   }
 
   boolean readOnly() {
-    return readOnly;
+    return findings != null || values.get(Setting.READ_ONLY);
   }
 
   Duration syncInterval() {
-    return syncInterval;
+    return values.get(Setting.SYNC_INTERVAL);
   }
 
   /** Returns the consumer of damage if the store is opened for salvage, and otherwise null. */
@@ -148,20 +155,9 @@ public final class RocksOptions {
   /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
-    private Platform platform = Platform.system();
-    private StorageListener listener = StorageListener.logging();
-    private boolean hasOwnListener;
-    private boolean readOnly;
-    private @Nullable Consumer<Damage> findings;
-    private Duration syncInterval = Duration.ofSeconds(1);
+    private OptionValues values = OptionValues.NONE;
     private @Nullable RocksResources resources;
-    private Compression compression = Compression.LZ4;
-    private boolean externalLog;
-    private long tableBufferBytes = 64L << 20;
-    private int blockBytes = 4 << 10;
-    private int bloomBitsPerKey = 10;
-    private int maxOpenFiles = -1;
-    private int backgroundJobs = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private @Nullable Consumer<Damage> findings;
 
     private Builder(Path directory) {
       this.directory = Objects.requireNonNull(directory, "directory");
@@ -172,8 +168,7 @@ public final class RocksOptions {
      * the real file system and its own threads. Default: {@link Platform#system()}.
      */
     public Builder platform(Platform value) {
-      platform = Objects.requireNonNull(value, "platform");
-      return this;
+      return with(Setting.PLATFORM, value);
     }
 
     /**
@@ -181,9 +176,7 @@ public final class RocksOptions {
      * and write stalls appear only in the statistics. Default: {@link StorageListener#logging()}.
      */
     public Builder listener(StorageListener value) {
-      listener = StorageListener.guarded(Objects.requireNonNull(value, "listener"));
-      hasOwnListener = true;
-      return this;
+      return with(Setting.LISTENER, value);
     }
 
     /** Sets the block cache and memtable budget. Default: a process-wide shared instance. */
@@ -194,8 +187,7 @@ public final class RocksOptions {
 
     /** Sets the compression of new table files. Default: {@link Compression#LZ4}. */
     public Builder compression(Compression value) {
-      compression = Objects.requireNonNull(value, "compression");
-      return this;
+      return with(COMPRESSION, value);
     }
 
     /**
@@ -205,8 +197,7 @@ public final class RocksOptions {
      * engine reopens in the state of the last flush. Default: false.
      */
     public Builder externalLog(boolean value) {
-      externalLog = value;
-      return this;
+      return with(EXTERNAL_LOG, value);
     }
 
     /**
@@ -214,27 +205,22 @@ public final class RocksOptions {
      * smaller size if it has less than 8 GiB of disk space. Default: 64 MiB.
      */
     public Builder tableBufferBytes(long value) {
-      tableBufferBytes = SettingsReader.inRange("tableBufferBytes", value, 64 << 10, 4L << 30);
-      return this;
+      return with(TABLE_BUFFER_BYTES, value);
     }
 
     /** Sets the uncompressed block size of table files, from 1 KiB to 1 MiB. Default: 4 KiB. */
     public Builder blockBytes(int value) {
-      blockBytes = (int) SettingsReader.inRange("blockBytes", value, 1 << 10, 1 << 20);
-      return this;
+      return with(BLOCK_BYTES, value);
     }
 
     /** Sets the Bloom filter bits per key, up to 64, or 0 for no filter. Default: 10. */
     public Builder bloomBitsPerKey(int value) {
-      bloomBitsPerKey = (int) SettingsReader.inRange("bloomBitsPerKey", value, 0, 64);
-      return this;
+      return with(BLOOM_BITS_PER_KEY, value);
     }
 
     /** Sets the limit on open table files, at least 16, or -1 for no limit. Default: -1. */
     public Builder maxOpenFiles(int value) {
-      maxOpenFiles =
-          value == -1 ? -1 : (int) SettingsReader.inRange("maxOpenFiles", value, 16, 1 << 20);
-      return this;
+      return with(MAX_OPEN_FILES, value);
     }
 
     /**
@@ -242,8 +228,7 @@ public final class RocksOptions {
      * Default: the number of processors, but at least 2.
      */
     public Builder backgroundJobs(int value) {
-      backgroundJobs = (int) SettingsReader.inRange("backgroundJobs", value, 2, 256);
-      return this;
+      return with(BACKGROUND_JOBS, value);
     }
 
     /**
@@ -251,8 +236,7 @@ public final class RocksOptions {
      * read-only mount. Writes then fail with UNSUPPORTED. Default: false.
      */
     public Builder readOnly(boolean value) {
-      readOnly = value;
-      return this;
+      return with(Setting.READ_ONLY, value);
     }
 
     /**
@@ -260,15 +244,18 @@ public final class RocksOptions {
      * the task off, as does {@link #externalLog}. Default: 1 s.
      */
     public Builder syncInterval(Duration value) {
-      SettingsReader.inRange("syncInterval (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
-      syncInterval = value;
-      return this;
+      return with(Setting.SYNC_INTERVAL, value);
     }
 
     /** Makes the engine read-only, and has it report damage and continue instead of failing. */
     Builder salvage(Consumer<Damage> value) {
       findings = value;
       return listener(StorageListener.NONE);
+    }
+
+    private <T> Builder with(Setting<T> setting, T value) {
+      values = values.with(setting, value);
+      return this;
     }
 
     /** Returns options with this builder's current values. */

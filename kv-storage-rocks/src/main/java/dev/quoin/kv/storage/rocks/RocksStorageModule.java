@@ -1,22 +1,26 @@
 package dev.quoin.kv.storage.rocks;
 
 import com.google.inject.AbstractModule;
+import com.google.inject.Injector;
+import com.google.inject.Key;
 import com.google.inject.Provider;
 import com.google.inject.multibindings.Multibinder;
-import com.google.inject.name.Names;
+import com.google.inject.multibindings.OptionalBinder;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Guice module that chooses this engine for an embedded store, a node or a member of a cluster.
  * It also adds its factory to the set of available {@link StorageEngineFactory} instances.
  *
- * <p>If created with options, it binds {@link StorageEngine} to a single {@link RocksEngine}, which
- * is opened on first injection in every {@link com.google.inject.Stage}, and which the application
- * must then close. A node does not inject it, but opens its own engines with the options.
+ * <p>It binds {@link StorageEngineFactory}. If created with options, it also binds {@link
+ * StorageEngine} to a single engine from the bound factory. That engine is opened on first
+ * injection in every {@link com.google.inject.Stage}, and the application must then close it. A
+ * node does not inject it, but opens its own engines.
  */
 public final class RocksStorageModule extends AbstractModule {
   private final @Nullable RocksOptions options;
@@ -36,13 +40,25 @@ public final class RocksStorageModule extends AbstractModule {
     RocksOptions chosen = options;
     StorageEngineFactory factory =
         chosen == null ? new RocksEngineFactory() : new RocksEngineFactory(chosen);
-    bind(StorageEngineFactory.class)
-        .annotatedWith(Names.named(Wiring.CHOSEN + factory.name()))
-        .toInstance(factory);
     Multibinder.newSetBinder(binder(), StorageEngineFactory.class).addBinding().toInstance(factory);
+    // One module without options may stand beside another with options, which then takes the key.
+    var key = OptionalBinder.newOptionalBinder(binder(), StorageEngineFactory.class);
+    (chosen == null ? key.setDefault() : key.setBinding()).toInstance(factory);
     if (chosen != null) {
+      Provider<Injector> injector = getProvider(Injector.class);
+      Function<Class<?>, @Nullable Object> bound =
+          type ->
+              injector.get().getExistingBinding(Key.get(type)) == null
+                  ? null
+                  : injector.get().getInstance(type);
       // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
-      Provider<StorageEngine> engine = new Once<StorageEngine>(() -> RocksEngine.open(chosen))::get;
+      Provider<StorageEngine> engine =
+          new Once<StorageEngine>(
+                  () ->
+                      Wiring.isUnchanged(bound, factory)
+                          ? RocksEngine.open(chosen)
+                          : Wiring.openEmbedded(bound, factory.defaultDirectory().orElseThrow()))
+              ::get;
       bind(StorageEngine.class).toProvider(engine);
     }
   }

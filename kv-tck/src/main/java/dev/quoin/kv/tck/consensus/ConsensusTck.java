@@ -9,6 +9,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.consensus.ConsensusGroup;
+import dev.quoin.kv.spi.consensus.GroupConfig;
 import dev.quoin.kv.spi.consensus.GroupSnapshot;
 import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.consensus.Membership;
@@ -64,10 +65,10 @@ public abstract class ConsensusTck {
       assertThat(member.role()).isEqualTo(ReplicaStatus.Role.LEADER);
       assertThat(member.membership().voters()).containsExactly(leader.id);
       assertThat(member.committedMembership()).isEqualTo(member.membership());
-      assertThat(member.knownCommitIndex()).isEqualTo(index);
-      assertThat(member.commitIndexAsLeader(member.term())).isEqualTo(index);
+      assertThat(member.knownCommitIndex()).isGreaterThanOrEqualTo(index);
+      assertThat(member.commitIndexAsLeader(member.term())).isGreaterThanOrEqualTo(index);
       assertThat(member.commitIndexAsLeader(member.term() + 1)).isZero();
-      assertThat(group.result(member.progress()).commitIndex()).isEqualTo(index);
+      assertThat(group.result(member.progress()).commitIndex()).isGreaterThanOrEqualTo(index);
     }
   }
 
@@ -121,7 +122,8 @@ public abstract class ConsensusTck {
     try (TestGroup group = single()) {
       for (int i = 0; i < 3; i++) {
         long index = group.commit("word");
-        assertThat(group.result(group.leader().group.readIndex())).isEqualTo(index);
+        assertThat(group.result(group.leader().group.readIndex()))
+            .isBetween(index, group.leader().storage.lastIndex());
       }
     }
   }
@@ -140,6 +142,40 @@ public abstract class ConsensusTck {
 
       assertThat(after.machine.wasRestored).isTrue();
       assertThat(after.machine.words()).containsExactly("one", "two", "three");
+    }
+  }
+
+  @Test
+  void memberTakesSnapshotsWithoutBeingAsked() {
+    try (TestGroup group = single()) {
+      TestMember leader = group.leader();
+      for (int round = 0; round < 2 * TestGroup.SNAPSHOT_EVERY / 100; round++) {
+        Stream.generate(() -> leader.propose("word")).limit(100).toList().forEach(group::result);
+      }
+
+      group.until(() -> leader.storage.snapshot() != null);
+    }
+  }
+
+  @Test
+  void groupsOfOneNodeAreIndependent() {
+    try (TestGroup group = single();
+        TestGroup second = new TestGroup(factory(), 1)) {
+      TestMember first = group.leader();
+      WordList words = new WordList(second);
+      MemoryStorage storage = second.disk(first.id);
+      first.shareSyncsWith(storage);
+      GroupConfig config =
+          new GroupConfig(2, first.id, List.of(first.id), TestGroup.SNAPSHOT_EVERY);
+      ConsensusGroup other = first.consensus.open(config, storage, words);
+      second.result(other.start());
+      second.until(() -> other.commitIndexAsLeader(other.term()) > 0);
+      second.result(other.propose(Bytes.utf8("other"), null));
+      second.result(other.stop());
+      group.commit("first");
+
+      assertThat(words.words()).containsExactly("other");
+      assertThat(first.machine.words()).containsExactly("first");
     }
   }
 

@@ -64,6 +64,14 @@ final class MemoryStorage implements GroupStorage {
     return index <= copy.snapshotIndex() || (entry != null && entry.data().equals(command));
   }
 
+  /**
+   * Returns whether a vote, or a later term that has replaced it, would survive a loss of power.
+   */
+  synchronized boolean hasVoted(int inTerm, NodeId leader) {
+    MemoryStorage copy = durable();
+    return copy.term > inTerm || (copy.term == inTerm && leader.equals(copy.vote));
+  }
+
   private synchronized void write(Consumer<MemoryStorage> change) {
     change.accept(this);
     journal.add(change);

@@ -3,10 +3,14 @@ package dev.quoin.kv.tck.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.consensus.ConsensusGroup;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +37,7 @@ public abstract class ReplicatedConsensusTck extends ConsensusTck {
 
       for (TestMember follower : group.othersThan(leader)) {
         assertThat(follower.machine.words()).containsSubsequence("one", "two");
-        assertThat(follower.group.knownCommitIndex()).isGreaterThanOrEqualTo(index);
+        group.until(() -> follower.group.knownCommitIndex() >= index);
         group.isolate(follower);
         assertRejected(group.failure(follower.propose("three")));
         assertRejected(group.failure(follower.group.readIndex()));
@@ -71,8 +75,75 @@ public abstract class ReplicatedConsensusTck extends ConsensusTck {
 
       assertThat(read.exceptionally(failure -> index).join()).isGreaterThanOrEqualTo(index);
       assertThat(group.failure(lost).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+      group.until(() -> Objects.equals(old.machine.leader(), old.group.leader()));
       awaitEverywhere(group, index);
       assertThat(old.machine.words()).containsSubsequence("one", "two").doesNotContain("lost");
+    }
+  }
+
+  /** Returns a leader that is cut off, once it has appended an entry that it cannot commit. */
+  private static Pending appendAlone(
+      TestGroup group, Function<TestMember, CompletableFuture<?>> call) {
+    while (true) {
+      TestMember leader = group.leader();
+      group.isolate(leader);
+      long before = leader.storage.lastIndex();
+      CompletableFuture<?> result = call.apply(leader);
+      group.until(() -> result.isDone() || leader.storage.lastIndex() > before);
+      if (leader.storage.lastIndex() > before) {
+        return new Pending(leader, result);
+      }
+      // A busy machine has let the leader step down first.
+      group.heal();
+    }
+  }
+
+  private record Pending(TestMember leader, CompletableFuture<?> result) {}
+
+  @Test
+  void appendedCommandIsInDoubtAfterALossOfLeadership() {
+    try (TestGroup group = three()) {
+      Pending pending = appendAlone(group, leader -> leader.propose("word"));
+      group.commit("other");
+      group.heal();
+
+      assertThat(group.failure(pending.result).outcome()).isEqualTo(Outcome.IN_DOUBT);
+    }
+  }
+
+  @Test
+  void appendedCommandIsInDoubtAfterAStop() {
+    try (TestGroup group = three()) {
+      Pending pending = appendAlone(group, leader -> leader.propose("word"));
+      group.result(pending.leader.group.stop());
+
+      assertThat(group.failure(pending.result).outcome()).isEqualTo(Outcome.IN_DOUBT);
+    }
+  }
+
+  @Test
+  void uncommittedChangeOfTheMembersIsNotReportedAsCommitted() {
+    try (TestGroup group = three()) {
+      NodeId added = TestGroup.id(4);
+      ConsensusGroup leader = appendAlone(group, it -> it.group.addLearner(added)).leader.group;
+      group.until(() -> leader.membership().members().contains(added));
+
+      assertThat(leader.committedMembership().members()).doesNotContain(added);
+    }
+  }
+
+  @Test
+  void followerWithoutRoomAppendsNothing() {
+    try (TestGroup group = three()) {
+      awaitEverywhere(group, group.commit("one"));
+      TestMember full = group.othersThan(group.leader()).get(0);
+      full.hasRoom = false;
+      long index = group.commit("two");
+      group.until(() -> full.wasRefusedRoom || full.storage.lastIndex() >= index);
+
+      assertThat(full.storage.lastIndex()).isLessThan(index);
+      full.hasRoom = true;
+      awaitEverywhere(group, index);
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 /** The members of one group and the network between them. It checks the rules of safety. */
 final class TestGroup implements AutoCloseable {
-  private static final int SNAPSHOT_EVERY = 1_000;
+  static final int SNAPSHOT_EVERY = 1_000;
 
   private final ConsensusFactory factory;
   private final List<NodeId> founders;
@@ -44,7 +44,7 @@ final class TestGroup implements AutoCloseable {
 
   static TestGroup start(ConsensusFactory factory, int voters) {
     TestGroup group = new TestGroup(factory, voters);
-    factory.check(voters);
+    factory.check();
     group.founders.forEach(group::start);
     return group;
   }
@@ -185,6 +185,13 @@ final class TestGroup implements AutoCloseable {
   void checkLeader(int term, NodeId leader) {
     NodeId other = leaders.putIfAbsent(term, leader);
     check(other == null || other.equals(leader), "term " + term + " has two leaders");
+    long votes = disks.values().stream().filter(disk -> disk.hasVoted(term, leader)).count();
+    check(votes > founders.size() / 2, "%s leads with %s durable votes".formatted(leader, votes));
+    long behind =
+        members().stream().filter(it -> !it.id.equals(leader) && it.group.term() < term).count();
+    check(
+        disks.size() - behind > founders.size() / 2,
+        "%s leads term %s, which no majority reports".formatted(leader, term));
   }
 
   @Override

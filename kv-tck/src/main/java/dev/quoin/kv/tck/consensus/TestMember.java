@@ -12,8 +12,12 @@ import dev.quoin.kv.spi.consensus.GroupConfig;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One node of a {@link TestGroup}, from its start until it stops or loses power. */
 final class TestMember implements ConsensusContext {
@@ -29,11 +33,16 @@ final class TestMember implements ConsensusContext {
   /** Syncs wait for this future, and fail if it does. */
   private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
+  private final List<MemoryStorage> logs = new CopyOnWriteArrayList<>();
+
   volatile boolean isSyncHeld;
+  volatile boolean hasRoom = true;
+  volatile boolean wasRefusedRoom;
 
   TestMember(TestGroup all, ConsensusFactory factory, GroupConfig config, MemoryStorage storage) {
     this.id = config.self();
     this.storage = storage;
+    logs.add(storage);
     this.machine = new WordList(all);
     this.consensus = factory.start(this);
     this.group = consensus.open(config, storage, machine);
@@ -46,6 +55,10 @@ final class TestMember implements ConsensusContext {
 
   boolean leads() {
     return id.equals(group.leader()) && group.commitIndexAsLeader(group.term()) > 0;
+  }
+
+  void shareSyncsWith(MemoryStorage other) {
+    logs.add(other);
   }
 
   void holdSyncs() {
@@ -87,18 +100,24 @@ final class TestMember implements ConsensusContext {
   }
 
   @Override
+  public long memoryBytes() {
+    return 256L << 20;
+  }
+
+  @Override
   public long channel() {
     return CHANNEL;
   }
 
   @Override
   public long written() {
-    return storage.written();
+    return logs.stream().mapToLong(MemoryStorage::written).sum();
   }
 
   @Override
   public void sync() {
-    int written = storage.written();
+    Map<MemoryStorage, Integer> written = new HashMap<>();
+    logs.forEach(log -> written.put(log, log.written()));
     CompletableFuture<Void> now = disk;
     isSyncHeld |= !now.isDone();
     try {
@@ -106,12 +125,16 @@ final class TestMember implements ConsensusContext {
     } catch (CompletionException e) {
       throw KvException.inDoubt(ErrorCode.IO_ERROR, "the sync failed", e);
     }
-    storage.syncUpTo(written);
+    written.forEach(MemoryStorage::syncUpTo);
   }
 
   @Override
   public boolean hasRoom(long bytes) {
-    return true;
+    boolean answer = hasRoom;
+    if (!answer) {
+      wasRefusedRoom = true;
+    }
+    return answer;
   }
 
   @Override

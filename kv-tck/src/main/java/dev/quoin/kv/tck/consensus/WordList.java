@@ -90,8 +90,10 @@ final class WordList implements GroupStateMachine {
   }
 
   @Override
-  public synchronized void leaderChanged(@Nullable NodeId now, int term) {
-    leader = now;
+  public void leaderChanged(@Nullable NodeId now, int term) {
+    synchronized (this) {
+      leader = now;
+    }
     if (now != null) {
       group.checkLeader(term, now);
     }

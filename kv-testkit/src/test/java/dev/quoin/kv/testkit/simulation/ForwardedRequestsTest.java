@@ -22,9 +22,12 @@ import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -154,12 +157,20 @@ class ForwardedRequestsTest {
 
   private static void writeWhileALeaderIsPaused(VirtualCluster cluster) {
     Connection n1 = connect(cluster, "n1");
-    awaitLeader(cluster, "n2");
-    cluster.pause("n2");
+    Supplier<Optional<String>> remoteLeader =
+        () ->
+            cluster.node("n1").cluster().replicas().stream()
+                .filter(replica -> replica.pool().equals(ClusterOperations.POOL))
+                .flatMap(replica -> Stream.ofNullable(replica.leader()))
+                .filter(leader -> !leader.equals("n1"))
+                .findFirst();
+    cluster.until("another node to lead a shard", () -> remoteLeader.get().isPresent());
+    String paused = remoteLeader.get().orElseThrow();
+    cluster.pause(paused);
     assertThat(write(cluster, n1).stream().map(cluster::await))
         .hasOnlyElementsOfType(Response.Written.class);
-    cluster.resume("n2");
-    awaitLeader(cluster, "n2");
+    cluster.resume(paused);
+    cluster.run(Duration.ofSeconds(2));
   }
 
   private static void awaitLeader(VirtualCluster cluster, String node) {

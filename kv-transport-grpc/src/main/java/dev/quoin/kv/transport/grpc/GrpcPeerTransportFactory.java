@@ -1,10 +1,13 @@
 package dev.quoin.kv.transport.grpc;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
+import dev.quoin.kv.transport.grpc.peer.GrpcPeerTransport;
+import org.jspecify.annotations.Nullable;
 
 /** Provides {@link GrpcTransport#peer} under the name {@code grpc}. */
 public final class GrpcPeerTransportFactory implements PeerTransportFactory {
@@ -29,14 +32,21 @@ public final class GrpcPeerTransportFactory implements PeerTransportFactory {
 
   @Override
   public PeerTransport create(Platform platform) {
-    if (base.tls() != null) {
-      throw Wiring.tlsNotConfigured(base, "quoin.cluster.peer.tls");
-    }
-    return GrpcTransport.peer(base.platform(Wiring.platform(base.platform(), platform)));
+    return create(platform, null, HeapShare.WHOLE.heapBytes());
   }
 
   @Override
   public PeerTransport create(Platform platform, Tls tls) {
-    return GrpcTransport.peer(base.platform(Wiring.platform(base.platform(), platform)).tls(tls));
+    return create(platform, tls, HeapShare.WHOLE.heapBytes());
+  }
+
+  @Override
+  public PeerTransport create(Platform platform, @Nullable Tls tls, long memoryBytes) {
+    if (tls == null && base.tls() != null) {
+      throw Wiring.tlsNotConfigured(base, "quoin.cluster.peer.tls");
+    }
+    return new GrpcPeerTransport(
+        base.platform(Wiring.platform(base.platform(), platform)).tls(tls),
+        new HeapShare(memoryBytes));
   }
 }

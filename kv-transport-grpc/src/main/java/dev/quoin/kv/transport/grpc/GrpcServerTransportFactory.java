@@ -1,13 +1,15 @@
 package dev.quoin.kv.transport.grpc;
 
+import dev.quoin.kv.spi.internal.wiring.OptionValues;
+import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Creates the gRPC server transport from configuration. The settings {@code threads}, {@code
@@ -15,15 +17,15 @@ import java.util.function.Function;
  * GrpcOptions}.
  */
 public final class GrpcServerTransportFactory implements ServerTransportFactory {
-  /** Reads the value that each setting controls. */
-  private static final Map<String, Function<GrpcOptions, Object>> VALUES =
-      Map.of(
-          "threads",
-          GrpcOptions::threads,
-          "keep-alive-seconds",
-          GrpcOptions::keepAlive,
-          "default-timeout-millis",
-          GrpcOptions::defaultTimeout);
+  private static final GrpcOptions DEFAULTS = GrpcOptions.defaults();
+  private static final Setting<Integer> THREADS =
+      Setting.number("threads", DEFAULTS.threads()).checked(it -> DEFAULTS.threads(it).threads());
+  private static final Setting<Duration> KEEP_ALIVE =
+      Setting.duration("keep-alive-seconds", ChronoUnit.SECONDS, DEFAULTS.keepAlive())
+          .checked(it -> DEFAULTS.keepAlive(it).keepAlive());
+  private static final Setting<Duration> DEFAULT_TIMEOUT =
+      Setting.duration("default-timeout-millis", ChronoUnit.MILLIS, DEFAULTS.defaultTimeout())
+          .checked(it -> DEFAULTS.defaultTimeout(it).defaultTimeout());
 
   private final GrpcOptions base;
 
@@ -47,21 +49,27 @@ public final class GrpcServerTransportFactory implements ServerTransportFactory 
 
   @Override
   public ServerTransport create(Platform platform, Map<String, String> settings) {
-    GrpcOptions[] options = {base.platform(Wiring.platform(base.platform(), platform))};
-    new SettingsReader("transport " + name(), settings)
-        .smallNumber("threads", value -> options[0] = options[0].threads(value))
-        .duration(
-            "keep-alive-seconds",
-            ChronoUnit.SECONDS,
-            value -> options[0] = options[0].keepAlive(value))
-        .duration(
-            "default-timeout-millis",
-            ChronoUnit.MILLIS,
-            value -> options[0] = options[0].defaultTimeout(value))
-        .end();
+    OptionValues inCode = OptionValues.NONE;
+    inCode = unlessDefault(inCode, THREADS, base.threads());
+    inCode = unlessDefault(inCode, KEEP_ALIVE, base.keepAlive());
+    inCode = unlessDefault(inCode, DEFAULT_TIMEOUT, base.defaultTimeout());
+    OptionValues values =
+        inCode.merge(
+            "transport " + name(),
+            GrpcOptions.class,
+            List.of(THREADS, KEEP_ALIVE, DEFAULT_TIMEOUT),
+            settings);
     ServerTransport transport =
         GrpcTransport.server(
-            Wiring.agreed(GrpcOptions.defaults(), base, options[0], settings, VALUES));
+            base.platform(Wiring.platform(base.platform(), platform))
+                .threads(values.get(THREADS))
+                .keepAlive(values.get(KEEP_ALIVE))
+                .defaultTimeout(values.get(DEFAULT_TIMEOUT)));
     return base.tls() == null ? transport : Wiring.requiringTls(transport, base);
+  }
+
+  /** A record does not say which of its components were set, so a default counts as unset. */
+  private static <T> OptionValues unlessDefault(OptionValues values, Setting<T> setting, T value) {
+    return value.equals(values.get(setting)) ? values : values.with(setting, value);
   }
 }

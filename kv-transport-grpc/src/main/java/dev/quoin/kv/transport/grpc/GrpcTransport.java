@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.ServerTransport;
@@ -47,6 +48,6 @@ public final class GrpcTransport {
 
   /** Returns a new node-to-node transport with the given options. The caller must close it. */
   public static PeerTransport peer(GrpcOptions options) {
-    return new GrpcPeerTransport(options);
+    return new GrpcPeerTransport(options, HeapShare.WHOLE);
   }
 }

@@ -2,9 +2,6 @@ package dev.quoin.kv.transport.grpc;
 
 import com.google.inject.AbstractModule;
 import com.google.inject.Provider;
-import com.google.inject.name.Named;
-import com.google.inject.name.Names;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
@@ -36,13 +33,8 @@ public final class GrpcTransportModule extends AbstractModule {
 
   @Override
   protected void configure() {
-    Named chosen = Names.named(Wiring.CHOSEN + GrpcTransport.NAME);
-    bind(ServerTransportFactory.class)
-        .annotatedWith(chosen)
-        .toInstance(new GrpcServerTransportFactory(options));
-    bind(PeerTransportFactory.class)
-        .annotatedWith(chosen)
-        .toInstance(new GrpcPeerTransportFactory(options));
+    bind(ServerTransportFactory.class).toInstance(new GrpcServerTransportFactory(options));
+    bind(PeerTransportFactory.class).toInstance(new GrpcPeerTransportFactory(options));
     bindOnce(ServerTransport.class, () -> GrpcTransport.server(options));
     bindOnce(ClientTransport.class, () -> GrpcTransport.client(options));
     bindOnce(PeerTransport.class, () -> GrpcTransport.peer(options));

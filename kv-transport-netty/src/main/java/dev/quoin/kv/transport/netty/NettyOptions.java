@@ -3,11 +3,14 @@ package dev.quoin.kv.transport.netty;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.spi.internal.wiring.OptionValues;
+import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.tls.Tls;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Immutable options for a {@link NettyTransport}. {@link #defaults} suits most applications. */
@@ -16,36 +19,48 @@ public final class NettyOptions {
   public static final int DEFAULT_MAX_FRAME_BYTES = 20 << 20;
 
   private static final int MIN_FRAME_BYTES = 4 << 10;
+
+  // The numbers whose default is 0 are derived when a transport is created.
+  private static final Setting<Integer> THREADS =
+      Setting.number("threads", 0).within("threads", Integer::longValue, 1, Long.MAX_VALUE);
+  private static final Setting<Long> HELD_BYTES =
+      Setting.size("held-bytes", 0).within("heldBytes", Long::longValue, 1, Long.MAX_VALUE);
+  private static final Setting<Integer> MAX_QUEUED_BYTES =
+      Setting.inCode(0).within("maxQueuedBytes", Integer::longValue, 1, Long.MAX_VALUE);
+
+  private static final Setting<Boolean> EPOLL = Setting.flag("epoll", true);
+  private static final Setting<String> DEFAULT_KEYSPACE =
+      Setting.text("default-keyspace", Kv.DEFAULT_KEYSPACE);
+  private static final Setting<Duration> TEXT_TIMEOUT =
+      positive(
+          Setting.duration(
+              "text-timeout-millis", ChronoUnit.MILLIS, TextConnection.REQUEST_TIMEOUT),
+          "textTimeout");
+  private static final Setting<Integer> MAX_FRAME_BYTES =
+      Setting.inCode(DEFAULT_MAX_FRAME_BYTES)
+          .within("maxFrameBytes", Integer::longValue, MIN_FRAME_BYTES, Long.MAX_VALUE);
+  private static final Setting<String> CLUSTER_ID = Setting.inCode("");
+  private static final Setting<Duration> KEEP_ALIVE =
+      positive(Setting.inCode(Duration.ofSeconds(15)), "keepAlive");
+  private static final Setting<Duration> CONNECT_TIMEOUT =
+      positive(Setting.inCode(Duration.ofSeconds(2)), "connectTimeout");
+  private static final Setting<Duration> LONGEST_PAUSE =
+      positive(Setting.inCode(Duration.ofSeconds(1)), "longestPause");
+  private static final List<Setting<?>> SETTINGS =
+      List.of(THREADS, HELD_BYTES, EPOLL, DEFAULT_KEYSPACE, TEXT_TIMEOUT);
+
   private static final NettyOptions DEFAULTS = builder().build();
 
-  private final Platform platform;
-  private final int threads;
-  private final boolean epoll;
-  private final int maxFrameBytes;
-  private final String clusterId;
-  private final Duration keepAlive;
-  private final Duration connectTimeout;
-  private final Duration longestPause;
-  private final int maxQueuedBytes;
-  private final String defaultKeyspace;
-  private final Duration textTimeout;
-  private final long heldBytes;
+  private final OptionValues values;
   private final @Nullable Tls tls;
 
   private NettyOptions(Builder builder) {
-    this.platform = builder.platform;
-    this.threads = builder.threads;
-    this.epoll = builder.epoll;
-    this.maxFrameBytes = builder.maxFrameBytes;
-    this.clusterId = builder.clusterId;
-    this.keepAlive = builder.keepAlive;
-    this.connectTimeout = builder.connectTimeout;
-    this.longestPause = builder.longestPause;
-    this.maxQueuedBytes = builder.maxQueuedBytes;
-    this.defaultKeyspace = builder.defaultKeyspace;
-    this.textTimeout = builder.textTimeout;
-    this.heldBytes = builder.heldBytes;
+    this.values = builder.values;
     this.tls = builder.tls;
+  }
+
+  private static Setting<Duration> positive(Setting<Duration> setting, String label) {
+    return setting.within(label + " in ms", Duration::toMillis, 1, Long.MAX_VALUE);
   }
 
   /** Returns the default options. */
@@ -58,79 +73,77 @@ public final class NettyOptions {
     return new Builder();
   }
 
-  /** Returns a builder with these options, for a transport that a node creates. */
-  Builder forNode(Platform nodePlatform) {
-    Builder copy = new Builder();
-    copy.platform = Wiring.platform(platform, nodePlatform);
-    copy.threads = threads;
-    copy.epoll = epoll;
-    copy.maxFrameBytes = maxFrameBytes;
-    copy.clusterId = clusterId;
-    copy.keepAlive = keepAlive;
-    copy.connectTimeout = connectTimeout;
-    copy.longestPause = longestPause;
-    copy.maxQueuedBytes = maxQueuedBytes;
-    copy.defaultKeyspace = defaultKeyspace;
-    copy.textTimeout = textTimeout;
-    copy.heldBytes = heldBytes;
-    copy.tls = tls;
+  /**
+   * Returns a builder with these options and a node's settings, for a transport that it creates.
+   */
+  Builder forNode(Platform platform, Map<String, String> settings) {
+    Builder copy = new Builder().tls(tls);
+    copy.values =
+        values
+            .onNode(platform)
+            .merge("transport " + NettyTransport.NAME, NettyOptions.class, SETTINGS, settings);
     return copy;
   }
 
   /** Returns the platform that supplies the clock, scheduler and randomness. */
   public Platform platform() {
-    return platform;
+    return values.get(Setting.PLATFORM);
   }
 
   /** Returns the configured number of event loops, or {@code fallback} if none was set. */
   int threadsOr(int fallback) {
-    return threads == 0 ? fallback : threads;
+    return values.isSet(THREADS) ? values.get(THREADS) : fallback;
   }
 
   /** Returns whether native epoll is used where it is available. */
   public boolean epoll() {
-    return epoll;
+    return values.get(EPOLL);
   }
 
   /** Returns the maximum size in bytes of a frame that a client or a peer link accepts. */
   public int maxFrameBytes() {
-    return maxFrameBytes;
+    return values.get(MAX_FRAME_BYTES);
   }
 
   /** Returns the cluster ID that a client expects, or an empty string to accept any cluster. */
   public String clusterId() {
-    return clusterId;
+    return values.get(CLUSTER_ID);
   }
 
   /** Returns how long a connection may be idle before a keep-alive ping is sent. */
   public Duration keepAlive() {
-    return keepAlive;
+    return values.get(KEEP_ALIVE);
   }
 
   /** Returns the timeout for one connection attempt of a peer link. */
   public Duration connectTimeout() {
-    return connectTimeout;
+    return values.get(CONNECT_TIMEOUT);
   }
 
   /** Returns the upper bound of a peer link's reconnect backoff, before jitter. */
   public Duration longestPause() {
-    return longestPause;
+    return values.get(LONGEST_PAUSE);
   }
 
   /** Returns the maximum number of bytes queued on a peer link. */
   public int maxQueuedBytes() {
-    // Clients build options too, and need not pay for looking up the direct memory.
-    return maxQueuedBytes > 0 ? maxQueuedBytes : (int) Math.min(HeapShare.ofBuffers(16), 32 << 20);
+    return maxQueuedBytes(HeapShare.WHOLE);
+  }
+
+  int maxQueuedBytes(HeapShare heap) {
+    return values.isSet(MAX_QUEUED_BYTES)
+        ? values.get(MAX_QUEUED_BYTES)
+        : (int) Math.min(heap.ofBuffers(16), 32 << 20);
   }
 
   /** Returns the keyspace for RESP and JSON-lines requests that do not specify one. */
   public String defaultKeyspace() {
-    return defaultKeyspace;
+    return values.get(DEFAULT_KEYSPACE);
   }
 
   /** Returns the timeout for RESP and JSON-lines requests, which carry no deadline. */
   public Duration textTimeout() {
-    return textTimeout;
+    return values.get(TEXT_TIMEOUT);
   }
 
   /**
@@ -138,7 +151,7 @@ public final class NettyOptions {
    * connections of a listener, or 0 for the default.
    */
   public long heldBytes() {
-    return heldBytes;
+    return values.get(HELD_BYTES);
   }
 
   /** Returns the TLS configuration for clients and peer connections, or null for plaintext. */
@@ -148,26 +161,14 @@ public final class NettyOptions {
 
   /** A builder of {@link NettyOptions}. Not thread-safe. */
   public static final class Builder {
-    private Platform platform = Platform.system();
-    private int threads;
-    private boolean epoll = true;
-    private int maxFrameBytes = DEFAULT_MAX_FRAME_BYTES;
-    private String clusterId = "";
-    private Duration keepAlive = Duration.ofSeconds(15);
-    private Duration connectTimeout = Duration.ofSeconds(2);
-    private Duration longestPause = Duration.ofSeconds(1);
-    private int maxQueuedBytes;
-    private String defaultKeyspace = Kv.DEFAULT_KEYSPACE;
-    private Duration textTimeout = TextConnection.REQUEST_TIMEOUT;
-    private long heldBytes;
+    private OptionValues values = OptionValues.NONE;
     private @Nullable Tls tls;
 
     private Builder() {}
 
     /** Sets the source of time, scheduling and randomness; by default {@link Platform#system}. */
     public Builder platform(Platform platform) {
-      this.platform = platform;
-      return this;
+      return with(Setting.PLATFORM, platform);
     }
 
     /**
@@ -175,14 +176,12 @@ public final class NettyOptions {
      * and at most two for a client or a peer transport.
      */
     public Builder threads(int count) {
-      threads = Math.toIntExact(SettingsReader.inRange("threads", count, 1, Long.MAX_VALUE));
-      return this;
+      return with(THREADS, count);
     }
 
     /** Sets whether to use native epoll where it is available (the default) or always NIO. */
     public Builder epoll(boolean wanted) {
-      epoll = wanted;
-      return this;
+      return with(EPOLL, wanted);
     }
 
     /**
@@ -190,10 +189,7 @@ public final class NettyOptions {
      * and the minimum 4 KiB.
      */
     public Builder maxFrameBytes(int bytes) {
-      maxFrameBytes =
-          Math.toIntExact(
-              SettingsReader.inRange("maxFrameBytes", bytes, MIN_FRAME_BYTES, Long.MAX_VALUE));
-      return this;
+      return with(MAX_FRAME_BYTES, bytes);
     }
 
     /**
@@ -201,8 +197,7 @@ public final class NettyOptions {
      * connection. By default any cluster is accepted.
      */
     public Builder clusterId(String id) {
-      clusterId = id;
-      return this;
+      return with(CLUSTER_ID, id);
     }
 
     /**
@@ -210,16 +205,12 @@ public final class NettyOptions {
      * closed if no data arrives within the same time after the ping. The default is 15 seconds.
      */
     public Builder keepAlive(Duration pause) {
-      SettingsReader.inRange("keepAlive in ms", pause.toMillis(), 1, Long.MAX_VALUE);
-      keepAlive = pause;
-      return this;
+      return with(KEEP_ALIVE, pause);
     }
 
     /** Sets the timeout for one connection attempt of a peer link. The default is 2 seconds. */
     public Builder connectTimeout(Duration timeout) {
-      SettingsReader.inRange("connectTimeout in ms", timeout.toMillis(), 1, Long.MAX_VALUE);
-      connectTimeout = timeout;
-      return this;
+      return with(CONNECT_TIMEOUT, timeout);
     }
 
     /**
@@ -227,9 +218,7 @@ public final class NettyOptions {
      * to the same amount. The default is 1 second.
      */
     public Builder longestPause(Duration pause) {
-      SettingsReader.inRange("longestPause in ms", pause.toMillis(), 1, Long.MAX_VALUE);
-      longestPause = pause;
-      return this;
+      return with(LONGEST_PAUSE, pause);
     }
 
     /**
@@ -238,9 +227,7 @@ public final class NettyOptions {
      * MiB. An empty queue accepts a message of any size.
      */
     public Builder maxQueuedBytes(int bytes) {
-      maxQueuedBytes =
-          Math.toIntExact(SettingsReader.inRange("maxQueuedBytes", bytes, 1, Long.MAX_VALUE));
-      return this;
+      return with(MAX_QUEUED_BYTES, bytes);
     }
 
     /**
@@ -248,15 +235,12 @@ public final class NettyOptions {
      * {@link Kv#DEFAULT_KEYSPACE}.
      */
     public Builder defaultKeyspace(String name) {
-      defaultKeyspace = name;
-      return this;
+      return with(DEFAULT_KEYSPACE, name);
     }
 
     /** Sets the timeout for RESP and JSON-lines requests. The default is 10 seconds. */
     public Builder textTimeout(Duration timeout) {
-      SettingsReader.inRange("textTimeout in ms", timeout.toMillis(), 1, Long.MAX_VALUE);
-      textTimeout = timeout;
-      return this;
+      return with(TEXT_TIMEOUT, timeout);
     }
 
     /**
@@ -266,8 +250,7 @@ public final class NettyOptions {
      * size, if that is within two thirds of the direct memory.
      */
     public Builder heldBytes(long bytes) {
-      heldBytes = SettingsReader.inRange("heldBytes", bytes, 1, Long.MAX_VALUE);
-      return this;
+      return with(HELD_BYTES, bytes);
     }
 
     /**
@@ -277,6 +260,11 @@ public final class NettyOptions {
      */
     public Builder tls(@Nullable Tls certificates) {
       tls = certificates;
+      return this;
+    }
+
+    private <T> Builder with(Setting<T> setting, T value) {
+      values = values.with(setting, value);
       return this;
     }
 

@@ -1,10 +1,13 @@
 package dev.quoin.kv.transport.netty;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Provides {@link NettyTransport#peer} under the name {@code netty}. */
 public final class NettyPeerTransportFactory implements PeerTransportFactory {
@@ -29,14 +32,20 @@ public final class NettyPeerTransportFactory implements PeerTransportFactory {
 
   @Override
   public PeerTransport create(Platform platform) {
-    if (base.tls() != null) {
-      throw Wiring.tlsNotConfigured(base, "quoin.cluster.peer.tls");
-    }
-    return NettyTransport.peer(base.forNode(platform).build());
+    return create(platform, null, HeapShare.WHOLE.heapBytes());
   }
 
   @Override
   public PeerTransport create(Platform platform, Tls tls) {
-    return NettyTransport.peer(base.forNode(platform).tls(tls).build());
+    return create(platform, tls, HeapShare.WHOLE.heapBytes());
+  }
+
+  @Override
+  public PeerTransport create(Platform platform, @Nullable Tls tls, long memoryBytes) {
+    if (tls == null && base.tls() != null) {
+      throw Wiring.tlsNotConfigured(base, "quoin.cluster.peer.tls");
+    }
+    return NettyTransport.peer(
+        base.forNode(platform, Map.of()).tls(tls).build(), new HeapShare(memoryBytes));
   }
 }

@@ -2,12 +2,9 @@ package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Creates the Netty server transport from settings: {@code threads}, {@code epoll} (true or false),
@@ -15,20 +12,6 @@ import java.util.function.Function;
  * corresponding methods of {@link NettyOptions.Builder}.
  */
 public final class NettyServerTransportFactory implements ServerTransportFactory {
-  /** Reads the value that each setting controls. */
-  private static final Map<String, Function<NettyOptions, Object>> VALUES =
-      Map.of(
-          "threads",
-          options -> options.threadsOr(0),
-          "epoll",
-          NettyOptions::epoll,
-          "default-keyspace",
-          NettyOptions::defaultKeyspace,
-          "text-timeout-millis",
-          NettyOptions::textTimeout,
-          "held-bytes",
-          NettyOptions::heldBytes);
-
   private final NettyOptions base;
 
   /** Creates a factory with the default options. Also called by {@link java.util.ServiceLoader}. */
@@ -37,8 +20,8 @@ public final class NettyServerTransportFactory implements ServerTransportFactory
   }
 
   /**
-   * Creates a factory whose transports have these options. Settings may change only those that are
-   * defaults.
+   * Creates a factory whose transports have these options. A setting may not contradict an option
+   * that was set.
    */
   public NettyServerTransportFactory(NettyOptions options) {
     this.base = options;
@@ -51,17 +34,7 @@ public final class NettyServerTransportFactory implements ServerTransportFactory
 
   @Override
   public ServerTransport create(Platform platform, Map<String, String> settings) {
-    NettyOptions.Builder options = base.forNode(platform);
-    new SettingsReader("transport " + name(), settings)
-        .smallNumber("threads", options::threads)
-        .flag("epoll", options::epoll)
-        .text("default-keyspace", options::defaultKeyspace)
-        .duration("text-timeout-millis", ChronoUnit.MILLIS, options::textTimeout)
-        .size("held-bytes", options::heldBytes)
-        .end();
-    ServerTransport transport =
-        NettyTransport.server(
-            Wiring.agreed(NettyOptions.defaults(), base, options.build(), settings, VALUES));
+    ServerTransport transport = NettyTransport.server(base.forNode(platform, settings).build());
     return base.tls() == null ? transport : Wiring.requiringTls(transport, base);
   }
 }

@@ -6,9 +6,11 @@ import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
@@ -59,7 +61,7 @@ public final class NettyTransport {
    * listener is closed.
    */
   public static ServerTransport server(NettyOptions options) {
-    return new NettyServerTransport(NAME, new NettyServer(protocols(options)), options);
+    return new NettyServerTransport(NAME, options);
   }
 
   /** Returns a new node-to-node transport with the default options. The caller must close it. */
@@ -69,6 +71,10 @@ public final class NettyTransport {
 
   /** Returns a new node-to-node transport. The caller must close it to stop its event loops. */
   public static PeerTransport peer(NettyOptions options) {
+    return peer(options, HeapShare.WHOLE);
+  }
+
+  static PeerTransport peer(NettyOptions options, HeapShare heap) {
     return new NettyPeers(
         options.threadsOr(processors() > 2 ? 2 : 1),
         options.epoll(),
@@ -78,16 +84,17 @@ public final class NettyTransport {
             options.keepAlive(),
             options.connectTimeout(),
             options.longestPause(),
-            options.maxQueuedBytes(),
-            options.tls()));
+            options.maxQueuedBytes(heap),
+            options.tls(),
+            heap));
   }
 
   /** Returns the protocols that share the client port, in the order in which they are detected. */
-  private static List<WireProtocol> protocols(NettyOptions options) {
+  private static List<WireProtocol> protocols(NettyOptions options, HeapShare heap) {
     return List.of(
         new NativeProtocol(),
         new JsonProtocol(options.textTimeout()),
-        new RespProtocol(options.platform(), options.textTimeout()));
+        new RespProtocol(options.platform(), options.textTimeout(), heap));
   }
 
   private static int processors() {
@@ -95,7 +102,7 @@ public final class NettyTransport {
   }
 
   /** The server transport for the native protocol, RESP and JSON lines. */
-  private record NettyServerTransport(String name, NettyServer server, NettyOptions options)
+  private record NettyServerTransport(String name, NettyOptions options)
       implements ServerTransport {
     @Override
     public boolean hasTls() {
@@ -104,11 +111,22 @@ public final class NettyTransport {
 
     @Override
     public Listener listen(ListenOptions listen, RequestHandler handler) {
-      MemoryBudget memory = MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes());
-      return server.listen(
-          EventLoops.open("quoin-netty-server", options.threadsOr(processors()), options.epoll()),
-          new ListenerContext(
-              handler, listen, options.platform().clock(), options.defaultKeyspace(), memory));
+      return listen(listen, handler, HeapShare.WHOLE);
+    }
+
+    @Override
+    public Listener listen(ListenOptions listen, RequestHandler handler, NodeProbe node) {
+      return listen(listen, handler, new HeapShare(node.memoryBytes()));
+    }
+
+    private Listener listen(ListenOptions listen, RequestHandler handler, HeapShare heap) {
+      MemoryBudget memory = MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes(), heap);
+      return new NettyServer(protocols(options, heap))
+          .listen(
+              EventLoops.open(
+                  "quoin-netty-server", options.threadsOr(processors()), options.epoll()),
+              new ListenerContext(
+                  handler, listen, options.platform().clock(), options.defaultKeyspace(), memory));
     }
   }
 }

@@ -2,9 +2,6 @@ package dev.quoin.kv.transport.netty;
 
 import com.google.inject.AbstractModule;
 import com.google.inject.Provider;
-import com.google.inject.name.Named;
-import com.google.inject.name.Names;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
@@ -36,13 +33,8 @@ public final class NettyTransportModule extends AbstractModule {
 
   @Override
   protected void configure() {
-    Named chosen = Names.named(Wiring.CHOSEN + NettyTransport.NAME);
-    bind(ServerTransportFactory.class)
-        .annotatedWith(chosen)
-        .toInstance(new NettyServerTransportFactory(options));
-    bind(PeerTransportFactory.class)
-        .annotatedWith(chosen)
-        .toInstance(new NettyPeerTransportFactory(options));
+    bind(ServerTransportFactory.class).toInstance(new NettyServerTransportFactory(options));
+    bind(PeerTransportFactory.class).toInstance(new NettyPeerTransportFactory(options));
     bindOnce(ServerTransport.class, () -> NettyTransport.server(options));
     bindOnce(ClientTransport.class, () -> NettyTransport.client(options));
     bindOnce(PeerTransport.class, () -> NettyTransport.peer(options));

@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.cluster.hosting;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Fullness.Use;
-import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Duration;
@@ -20,18 +19,17 @@ final class FullnessMeter {
   private final String node;
   private final GroupParts parts;
   private final HostedGroups groups;
-  private final long memoryBytes;
+  private final IndexBudget budget;
   private final Alarm memoryAlarm = new Alarm("index memory");
   private final Alarm diskAlarm = new Alarm("disk");
 
   private long measuredAtNanos;
 
-  /** Creates a meter. {@code memoryBytes} is the node's budget, or 0 for that of the process. */
-  FullnessMeter(String node, GroupParts parts, HostedGroups groups, long memoryBytes) {
+  FullnessMeter(String node, GroupParts parts, HostedGroups groups, IndexBudget budget) {
     this.node = node;
     this.parts = parts;
     this.groups = groups;
-    this.memoryBytes = memoryBytes;
+    this.budget = budget;
     this.measuredAtNanos = parts.platform().clock().nanos() - PERIOD.toNanos();
   }
 
@@ -64,10 +62,7 @@ final class FullnessMeter {
     if (peakBytes == 0 && !engines.isEmpty()) {
       return Use.UNLIMITED;
     }
-    // The figure of the process includes its other stores, but not the copies that merges make.
-    return memoryBytes > 0
-        ? Use.ofMemory(peakBytes, memoryBytes)
-        : Use.ofMemory(Math.max(peakBytes, ProcessMemory.usedBytes()), ProcessMemory.limitBytes());
+    return budget.measured(peakBytes);
   }
 
   /** Logs once when a resource runs low, once when it is full, and once when it has recovered. */

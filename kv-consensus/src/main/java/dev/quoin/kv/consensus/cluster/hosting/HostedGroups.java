@@ -238,8 +238,9 @@ public final class HostedGroups implements AutoCloseable {
               } catch (RuntimeException | Error e) {
                 // Leave the group in inFlight so that the task is not retried.
                 failed.accept(e);
+              } finally {
+                done.complete(null);
               }
-              done.complete(null);
               reconcile();
             });
   }

@@ -19,6 +19,7 @@ public record NodeConsensusContext(
     NodeId node,
     Platform platform,
     Duration heartbeat,
+    long memoryBytes,
     long channel,
     SharedLog log,
     DiskSpace diskSpace,

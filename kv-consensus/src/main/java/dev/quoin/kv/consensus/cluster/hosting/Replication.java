@@ -40,7 +40,6 @@ import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Closers;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transport.Identity;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,6 +108,7 @@ public final class Replication implements AutoCloseable {
               given.platform().files(), options.directory(), physical, options.logBytes());
       Consensus consensus = startConsensus(options, given, log);
       opened.add(consensus::close);
+      IndexBudget indexes = new IndexBudget(options.heap(), given.memoryBytes());
       this.parts =
           new GroupParts(
               given.platform(),
@@ -117,24 +117,24 @@ public final class Replication implements AutoCloseable {
               diskSpace,
               new Admission(options.node(), this::isEssential),
               new PeerHealth(),
-              HistoryBudget.defaults(given.platform().clock()),
+              options.heap(),
+              HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
               consensus,
               consensus.afterTask(
                   new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS)),
               new ReadThreads(given.platform().scheduler()::execute),
               context.rounds(),
               context.shards(),
-              at -> {
-                StorageEngine engine =
-                    given
-                        .engine()
-                        .open(at, given.platform(), given.storage(), given.engineSettings());
-                engine.markAsReplica();
-                return engine;
-              },
+              at ->
+                  ReplicaStorage.open(
+                      given.engine(),
+                      at,
+                      given.platform(),
+                      given.storage(),
+                      given.engineSettings()),
               new Throttle(given.platform().clock(), TRANSFER_BYTES_PER_SECOND),
               options.snapshotEvery(),
-              ReplicaOptions.defaults()
+              ReplicaOptions.defaults(options.heap())
                   .sessions(options.sessions().idle(), options.sessions().limit()),
               replicaListener(given),
               SnapshotListener.NONE,
@@ -144,7 +144,7 @@ public final class Replication implements AutoCloseable {
               options.node(), parts, context.peers(), context.ring(), listener::repaired);
       this.groups = HostedGroups.open(self, parts, eventual, this::leadership, context.failed());
       opened.add(this::closeReplicas);
-      this.meter = new FullnessMeter(options.node(), parts, groups, given.memoryBytes());
+      this.meter = new FullnessMeter(options.node(), parts, groups, indexes);
       PeriodicTask maintenance =
           PeriodicTask.start(
               given.platform().scheduler(),
@@ -216,6 +216,7 @@ public final class Replication implements AutoCloseable {
                 self,
                 given.platform(),
                 options.heartbeat(),
+                options.heap().heapBytes(),
                 context.channel(),
                 log,
                 diskSpace,

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -110,6 +111,21 @@ public final class MembershipCheck {
   private static boolean isLeaving(CatalogState state, String name) {
     CatalogState.Node node = state.nodes().get(name);
     return node != null && node.state() != CatalogState.NodeState.UP;
+  }
+
+  /**
+   * Stops a new node if a founder has another consensus, and any node if most founders do. Call it
+   * periodically.
+   *
+   * @throws KvException INVALID_ARGUMENT
+   */
+  public void checkConsensus() {
+    List<String> others = peerNodes.withOtherConsensus(options.founders().keySet());
+    if (!others.isEmpty() && directory.identity().clusterId().isEmpty()) {
+      throw invalid(others.get(0));
+    } else if (others.size() > options.founders().size() / 2) {
+      throw invalid(others.get(0) + ", and start this one with an empty directory");
+    }
   }
 
   /**

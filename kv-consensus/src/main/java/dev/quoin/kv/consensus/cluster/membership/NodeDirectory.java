@@ -37,6 +37,12 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String KIND = "cluster";
 
   private static final int FORMAT = 1;
+
+  /**
+   * Keeps earlier releases, which would run MicroRaft, out of the directory of another consensus.
+   */
+  private static final int FORMAT_WITH_CONSENSUS = 2;
+
   private static final String IDENTITY = "node";
 
   /** The file that marks the start of an import or restore. */
@@ -70,7 +76,7 @@ public final class NodeDirectory implements AutoCloseable {
                   + " cluster")
               .formatted(path, engine, path));
     }
-    EngineDirectory directory = EngineDirectory.open(files, path, KIND, FORMAT);
+    EngineDirectory directory = EngineDirectory.open(files, path, KIND, FORMAT_WITH_CONSENSUS);
     boolean opened = false;
     try {
       Path file = path.resolve(IDENTITY);
@@ -208,8 +214,11 @@ public final class NodeDirectory implements AutoCloseable {
             "directory %1$s was written by the consensus %2$s, but this node uses %3$s; start it with %2$s, or restore a backup into an empty directory"
                 .formatted(directory.path(), stored, consensus));
       }
+      if (!consensus.equals(ConsensusFactory.DEFAULT_NAME)) {
+        EngineDirectory.mark(files, directory.path(), KIND, FORMAT_WITH_CONSENSUS);
+      }
     } catch (IOException e) {
-      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot read " + file + ": " + e, e);
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot update " + file + ": " + e, e);
     }
     write(CONSENSUS, consensus.getBytes(StandardCharsets.UTF_8));
   }

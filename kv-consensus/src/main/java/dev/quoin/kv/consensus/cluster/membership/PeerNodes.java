@@ -1,7 +1,6 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -21,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -509,14 +509,9 @@ public final class PeerNodes implements AutoCloseable {
     }
   }
 
-  /** Throws INVALID_ARGUMENT if one of these nodes has another consensus than this one. */
-  public void checkConsensusOf(Set<String> nodes) {
-    for (String name : nodes) {
-      String conflict = otherConsensus.get(name);
-      if (conflict != null) {
-        throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, conflict);
-      }
-    }
+  /** Describes those of the given nodes that have another consensus than this one. */
+  List<String> withOtherConsensus(Set<String> nodes) {
+    return nodes.stream().flatMap(name -> Stream.ofNullable(otherConsensus.get(name))).toList();
   }
 
   /** Returns whether the sender has another cluster or consensus than this node. */

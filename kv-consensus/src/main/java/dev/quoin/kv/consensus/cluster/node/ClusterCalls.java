@@ -49,7 +49,8 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
       GroupLeaders leads,
       QuorumView quorums,
       Supplier<@Nullable Replication> replication) {
-    this.calls = new PeerCalls(options.node(), ChannelRouter.calls(clusterId), platform);
+    this.calls =
+        new PeerCalls(options.node(), ChannelRouter.calls(clusterId), platform, options.heap());
     Duration timeout = options.heartbeat().multipliedBy(TIMEOUT_HEARTBEATS);
     this.retries = new RetryQueue(platform.clock(), timeout);
     this.shards = new ShardCalls(calls, platform.clock());

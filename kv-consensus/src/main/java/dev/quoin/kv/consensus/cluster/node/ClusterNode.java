@@ -37,6 +37,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
@@ -57,6 +58,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running cluster node. {@link NodeLifecycle} joins the cluster and starts the node's services,
@@ -81,6 +83,7 @@ public final class ClusterNode implements Cluster {
   private final ShardMapCache map;
   private final NodeUpkeep upkeep;
   private final NodeHealth health;
+  private volatile @Nullable Throwable unreported;
   private volatile Supplier<Bytes> report = () -> Bytes.EMPTY;
 
   private ClusterNode(ClusterOptions options, ClusterParts given) {
@@ -93,8 +96,7 @@ public final class ClusterNode implements Cluster {
     opened.add(parts.peers()::close);
     boolean complete = false;
     try {
-      Arguments.checkName("consensus name", parts.consensus().name());
-      parts.consensus().check(options.founders().size());
+      checkConsensus(parts.consensus(), options.node(), options.founders().keySet());
       NodeDirectory directory =
           NodeDirectory.open(
               platform.files(), options.directory(), options.node(), platform.random());
@@ -188,6 +190,18 @@ public final class ClusterNode implements Cluster {
     return StoreImport.run(options, parts, store, routes);
   }
 
+  /** Throws UNSUPPORTED unless a node with these founders can run on a consensus. */
+  public static void checkConsensus(ConsensusFactory consensus, String node, Set<String> founders) {
+    Arguments.checkName("consensus name", consensus.name());
+    consensus.check();
+    if (!consensus.replicates() && !founders.equals(Set.of(node))) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "the consensus %s supports only a cluster of one node, but node %s has the founders %s; list only this node, or use microraft"
+              .formatted(consensus.name(), node, founders));
+    }
+  }
+
   private NodeHeartbeat heartbeat() {
     return upkeep.heartbeat();
   }
@@ -199,6 +213,8 @@ public final class ClusterNode implements Cluster {
   }
 
   private void fail(Throwable why) {
+    // The rest may run out of memory, in which case failure() repeats it.
+    unreported = why;
     KvException known = DamagedNodeException.explain(Failure.of(why));
     KvException fatal =
         new KvException(
@@ -213,6 +229,7 @@ public final class ClusterNode implements Cluster {
         local.consensus().halt(known);
       }
     }
+    unreported = null;
   }
 
   /** Returns the member's services, or throws UNAVAILABLE. */
@@ -330,6 +347,14 @@ public final class ClusterNode implements Cluster {
   @Override
   public boolean isDirectoryInDoubt() {
     return lifecycle.check().isDirectoryInDoubt();
+  }
+
+  @Override
+  public String awaited() {
+    String what = lifecycle.awaited();
+    return what.isEmpty()
+        ? "the election of a first leader; check that the founders are running"
+        : what;
   }
 
   @Override
@@ -464,18 +489,25 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public CompletableFuture<KvException> failure() {
+    Throwable why = unreported;
+    if (why != null) {
+      fail(why);
+    }
     return failure;
   }
 
   @Override
   public void close() {
-    upkeep.leave();
     try {
-      synchronized (opened) {
-        opened.close();
-      }
+      upkeep.leave();
     } finally {
-      closed.complete(true);
+      try {
+        synchronized (opened) {
+          opened.close();
+        }
+      } finally {
+        closed.complete(true);
+      }
     }
   }
 

@@ -79,7 +79,7 @@ final class NodeLifecycle implements AutoCloseable {
   private final EventualRing ring;
   private final MembershipCheck check;
   private @Nullable Long listeningSinceNanos;
-  private String lastWaitReason = "";
+  private volatile String lastWaitReason = "";
   private long nextLogNanos;
 
   NodeLifecycle(ClusterOptions options, ClusterParts parts, Context context) {
@@ -109,6 +109,7 @@ final class NodeLifecycle implements AutoCloseable {
    * @param leaving whether the node is shutting down, and so starts no controller work
    */
   void advance(boolean leaving) {
+    check.checkConsensus();
     if (context.directory().identity().clusterId().isEmpty() && !findCluster()) {
       return;
     }
@@ -138,7 +139,6 @@ final class NodeLifecycle implements AutoCloseable {
   }
 
   private boolean findCluster() {
-    context.peerNodes().checkConsensusOf(options.founders().keySet());
     long now = parts.platform().clock().nanos();
     if (listeningSinceNanos == null) {
       listeningSinceNanos = now;
@@ -293,6 +293,11 @@ final class NodeLifecycle implements AutoCloseable {
   /** Returns the member's services, or null until the node is a member. */
   @Nullable Joined joined() {
     return joined;
+  }
+
+  /** Returns what a node without a cluster waits for, or an empty string. */
+  String awaited() {
+    return context.directory().identity().clusterId().isEmpty() ? lastWaitReason : "";
   }
 
   MembershipCheck check() {

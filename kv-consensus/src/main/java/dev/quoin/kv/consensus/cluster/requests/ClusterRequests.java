@@ -16,6 +16,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -60,6 +61,7 @@ public final class ClusterRequests implements RequestService {
    * @param clock the clock that request deadlines refer to
    * @param scheduler runs timers
    * @param executor merges the pages of scans
+   * @param heap limits the responses that are gathered from shards
    */
   public ClusterRequests(
       Cluster cluster,
@@ -67,11 +69,12 @@ public final class ClusterRequests implements RequestService {
       Supplier<Map<String, String>> facts,
       Clock clock,
       Scheduler scheduler,
-      Executor executor) {
+      Executor executor,
+      HeapShare heap) {
     this.cluster = cluster;
     this.facts = facts;
     this.executor = executor;
-    this.shards = new Shards(cluster);
+    this.shards = new Shards(cluster, heap);
     this.cutovers = shards.cutovers();
     this.leases = new SplitLeases(cluster, cutovers);
     this.multiShard = new MultiShardOperations(shards);

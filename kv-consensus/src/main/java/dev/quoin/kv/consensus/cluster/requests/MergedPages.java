@@ -10,7 +10,6 @@ import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -135,7 +134,8 @@ final class MergedPages implements RequestService.Pages {
       Scan scan, IntFunction<Query> queries, int from, List<Answer> earlier) {
     int wave =
         Math.max(
-            MIN_WAVE_SHARDS, HeapShare.of(16, 1 << 30) / Math.max(1, keyspace.valueLimitBytes()));
+            MIN_WAVE_SHARDS,
+            shards.heap().of(16, 1 << 30) / Math.max(1, keyspace.valueLimitBytes()));
     int to = (int) Math.min(targets.size(), (long) from + wave);
     return shards
         .readAll(

@@ -53,16 +53,23 @@ final class Shards {
           .sorted(Comparator.comparingInt(Feature::level).reversed())
           .toList();
 
-  private final long maxGatheredBytes = HeapShare.of(8, 1 << 30);
+  private final long maxGatheredBytes;
+  private final HeapShare heap;
 
   private final Cluster cluster;
   private final Cutovers cutovers;
   private final Map<String, GatherLimit> gatherLimits = new ConcurrentHashMap<>();
   private final AtomicLong gatheredBytes = new AtomicLong();
 
-  Shards(Cluster cluster) {
+  Shards(Cluster cluster, HeapShare heap) {
+    this.heap = heap;
+    this.maxGatheredBytes = heap.of(8, 1 << 30);
     this.cluster = cluster;
     this.cutovers = new Cutovers(cluster);
+  }
+
+  HeapShare heap() {
+    return heap;
   }
 
   Cutovers cutovers() {
@@ -75,8 +82,8 @@ final class Shards {
     if (map.clusterId().isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "node %s has not joined a cluster yet; check that the founders are running"
-              .formatted(cluster.node()));
+          "node %s has not joined a cluster yet: it waits for %s"
+              .formatted(cluster.node(), cluster.awaited()));
     }
     return map;
   }

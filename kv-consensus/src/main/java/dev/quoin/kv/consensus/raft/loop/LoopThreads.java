@@ -108,6 +108,14 @@ public final class LoopThreads implements LoopDriver {
 
   private void run(Worker self) {
     self.thread = Thread.currentThread();
+    try {
+      runOrHalt(() -> work(self));
+    } finally {
+      self.ended.complete(true);
+    }
+  }
+
+  private void work(Worker self) {
     boolean needed = true;
     while (!closed) {
       if (needed && driver.compareAndSet(null, self)) {
@@ -127,7 +135,6 @@ public final class LoopThreads implements LoopDriver {
         needed = standBy(self);
       }
     }
-    self.ended.complete(true);
   }
 
   /** Runs turns until one leaves a job, and returns that job. Returns null once closed. */

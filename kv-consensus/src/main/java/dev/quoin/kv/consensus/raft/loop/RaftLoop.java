@@ -202,13 +202,14 @@ public final class RaftLoop implements Executor {
    */
   public void halt(Throwable cause) {
     if (haltedBy.compareAndSet(null, cause)) {
-      LOG.log(
-          System.Logger.Level.ERROR,
-          "the Raft loop halted after a failure; the node must be restarted",
-          cause);
+      // Logging comes last, because the cause may be a lack of memory.
+      try {
+        halted.complete(cause);
+      } finally {
+        listener.halted(cause);
+      }
       externalTasks.clear();
-      halted.complete(cause);
-      listener.halted(cause);
+      LOG.log(System.Logger.Level.ERROR, "the Raft loop halted after a failure", cause);
     }
   }
 

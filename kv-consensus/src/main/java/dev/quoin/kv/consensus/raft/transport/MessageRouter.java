@@ -43,7 +43,7 @@ public final class MessageRouter implements PeerHandler {
   /**
    * The size of undelivered frames above which large ones are dropped, and later resent by Raft.
    */
-  private final long maxQueuedBytes = HeapShare.of(8, 256 << 20);
+  private final long maxQueuedBytes;
 
   private final AtomicLong queuedBytes = new AtomicLong();
   private final NodeId self;
@@ -55,7 +55,8 @@ public final class MessageRouter implements PeerHandler {
    * Creates a router with no links or groups. {@code self} includes the incarnation. All frames
    * pass {@code channel} to {@link PeerLink#send} as their group number.
    */
-  public MessageRouter(NodeId self, long channel) {
+  public MessageRouter(NodeId self, long channel, HeapShare heap) {
+    this.maxQueuedBytes = heap.of(8, 256 << 20);
     this.self = self;
     this.channel = channel;
   }

@@ -8,6 +8,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.core.RequestService.Pages;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -33,7 +34,8 @@ final class ClusterFixture implements AutoCloseable {
           () -> Map.of("node", "n1"),
           Platform.system().clock(),
           Platform.system().scheduler(),
-          Runnable::run);
+          Runnable::run,
+          HeapShare.WHOLE);
 
   ClusterFixture(Path directory) {
     cluster.found(directory);

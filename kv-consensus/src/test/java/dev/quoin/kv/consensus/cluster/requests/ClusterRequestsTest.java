@@ -18,6 +18,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -106,7 +107,8 @@ class ClusterRequestsTest {
             () -> Map.of(),
             Platform.system().clock(),
             Platform.system().scheduler(),
-            Runnable::run);
+            Runnable::run,
+            HeapShare.WHOLE);
     KvException failure =
         catchThrowableOfType(
             KvException.class,

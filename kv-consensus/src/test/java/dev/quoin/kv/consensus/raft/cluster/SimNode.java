@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.tck.internal.FakeClock;
@@ -48,7 +49,7 @@ final class SimNode {
     this.id = id;
     this.log = log;
     this.peers = peers;
-    this.router = new MessageRouter(id, 7);
+    this.router = new MessageRouter(id, 7, HeapShare.WHOLE);
     this.loop = new RaftLoop(clock, 10, log, syncs::add, router.outbox(), halts::add);
   }
 

@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -147,7 +148,7 @@ public final class ThroughputMain {
       this.id = id;
       physical = MmapLog.open(MmapLogOptions.at(directory));
       log = SharedLog.open(physical, 1L << 30, SharedLogListener.NONE);
-      router = new MessageRouter(id, 0);
+      router = new MessageRouter(id, 0, HeapShare.WHOLE);
       peers = network.peer();
       endpoint = peers.listen(ListenOptions.at(new Endpoint("localhost", 0)), router).endpoint();
       Barrier barrier =

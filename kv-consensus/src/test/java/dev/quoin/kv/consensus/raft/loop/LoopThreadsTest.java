@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.tck.Awaits;
@@ -44,7 +45,7 @@ class LoopThreadsTest {
   }
 
   private LoopThreads start(Barrier barrier) {
-    MessageRouter router = new MessageRouter(new NodeId("a"), 1);
+    MessageRouter router = new MessageRouter(new NodeId("a"), 1, HeapShare.WHOLE);
     return LoopThreads.start(
         recorded,
         "test",

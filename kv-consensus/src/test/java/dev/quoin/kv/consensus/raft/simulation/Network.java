@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import io.microraft.RaftEndpoint;
@@ -123,7 +124,7 @@ final class Network {
 
     private Port(NodeId self) {
       this.self = self;
-      this.router = new MessageRouter(self, CHANNEL);
+      this.router = new MessageRouter(self, CHANNEL, HeapShare.WHOLE);
       this.encoder = router.outbox();
     }
 

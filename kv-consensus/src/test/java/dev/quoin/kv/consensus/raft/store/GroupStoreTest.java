@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.log.TestLog;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -273,7 +274,7 @@ class GroupStoreTest {
     GroupLog log = shared.log.group(7);
     log.saveTerm(1, null);
     assertDamaged(log, "identity or initial members are missing");
-    log.saveIdentity(utf8("?"));
+    new StoredGroup(log).saveIdentity(new NodeId("a"), true);
     log.saveMembers(utf8("?"));
     assertDamaged(log, "malformed members");
   }

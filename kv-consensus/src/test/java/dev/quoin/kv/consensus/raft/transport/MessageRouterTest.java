@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.tck.internal.FakeClock;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
@@ -29,7 +30,7 @@ class MessageRouterTest {
   private static final NodeId C = new NodeId("c");
   private static final long CHANNEL = 99;
 
-  private final MessageRouter router = new MessageRouter(A, CHANNEL);
+  private final MessageRouter router = new MessageRouter(A, CHANNEL, HeapShare.WHOLE);
   private final RecordingLink urgent = new RecordingLink();
   private final RecordingLink bulk = new RecordingLink();
   private final Outbox outbox = router.outbox();

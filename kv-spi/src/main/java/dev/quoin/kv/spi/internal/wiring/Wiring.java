@@ -2,22 +2,23 @@ package dev.quoin.kv.spi.internal.wiring;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The rules by which options from code combine with a node's configuration. */
 public final class Wiring {
-  /**
-   * The prefix of the Guice name under which a module binds the factory that it chooses for a node.
-   * Each module has its own name, so that an injector without a node may have several.
-   */
-  public static final String CHOSEN = "quoin.chosen.";
-
   private Wiring() {}
 
   /** Returns the platform of the options, unless they left it at the default. */
@@ -26,30 +27,30 @@ public final class Wiring {
   }
 
   /**
-   * Returns {@code merged}, the result of applying settings to the options {@code given}.
+   * Opens the engine of an embedded store from the bindings of an injector.
    *
-   * @param values reads the value that a setting controls, by the setting's name
-   * @throws KvException INVALID_ARGUMENT if a setting changed a value that is not a default
+   * @param bound returns the instance of a bound type, or null
+   * @param directory for a factory that has none of its own
    */
-  public static <O> O agreed(
-      O defaults,
-      O given,
-      O merged,
-      Map<String, String> settings,
-      Map<String, Function<O, Object>> values) {
-    values.forEach(
-        (name, value) -> {
-          Object inCode = value.apply(given);
-          if (settings.containsKey(name)
-              && !inCode.equals(value.apply(defaults))
-              && !inCode.equals(value.apply(merged))) {
-            throw KvException.notApplied(
-                ErrorCode.INVALID_ARGUMENT,
-                "the setting %s is %s, but the %s in the code have %s; remove one of them, or make them agree"
-                    .formatted(name, settings.get(name), given.getClass().getSimpleName(), inCode));
-          }
-        });
-    return merged;
+  public static StorageEngine openEmbedded(
+      Function<Class<?>, @Nullable Object> bound, Path directory) {
+    var factory =
+        (StorageEngineFactory) Objects.requireNonNull(bound.apply(StorageEngineFactory.class));
+    return factory.open(
+        factory.defaultDirectory().orElse(directory),
+        bound.apply(Platform.class) instanceof Platform platform ? platform : Platform.system(),
+        bound.apply(StorageListener.class) instanceof StorageListener it
+            ? it
+            : StorageListener.logging(),
+        Map.of());
+  }
+
+  /** Returns whether an injector leaves an engine's module alone to open its engine. */
+  public static boolean isUnchanged(
+      Function<Class<?>, @Nullable Object> bound, StorageEngineFactory own) {
+    return own.equals(bound.apply(StorageEngineFactory.class))
+        && bound.apply(Platform.class) == null
+        && bound.apply(StorageListener.class) == null;
   }
 
   /** Returns the error for options whose TLS a node would ignore. */
@@ -75,10 +76,19 @@ public final class Wiring {
 
       @Override
       public Listener listen(ListenOptions listen, RequestHandler handler) {
+        return transport.listen(checked(listen), handler);
+      }
+
+      @Override
+      public Listener listen(ListenOptions listen, RequestHandler handler, NodeProbe node) {
+        return transport.listen(checked(listen), handler, node);
+      }
+
+      private ListenOptions checked(ListenOptions listen) {
         if (listen.tls() == null) {
           throw tlsNotConfigured(options, "the tls block of the listener at " + listen.endpoint());
         }
-        return transport.listen(listen, handler);
+        return listen;
       }
     };
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.peer;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -21,11 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The transport between nodes. Outgoing links share event loops; each listener has its own. */
 public final class GrpcPeerTransport implements PeerTransport {
   private final GrpcOptions options;
+  private final HeapShare heap;
   private final EventLoops loops;
   private final Channels channels;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
-  public GrpcPeerTransport(GrpcOptions options) {
+  public GrpcPeerTransport(GrpcOptions options, HeapShare heap) {
+    this.heap = heap;
     this.options = options;
     this.loops = new EventLoops("quoin-grpc-peer", options.threads());
     this.channels = new Channels(options, loops, false);
@@ -43,7 +46,7 @@ public final class GrpcPeerTransport implements PeerTransport {
             options.tls() == null ? listenOptions : listenOptions.tls(options.tls()),
             options,
             List.of(service),
-            MemoryBudget.of(listenOptions.maxFrameBytes()));
+            MemoryBudget.of(listenOptions.maxFrameBytes(), heap));
     PeerListener listener = new PeerListener(server);
     open.add(listener);
     return listener;

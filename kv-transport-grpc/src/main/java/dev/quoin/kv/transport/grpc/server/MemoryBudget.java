@@ -25,10 +25,10 @@ public final class MemoryBudget {
     this.limit = limit;
   }
 
-  /** Returns a budget sized for this JVM and for requests of up to {@code maxFrameBytes}. */
-  public static MemoryBudget of(int maxFrameBytes) {
+  /** Returns a budget sized for a node's heap and for requests of up to {@code maxFrameBytes}. */
+  public static MemoryBudget of(int maxFrameBytes, HeapShare heap) {
     return new MemoryBudget(
-        Math.max(HeapShare.minListenerBytes(maxFrameBytes), HeapShare.ofBuffers(DIVISOR)));
+        Math.max(HeapShare.minListenerBytes(maxFrameBytes), heap.ofBuffers(DIVISOR)));
   }
 
   /** Returns a share for a new connection. Close it when the connection closes. */

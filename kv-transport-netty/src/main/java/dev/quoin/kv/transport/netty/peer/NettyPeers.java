@@ -60,7 +60,7 @@ public final class NettyPeers implements PeerTransport {
             settings.tls() == null ? options : options.tls(settings.tls()),
             settings.platform().clock(),
             Kv.DEFAULT_KEYSPACE,
-            MemoryBudget.of(0, options.maxFrameBytes()));
+            MemoryBudget.of(0, options.maxFrameBytes(), settings.heap()));
     Listener listener =
         new NettyServer(List.of(new PeerProtocol(handler)))
             .listen(EventLoops.open("quoin-netty-peer", threads, epoll), shared);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.netty.peer;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param longestPause the upper bound of the reconnect backoff
  * @param maxQueuedBytes the maximum number of bytes queued on a link
  * @param tls the TLS configuration, or null for plaintext
+ * @param heap sizes the listener's buffers
  */
 public record PeerSettings(
     Platform platform,
@@ -23,4 +25,5 @@ public record PeerSettings(
     Duration connectTimeout,
     Duration longestPause,
     int maxQueuedBytes,
-    @Nullable Tls tls) {}
+    @Nullable Tls tls,
+    HeapShare heap) {}

@@ -1,0 +1,108 @@
+package dev.quoin.kv.consensus.cluster.hosting;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.spi.storage.IndexMemory;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A decorated engine of a replica. A committed entry must be applied whatever memory it takes, and
+ * the node must know that memory. If the decorator drops those two calls, the shard would stop for
+ * good at the engine's limit, so they also go straight to the engine underneath.
+ */
+final class ReplicaStorage extends ForwardingStorageEngine {
+  private final List<StorageEngine> underneath;
+
+  private ReplicaStorage(StorageEngine decorator, List<StorageEngine> underneath) {
+    super(decorator);
+    this.underneath = underneath;
+  }
+
+  /** Opens an engine and marks it as a replica. */
+  static StorageEngine open(
+      StorageEngineFactory factory,
+      Path directory,
+      Platform platform,
+      StorageListener listener,
+      Map<String, String> settings) {
+    Observer observer = new Observer(listener, new CopyOnWriteArrayList<>());
+    StorageEngine engine = factory.open(directory, platform, observer, settings);
+    List<StorageEngine> underneath =
+        observer.engines.stream().filter(it -> !it.equals(engine)).toList();
+    engine.markAsReplica();
+    underneath.forEach(StorageEngine::markAsReplica);
+    return underneath.isEmpty() ? engine : new ReplicaStorage(engine, underneath);
+  }
+
+  @Override
+  public IndexMemory indexMemory() {
+    IndexMemory reported = super.indexMemory();
+    return reported.equals(IndexMemory.NONE) ? underneath.get(0).indexMemory() : reported;
+  }
+
+  private record Observer(StorageListener listener, List<StorageEngine> engines)
+      implements OpenedEngines {
+    @Override
+    public void opened(StorageEngine engine) {
+      engines.add(engine);
+    }
+
+    @Override
+    public void synced(long nanos, long writes) {
+      listener.synced(nanos, writes);
+    }
+
+    @Override
+    public void compactionStarted(long bytes) {
+      listener.compactionStarted(bytes);
+    }
+
+    @Override
+    public void compactionEnded(long nanos, long bytesRead, long bytesWritten) {
+      listener.compactionEnded(nanos, bytesRead, bytesWritten);
+    }
+
+    @Override
+    public void stalled(long nanos) {
+      listener.stalled(nanos);
+    }
+
+    @Override
+    public void damaged(String place) {
+      listener.damaged(place);
+    }
+
+    @Override
+    public void tailCut(String file, long bytes) {
+      listener.tailCut(file, bytes);
+    }
+
+    @Override
+    public void indexMemoryLow(long indexBytes, long limitBytes) {
+      listener.indexMemoryLow(indexBytes, limitBytes);
+    }
+
+    @Override
+    public void backgroundFailed(Throwable error) {
+      listener.backgroundFailed(error);
+    }
+
+    @Override
+    public void deviceFailed(Path directory, KvException failure) {
+      listener.deviceFailed(directory, failure);
+    }
+
+    @Override
+    public void hint(String message) {
+      listener.hint(message);
+    }
+  }
+}
