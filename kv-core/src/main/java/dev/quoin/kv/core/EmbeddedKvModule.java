@@ -7,6 +7,8 @@ import com.google.inject.Key;
 import com.google.inject.Provider;
 import com.google.inject.TypeLiteral;
 import com.google.inject.spi.ElementSource;
+import com.google.inject.spi.HasDependencies;
+import com.google.inject.spi.LinkedKeyBinding;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -19,10 +21,12 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.trace.Tracer;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * records spans with a bound {@link Tracer}.
  */
 public final class EmbeddedKvModule extends AbstractModule {
+  private static final Set<String> BUNDLED =
+      Set.of("MmapStorageModule", "RocksStorageModule", "LmdbStorageModule");
+
   private final EmbeddedOptions options;
 
   /** Creates a module that opens the store with the default options. */
@@ -59,9 +66,11 @@ public final class EmbeddedKvModule extends AbstractModule {
   }
 
   private EmbeddedKv open(Injector injector) {
-    Function<Class<?>, @Nullable Object> bound =
+    Function<Type, @Nullable Object> bound =
         type ->
-            injector.getExistingBinding(Key.get(type)) == null ? null : injector.getInstance(type);
+            injector.getExistingBinding(Key.get(type)) == null
+                ? null
+                : injector.getInstance(Key.get(type));
     checkNothingIsIgnored(injector);
     Platform platform =
         bound.apply(Platform.class) instanceof Platform it
@@ -110,6 +119,7 @@ public final class EmbeddedKvModule extends AbstractModule {
           "%s and %s both choose the engine; give options to both, so that one overrides the other"
               .formatted(engines.get(0).get(0), engines.get(1).get(0)));
     }
+    checkFactoryIsUsed(injector);
     boolean hasNode =
         injector.getAllBindings().keySet().stream()
             .anyMatch(
@@ -121,6 +131,26 @@ public final class EmbeddedKvModule extends AbstractModule {
             "%s would have no effect: it binds %s, but EmbeddedKvModule replicates nothing; remove it, or use KvMemberModule"
                 .formatted(modules(binding).get(0), layer.getSimpleName()));
       }
+    }
+  }
+
+  /** Rejects the application's own factory beside an engine that cannot have come from it. */
+  private static void checkFactoryIsUsed(Injector injector) {
+    Binding<?> engine = injector.getExistingBinding(Key.get(StorageEngine.class));
+    Binding<?> factory = injector.getExistingBinding(Key.get(StorageEngineFactory.class));
+    if (engine == null || factory == null || engine instanceof LinkedKeyBinding) {
+      return;
+    }
+    String engineModule = modules(engine).get(0);
+    String factoryModule = modules(factory).get(0);
+    boolean mayUseFactory =
+        engineModule.equals(factoryModule)
+            || BUNDLED.contains(engineModule)
+            || (engine instanceof HasDependencies it && !it.getDependencies().isEmpty());
+    if (!mayUseFactory && !BUNDLED.contains(factoryModule)) {
+      throw invalid(
+          "%s would have no effect: it binds StorageEngineFactory, but %s binds the StorageEngine itself; remove one of them"
+              .formatted(factoryModule, engineModule));
     }
   }
 

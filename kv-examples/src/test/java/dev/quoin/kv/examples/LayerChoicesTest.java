@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.inject.Guice;
 import com.google.inject.Injector;
 import com.google.inject.Module;
+import com.google.inject.multibindings.Multibinder;
+import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.raft.MicroRaftModule;
@@ -18,6 +20,7 @@ import dev.quoin.kv.member.KvMemberBuilder;
 import dev.quoin.kv.member.KvMemberModule;
 import dev.quoin.kv.member.MemberListener;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeBuilder;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.ConsensusContext;
@@ -34,6 +37,7 @@ import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
 import dev.quoin.kv.storage.lmdb.LmdbOptions;
 import dev.quoin.kv.storage.lmdb.LmdbStorageModule;
+import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.storage.mmap.MmapStorageModule;
@@ -381,8 +385,63 @@ class LayerChoicesTest {
         stack,
         mmap(),
         bind(StorageListener.class, listener),
-        bind(Platform.class, Platform.system().withFiles(files)));
+        binder ->
+            OptionalBinder.newOptionalBinder(binder, Platform.class)
+                .setBinding()
+                .toInstance(Platform.system().withFiles(files)));
     assertThat(used).contains("platform");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void storageListenerInAMultibinder(Stack stack) {
+    StorageListener listener =
+        new StorageListener() {
+          @Override
+          public void synced(long nanos, long writes) {
+            used.add("listener");
+          }
+        };
+
+    assertUsed(
+        "listener",
+        stack,
+        mmap(),
+        binder ->
+            Multibinder.newSetBinder(binder, StorageListener.class)
+                .addBinding()
+                .toInstance(listener));
+  }
+
+  @Test
+  void embeddedStoreRefusesAFactoryBesideAnOpenEngine() {
+    try (StorageEngine engine = MmapEngine.open(MmapOptions.at(data()))) {
+      assertRefused(
+          "CountingEngine",
+          "LayerChoicesTest",
+          Stack.EMBEDDED,
+          Map.of(),
+          bind(StorageEngine.class, engine),
+          CountingEngine.module(new MmapEngineFactory(), new LongAdder()));
+    }
+  }
+
+  @Test
+  void laterModulesKeepTheBuildersPlatformAndCannotChooseAgain() {
+    FaultyFiles files = new FaultyFiles(Platform.system().files());
+    NodeBuilder builder =
+        Node.builder()
+            .settings(
+                NodeSettings.parse(
+                    "quoin.listeners.main.endpoint = \"localhost:0\"", "test", Map.of()))
+            .platform(Platform.system().withFiles(files))
+            .modules(mmap());
+
+    try (Node node = builder.start()) {
+      assertThat(node.platform().files()).isSameAs(files);
+    }
+    assertThatThrownBy(() -> builder.modules(new MmapStorageModule()))
+        .hasMessageContaining("both choose the engine");
   }
 
   @Test

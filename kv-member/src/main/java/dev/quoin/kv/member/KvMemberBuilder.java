@@ -207,6 +207,10 @@ public final class KvMemberBuilder {
         nodes.memoryBytes(memoryBytes > 0 ? memoryBytes : defaultBytes);
       }
       nodeOptions.accept(nodes);
+      if (nodes.hasSettings()) {
+        throw invalid(
+            "NodeBuilder.settings would have no effect in a member; use KvMemberBuilder.setting");
+      }
       explained(self, data, () -> nodes.settings(settings.of(self, data, members, bindHost)));
       NodeSupervisor supervisor = new NodeSupervisor(() -> explained(self, data, nodes::start));
       MemberEvents events =

@@ -49,7 +49,10 @@ final class NodeSupervisor {
 
   private final Supplier<Node> starter;
   private final Platform platform;
-  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** Held while a node starts, so that none starts after {@link #close}. */
+  private final Object starting = new Object();
+
   private volatile Node node;
   private volatile @Nullable KvException restartingAfter;
   private volatile @Nullable KvException failure;
@@ -103,24 +106,23 @@ final class NodeSupervisor {
 
   private void run(Runnable observer) {
     thread = Thread.currentThread();
-    try {
-      while (!isClosed) {
-        try {
-          observer.run();
-          check(observer);
-        } catch (OutOfMemoryError e) {
-          // The next poll tries again.
-        } catch (RuntimeException | Error e) {
-          LOG.log(System.Logger.Level.WARNING, "cannot check the node of member " + node.name(), e);
-        }
-        pause(POLL_NANOS);
+    while (!isClosed) {
+      try {
+        observer.run();
+        check(observer);
+      } catch (OutOfMemoryError e) {
+        // The next poll tries again.
+      } catch (RuntimeException | Error e) {
+        LOG.log(System.Logger.Level.WARNING, "cannot check the node of member " + node.name(), e);
       }
-    } finally {
-      ended.complete(true);
+      pause(POLL_NANOS);
     }
   }
 
   private void check(Runnable observer) {
+    if (isClosed) {
+      return;
+    }
     KvException fatal = failure();
     if (fatal != null) {
       if (failure == null) {
@@ -188,14 +190,21 @@ final class NodeSupervisor {
       pause(backoffNanos);
       backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
       HeapExhaustion.awaitRoom();
-      if (isClosed || tryStart(attempt)) {
-        return;
+      synchronized (starting) {
+        if (isClosed || tryStart(attempt)) {
+          return;
+        }
       }
     }
   }
 
   /** Returns false if another attempt should follow. */
   private boolean tryStart(int attempt) {
+    KvException disk = Objects.requireNonNull(node.cluster()).diskFailure();
+    if (disk != null) {
+      giveUp(disk);
+      return true;
+    }
     // The new node owes nothing to an earlier lack of memory.
     var unused = exhaustion.hasOccurred();
     try {
@@ -258,14 +267,19 @@ final class NodeSupervisor {
     }
   }
 
-  /** Ends the watch and stops the node. Blocks. */
+  /**
+   * Ends the watch and stops the node. Blocks, but not for the watching thread, which may be in a
+   * listener that has called {@link System#exit}.
+   */
   void close() {
     isClosed = true;
-    Thread watcher = thread;
-    if (watcher != null && !watcher.equals(Thread.currentThread())) {
-      LockSupport.unpark(watcher);
-      ended.join();
+    LockSupport.unpark(thread);
+    synchronized (starting) {
+      stopLatest();
     }
+  }
+
+  private void stopLatest() {
     if (isSuspect() || restartingAfter() != null) {
       stop(BROKEN_STOP);
     } else {

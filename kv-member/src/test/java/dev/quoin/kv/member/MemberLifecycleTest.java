@@ -9,6 +9,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
@@ -23,10 +24,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +44,14 @@ class MemberLifecycleTest {
   /** The errors that the next writes to an engine throw. */
   private final Queue<Runnable> faults = new ConcurrentLinkedQueue<>();
 
+  private final AtomicBoolean failsNextSync = new AtomicBoolean();
   private volatile boolean failsSyncs;
 
   private KvMember startWithFaults() throws Exception {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
     files.probe(
         (operation, file) -> {
-          if (failsSyncs && operation == FileOperation.SYNC) {
+          if (operation == FileOperation.SYNC && (failsSyncs || failsNextSync.getAndSet(false))) {
             throw new IOException("the device failed");
           }
         });
@@ -96,6 +101,56 @@ class MemberLifecycleTest {
         .startsWith(MemberState.STARTING, MemberState.READY)
         .endsWith(MemberState.CLOSED)
         .doesNotContain(MemberState.FAILED);
+  }
+
+  @Test
+  void syncThatFailsWhileTheNodeStopsPreventsTheRestart() throws Exception {
+    KvMember member = startWithFaults();
+    Node first = member.node();
+    Keyspace users = member.kv().keyspace("users").withTimeout(Members.TIMEOUT);
+    users.put(utf8("user:1"), utf8("Alice"));
+    faults.add(
+        () -> {
+          failsNextSync.set(true);
+          throw new OutOfMemoryError("injected");
+        });
+    var unused = users.withTimeout(Duration.ofSeconds(1)).async().increment(utf8("visits"), 1);
+    Awaits.until(() -> states.contains(MemberState.FAILED));
+
+    assertThat(member.node()).isSameAs(first);
+    assertThat(member.problem().orElseThrow()).contains("the device failed");
+  }
+
+  @Test
+  void closeDoesNotWaitForAListenerThatBlocks() throws Exception {
+    CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    KvMember member =
+        members.start(
+            members
+                .builder(home, 0, 1)
+                .listener(
+                    state -> {
+                      states.add(state);
+                      if (state == MemberState.READY) {
+                        entered.complete(true);
+                        released.join();
+                      }
+                    }));
+    Awaits.until(entered::isDone);
+
+    member.close();
+    released.complete(true);
+
+    Awaits.until(() -> states.contains(MemberState.CLOSED));
+  }
+
+  @Test
+  void settingsOfTheNodeBuilderAreRefused() {
+    NodeSettings settings = NodeSettings.parse("quoin.store.engine = rocks", "test", Map.of());
+
+    assertThatThrownBy(members.builder(home, 0, 1).node(node -> node.settings(settings))::start)
+        .hasMessageContaining("use KvMemberBuilder.setting");
   }
 
   @Test

@@ -106,7 +106,12 @@ final class BoundParts {
     listeners(StorageListener.class).forEach(node::storageListener);
     node.clusterListeners.addAll(listeners(ClusterListener.class));
     bindings(ClusterListener.class).forEach(it -> node.clusterListenerSource = source(it));
-    bindings(Platform.class).forEach(it -> node.platform(it.getProvider().get()));
+    for (Binding<Platform> binding : bindings(Platform.class)) {
+      Platform platform = binding.getProvider().get();
+      if (!platform.equals(Platform.system())) {
+        node.platform(source(binding), platform);
+      }
+    }
     bindings(Tracer.class).forEach(it -> node.tracer(it.getProvider().get()));
   }
 

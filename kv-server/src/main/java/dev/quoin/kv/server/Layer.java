@@ -34,9 +34,11 @@ final class Layer<F> {
     this.service = service;
   }
 
-  /** Throws INVALID_ARGUMENT if another source has chosen already. */
+  /** Throws INVALID_ARGUMENT if there is a choice already. Only a builder's method may repeat. */
   void choose(String source, F factory) {
-    if (chosen != null && !chosen.source.equals(source)) {
+    if (chosen != null
+        && !(chosen.source.equals(source)
+            && (source.startsWith(NodeBuilder.SOURCE) || chosen.factory.equals(factory)))) {
       throw bothChoose(chosen.source, source, what);
     }
     chosen = new Chosen<>(source, Objects.requireNonNull(factory, what));

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * component would have no effect.
  */
 public final class NodeBuilder {
-  private static final String SOURCE = "NodeBuilder.";
+  static final String SOURCE = "NodeBuilder.";
 
   final Layer<StorageEngineFactory> engines = new Layer<>("engine", StorageEngineFactory.class);
   final Layer<ServerTransportFactory> transports =
@@ -60,6 +60,7 @@ public final class NodeBuilder {
   HeapShare heap = HeapShare.WHOLE;
 
   private final List<StorageListener> storageListeners = new ArrayList<>();
+  private final Layer<Platform> platforms = new Layer<>("platform", Platform.class);
   private Platform platform = Platform.system();
   private @Nullable Tracer tracer;
   private @Nullable NodeSettings settings;
@@ -70,6 +71,11 @@ public final class NodeBuilder {
   public NodeBuilder settings(NodeSettings values) {
     settings = Objects.requireNonNull(values, "settings");
     return this;
+  }
+
+  /** Returns whether {@link #settings} was called. */
+  public boolean hasSettings() {
+    return settings != null;
   }
 
   /** Chooses the storage engine, and its directory if the factory has a default. */
@@ -121,8 +127,13 @@ public final class NodeBuilder {
 
   /** Sets the clock, threads, randomness and files. The default is {@link Platform#system}. */
   public NodeBuilder platform(Platform value) {
-    platform = Objects.requireNonNull(value, "platform");
+    platform(SOURCE + "platform", value);
     return this;
+  }
+
+  void platform(String source, Platform value) {
+    platforms.choose(source, value);
+    platform = value;
   }
 
   /** Sets the tracer that records the node's spans. The default is that of the platform. */

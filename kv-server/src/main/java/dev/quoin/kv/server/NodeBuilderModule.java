@@ -4,16 +4,18 @@ import com.google.inject.AbstractModule;
 import com.google.inject.Injector;
 import com.google.inject.Provider;
 import com.google.inject.multibindings.Multibinder;
+import com.google.inject.multibindings.OptionalBinder;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.runtime.Once;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link NodeModule} without its defaults for the platform and the storage listener, so that a
- * plain binding can supply them. Public for the module of a member.
+ * {@link NodeModule} without its default for the storage listener, so that a plain binding can
+ * supply one. Public for the module of a member.
  */
 @Internal
 public final class NodeBuilderModule extends AbstractModule {
@@ -22,6 +24,9 @@ public final class NodeBuilderModule extends AbstractModule {
     Multibinder.newSetBinder(binder(), StorageEngineFactory.class);
     Multibinder.newSetBinder(binder(), ServerTransportFactory.class);
     Multibinder.newSetBinder(binder(), DispatchListener.class);
+    OptionalBinder.newOptionalBinder(binder(), Platform.class)
+        .setDefault()
+        .toInstance(Platform.system());
     // Not a Guice singleton, which Stage.PRODUCTION would create even if no node is started.
     Provider<Injector> injector = getProvider(Injector.class);
     Provider<NodeParts> parts = new Once<>(() -> new BoundParts(injector.get()).parts())::get;

@@ -39,9 +39,6 @@ public final class NodeModule extends AbstractModule {
   @Override
   protected void configure() {
     install(new NodeBuilderModule());
-    OptionalBinder.newOptionalBinder(binder(), Platform.class)
-        .setDefault()
-        .toInstance(Platform.system());
     OptionalBinder.newOptionalBinder(binder(), StorageListener.class)
         .setDefault()
         .toInstance(StorageListener.logging());

@@ -46,8 +46,7 @@ public final class ClusterCommand {
             + " must not be in use, and is not modified."
       })
   static final class Create extends TerminalCommand implements Callable<Integer> {
-    /** The default of quoin.cluster.shards. */
-    private static final int SHARDS = 3;
+    private static final int MAX_SHARDS = 4096;
 
     @Option(
         names = "--from",
@@ -76,6 +75,12 @@ public final class ClusterCommand {
         description = "New directory that gets one subdirectory for each of --nodes.")
     @Nullable Path data;
 
+    @Option(
+        names = "--shards",
+        paramLabel = "N",
+        description = "With --nodes, the number of shards (default: 3).")
+    @Nullable Integer shards;
+
     @Mixin RouteOption route = new RouteOption();
 
     Create(Terminal terminal) {
@@ -84,7 +89,7 @@ public final class ClusterCommand {
 
     @Override
     public Integer call() throws Exception {
-      if (config != null && nodes == null && data == null) {
+      if (config != null && nodes == null && data == null && shards == null) {
         createFirst(config);
       } else if (config == null && nodes != null && data != null) {
         createAll(nodes, data);
@@ -95,6 +100,13 @@ public final class ClusterCommand {
     }
 
     private void createAll(List<String> names, Path parent) {
+      int count = shards == null ? 3 : shards;
+      if (count < 1 || count > MAX_SHARDS) {
+        throw new UsageException("--shards: %s (expected: 1 to %s)".formatted(count, MAX_SHARDS));
+      }
+      if (parent.toAbsolutePath().normalize().startsWith(from.toAbsolutePath().normalize())) {
+        throw new UsageException("--data must be outside the directory of the store");
+      }
       StoreOptions source = new StoreOptions();
       source.data = from;
       source.useReadOnly();
@@ -103,7 +115,7 @@ public final class ClusterCommand {
         Image image =
             route
                 .changes()
-                .applyTo(new StoreImage(frozen, names, ClusterOptions.InitialLayout.NAME, SHARDS));
+                .applyTo(new StoreImage(frozen, names, ClusterOptions.InitialLayout.NAME, count));
         NodeStorage storage = Engines.storage(image.layout().engine(), Map.of());
         try (NewDirectory target = new NewDirectory(storage.platform().files(), parent)) {
           target.fill(image, names, storage);

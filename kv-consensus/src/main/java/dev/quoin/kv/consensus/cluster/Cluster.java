@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's interface to its cluster. Thread-safe. Deadlines are on the platform's monotonic
@@ -21,6 +22,14 @@ public interface Cluster extends ClusterData, ClusterAdministration, ClusterRepo
    * cluster and must be stopped.
    */
   CompletableFuture<KvException> failure();
+
+  /**
+   * Returns an I/O error of the node's files, or null. Unlike {@link #failure}, which is the first
+   * error of any kind, it includes one that occurred while the node was stopping.
+   */
+  default @Nullable KvException diskFailure() {
+    return null;
+  }
 
   /** Runs a task after {@link #close}, or now if already closed. Does nothing by default. */
   default void whenClosed(Runnable task) {}

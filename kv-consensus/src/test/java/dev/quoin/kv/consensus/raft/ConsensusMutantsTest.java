@@ -75,7 +75,11 @@ class ConsensusMutantsTest {
                     ConsensusGroup.class,
                     group,
                     "readIndex",
-                    arguments -> CompletableFuture.completedFuture(group.knownCommitIndex())));
+                    arguments -> {
+                      Object unconfirmed =
+                          CompletableFuture.completedFuture(group.knownCommitIndex());
+                      return unconfirmed;
+                    }));
 
     assertNoticed(
         mutant, "replacedLeaderConfirmsNoStaleReadAndCommitsNothing", "greater than or equal");

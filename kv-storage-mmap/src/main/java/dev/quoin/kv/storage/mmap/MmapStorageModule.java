@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.lang.reflect.Type;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +44,11 @@ public final class MmapStorageModule extends AbstractModule {
     (chosen == null ? key.setDefault() : key.setBinding()).toInstance(factory);
     if (chosen != null) {
       Provider<Injector> injector = getProvider(Injector.class);
-      Function<Class<?>, @Nullable Object> bound =
+      Function<Type, @Nullable Object> bound =
           type ->
               injector.get().getExistingBinding(Key.get(type)) == null
                   ? null
-                  : injector.get().getInstance(type);
+                  : injector.get().getInstance(Key.get(type));
       // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
       Provider<StorageEngine> engine =
           new Once<StorageEngine>(

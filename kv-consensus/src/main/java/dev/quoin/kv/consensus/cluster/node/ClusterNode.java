@@ -38,6 +38,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
@@ -48,6 +49,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +86,7 @@ public final class ClusterNode implements Cluster {
   private final NodeUpkeep upkeep;
   private final NodeHealth health;
   private volatile @Nullable Throwable unreported;
+  private volatile @Nullable Throwable diskFailure;
   private volatile Supplier<Bytes> report = () -> Bytes.EMPTY;
 
   private ClusterNode(ClusterOptions options, ClusterParts given) {
@@ -215,6 +218,7 @@ public final class ClusterNode implements Cluster {
   private void fail(Throwable why) {
     // The rest may run out of memory, in which case failure() repeats it.
     unreported = why;
+    recordIfOfDisk(why);
     KvException known = DamagedNodeException.explain(Failure.of(why));
     KvException fatal =
         new KvException(
@@ -230,6 +234,24 @@ public final class ClusterNode implements Cluster {
       }
     }
     unreported = null;
+  }
+
+  private void recordIfOfDisk(Throwable error) {
+    boolean isOfDisk =
+        Futures.hasCause(error, IOException.class)
+            || (error instanceof KvException known && known.code() == ErrorCode.IO_ERROR);
+    if (isOfDisk && diskFailure == null) {
+      diskFailure = error;
+    }
+    for (Throwable other : error.getSuppressed()) {
+      recordIfOfDisk(other);
+    }
+  }
+
+  @Override
+  public @Nullable KvException diskFailure() {
+    Throwable error = diskFailure;
+    return error == null ? null : Failure.of(error);
   }
 
   /** Returns the member's services, or throws UNAVAILABLE. */
@@ -505,6 +527,9 @@ public final class ClusterNode implements Cluster {
         synchronized (opened) {
           opened.close();
         }
+      } catch (RuntimeException | Error e) {
+        recordIfOfDisk(e);
+        throw e;
       } finally {
         closed.complete(true);
       }

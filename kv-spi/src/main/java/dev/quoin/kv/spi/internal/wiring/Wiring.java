@@ -11,10 +11,13 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules by which options from code combine with a node's configuration. */
@@ -32,25 +35,32 @@ public final class Wiring {
    * @param bound returns the instance of a bound type, or null
    * @param directory for a factory that has none of its own
    */
-  public static StorageEngine openEmbedded(
-      Function<Class<?>, @Nullable Object> bound, Path directory) {
+  public static StorageEngine openEmbedded(Function<Type, @Nullable Object> bound, Path directory) {
     var factory =
         (StorageEngineFactory) Objects.requireNonNull(bound.apply(StorageEngineFactory.class));
     return factory.open(
         factory.defaultDirectory().orElse(directory),
         bound.apply(Platform.class) instanceof Platform platform ? platform : Platform.system(),
-        bound.apply(StorageListener.class) instanceof StorageListener it
-            ? it
-            : StorageListener.logging(),
+        listeners(bound).reduce(StorageListener::both).orElseGet(StorageListener::logging),
         Map.of());
+  }
+
+  /** Returns the listeners that are bound directly or in a set. */
+  private static Stream<StorageListener> listeners(Function<Type, @Nullable Object> bound) {
+    record Multibound(Set<StorageListener> listeners) {}
+    Type setType = Multibound.class.getRecordComponents()[0].getGenericType();
+    return Stream.concat(
+            bound.apply(setType) instanceof Set<?> set ? set.stream() : Stream.empty(),
+            Stream.ofNullable(bound.apply(StorageListener.class)))
+        .map(StorageListener.class::cast);
   }
 
   /** Returns whether an injector leaves an engine's module alone to open its engine. */
   public static boolean isUnchanged(
-      Function<Class<?>, @Nullable Object> bound, StorageEngineFactory own) {
+      Function<Type, @Nullable Object> bound, StorageEngineFactory own) {
     return own.equals(bound.apply(StorageEngineFactory.class))
         && bound.apply(Platform.class) == null
-        && bound.apply(StorageListener.class) == null;
+        && listeners(bound).findAny().isEmpty();
   }
 
   /** Returns the error for options whose TLS a node would ignore. */

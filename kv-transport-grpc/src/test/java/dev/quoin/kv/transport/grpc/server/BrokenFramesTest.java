@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.tck.Awaits;
@@ -61,7 +62,8 @@ final class BrokenFramesTest {
         @Override
         public void close() {}
       };
-  private final MemoryBudget budget = MemoryBudget.of(ListenOptions.DEFAULT_MAX_FRAME_BYTES);
+  private final MemoryBudget budget =
+      MemoryBudget.of(ListenOptions.DEFAULT_MAX_FRAME_BYTES, HeapShare.WHOLE);
   private final AtomicLong connections = new AtomicLong();
   private final AtomicLong processed = new AtomicLong();
   private final long seed = Seeds.next("broken frames");
