@@ -125,6 +125,7 @@
     <lettuce.version>7.5.2.RELEASE</lettuce.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
+    <foundationdb.version>7.4.1</foundationdb.version>
     <guice.version>7.0.0</guice.version>
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The version that micrometer-registry-prometheus is built with. -->

@@ -7,7 +7,8 @@ import java.util.function.Function;
  * must be thread-safe.
  *
  * <p>A codec for keys must encode unequal keys to different bytes. Entries are sorted by the
- * encoded bytes, not by the natural order of the key type.
+ * encoded bytes, not by the natural order of the key type. For composite keys, use {@link
+ * TupleCodec}.
  *
  * @param <T> the type that this codec converts
  */
@@ -21,10 +22,18 @@ public interface Codec<T> {
    */
   T decode(Bytes bytes);
 
+  /**
+   * Returns false if encoded values are known not to sort as the values do. {@link
+   * TypedKeyspace#range} and {@link TypedKeyspace#prefix} then log a warning.
+   */
+  default boolean keepsOrder() {
+    return true;
+  }
+
   /** Returns a codec built from two functions: {@code Codec.of(Order::toBytes, Order::parse)}. */
   static <T> Codec<T> of(
       Function<? super T, Bytes> encode, Function<? super Bytes, ? extends T> decode) {
-    return new FunctionCodec<>(encode, decode);
+    return new FunctionCodec<>(encode, decode, true);
   }
 
   /**
@@ -36,7 +45,8 @@ public interface Codec<T> {
    */
   default <U> Codec<U> map(
       Function<? super T, ? extends U> read, Function<? super U, ? extends T> write) {
-    return of(value -> encode(write.apply(value)), bytes -> read.apply(decode(bytes)));
+    return new FunctionCodec<>(
+        value -> encode(write.apply(value)), bytes -> read.apply(decode(bytes)), keepsOrder());
   }
 
   /** Returns a UTF-8 codec that rejects malformed input. As keys, strings sort by code point. */

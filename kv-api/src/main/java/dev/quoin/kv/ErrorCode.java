@@ -54,7 +54,8 @@ public enum ErrorCode {
   CONFLICT(22, true),
   /**
    * A watch cannot continue, because the store no longer retains the changes after its position, or
-   * because its token belongs to another store. Start a new watch, then scan the range again.
+   * because its token belongs to another store. Start a new watch, then scan the range again. Also,
+   * the snapshot of {@link Kv#read} has ended.
    */
   HISTORY_GONE(23, false);
 

@@ -5,12 +5,15 @@ import java.util.function.Function;
 
 /** A codec backed by two functions. Also defines the built-in codecs. */
 record FunctionCodec<T>(
-    Function<? super T, Bytes> encoder, Function<? super Bytes, ? extends T> decoder)
+    Function<? super T, Bytes> encoder,
+    Function<? super Bytes, ? extends T> decoder,
+    boolean keepsOrder)
     implements Codec<T> {
   static final Codec<Bytes> BYTES = Codec.of(bytes -> bytes, bytes -> bytes);
   static final Codec<String> UTF8 = Codec.of(Bytes::utf8, FunctionCodec::decodeUtf8);
   static final Codec<Long> INT64 =
-      Codec.of(number -> Bytes.utf8(Long.toString(number)), FunctionCodec::decodeDecimal);
+      new FunctionCodec<>(
+          number -> Bytes.utf8(Long.toString(number)), FunctionCodec::decodeDecimal, false);
   static final Codec<Long> ORDERED_INT64 =
       Codec.of(
           FunctionCodec::encodeOrdered, bytes -> checkEightBytes(bytes).getLong() ^ Long.MIN_VALUE);

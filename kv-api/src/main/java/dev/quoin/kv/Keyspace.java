@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named, sorted map from byte-string keys to byte-string values, obtained from {@link
@@ -226,6 +227,23 @@ public interface Keyspace {
    * page, or use a {@link ScanIterator} to iterate over all entries.
    */
   Page scan(Scan scan);
+
+  /**
+   * Reads a fixed number of entries, and returns a token with which a later call, even in another
+   * process, continues after them.
+   *
+   * <p>A token stays valid indefinitely, but only for the same keyspace, range and direction. It
+   * reveals the last key of its page. It holds no snapshot, so each page shows current entries.
+   *
+   * @param scan the range and direction, without a limit
+   * @param size the number of entries
+   * @param token the {@link ResultPage#nextToken} of the previous page; null or empty for the first
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the token was changed or belongs
+   *     to another scan, the size is not positive, or the scan has a limit
+   */
+  default ResultPage<Entry> page(Scan scan, int size, @Nullable String token) {
+    return new PageTokens(name(), scan).page(this::scan, size, token);
+  }
 
   /**
    * Returns the number of entries in a range. Takes time proportional to that number, so use {@link

@@ -124,6 +124,40 @@ public interface Kv extends AutoCloseable {
     throw Unsupported.operation("transact");
   }
 
+  /** Calls {@link #read(Set, Duration, Function)} with a lifetime of one minute. */
+  default <T extends @Nullable Object> T read(Set<String> keyspaces, Function<ReadView, T> work) {
+    return read(keyspaces, Duration.ofMinutes(1), work);
+  }
+
+  /**
+   * Runs a function on a snapshot of several keyspaces. The snapshot is their state at one instant
+   * during this call, and includes every write that returned before the call.
+   *
+   * <pre>{@code
+   * long total = kv.read(Set.of("accounts"), view ->
+   *     accounts.in(view).stream().mapToLong(TypedEntry::value).sum());
+   * }</pre>
+   *
+   * <p>The function runs once, on the calling thread, and never conflicts with writes. Writers
+   * pause only while the snapshot is taken. Each read has the store's default timeout.
+   *
+   * <p>A snapshot keeps old data on disk. The store therefore ends it after its lifetime, before it
+   * would reject a write for lack of space, and when a node that holds it restarts or gives up its
+   * replica. Further reads then fail with {@link ErrorCode#HISTORY_GONE}.
+   *
+   * @param keyspaces the keyspaces that the function reads; one that does not exist is empty
+   * @param lifetime how long the function may take, at most one hour
+   * @return the result of the function
+   * @throws KvException before the function runs: with {@link ErrorCode#UNSUPPORTED} for a keyspace
+   *     in an eventual pool, or a node or cluster that has not been upgraded; {@link
+   *     ErrorCode#OVERLOADED} if too many snapshots are open; {@link ErrorCode#NO_SPACE} if a node
+   *     is almost full
+   */
+  default <T extends @Nullable Object> T read(
+      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    throw Unsupported.operation("read");
+  }
+
   /**
    * Creates a lease, which provides locks, semaphores, leader elections and entries that disappear
    * when this process fails. Close the lease before closing the store.

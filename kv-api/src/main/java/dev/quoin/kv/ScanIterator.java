@@ -3,6 +3,11 @@ package dev.quoin.kv;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,21 +17,32 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ScanIterator implements Iterator<Entry> {
-  private final Keyspace keyspace;
+  private final Function<Scan, Page> reader;
   private @Nullable Scan next;
   private List<Entry> page = List.of();
   private int position;
 
   /** Creates an iterator at the start of {@code scan}, without reading anything yet. */
   public ScanIterator(Keyspace keyspace, Scan scan) {
-    this.keyspace = keyspace;
+    this(keyspace::scan, scan);
+  }
+
+  private ScanIterator(Function<Scan, Page> reader, Scan scan) {
+    this.reader = reader;
     this.next = scan;
+  }
+
+  /** Returns a lazy stream of all pages that {@code reader} returns for a scan. */
+  static Stream<Entry> stream(Function<Scan, Page> reader, Scan scan) {
+    int order = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(new ScanIterator(reader, scan), order), false);
   }
 
   @Override
   public boolean hasNext() {
     while (position == page.size() && next != null) {
-      Page read = keyspace.scan(next);
+      Page read = reader.apply(next);
       page = read.entries();
       next = read.next();
       position = 0;

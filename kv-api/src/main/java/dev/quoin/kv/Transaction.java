@@ -3,6 +3,8 @@ package dev.quoin.kv;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handle through which a function passed to {@link Kv#transact(java.util.function.Function)}
@@ -36,6 +38,19 @@ public interface Transaction {
    * range that the page covers, including an insert, conflicts with this transaction.
    */
   Page scan(String keyspace, Scan scan);
+
+  /**
+   * Returns a lazy stream of all pages of a {@link #scan}, which must be consumed before the
+   * function returns. To only read a large range, use {@link Kv#read}, which cannot conflict.
+   */
+  default Stream<Entry> stream(String keyspace, Scan scan) {
+    return ScanIterator.stream(rest -> scan(keyspace, rest), scan);
+  }
+
+  /** Reads a fixed number of entries with {@link #scan}; see {@link Keyspace#page}. */
+  default ResultPage<Entry> page(String keyspace, Scan scan, int size, @Nullable String token) {
+    return new PageTokens(keyspace, scan).page(rest -> scan(keyspace, rest), size, token);
+  }
 
   /** Writes a value that never expires. */
   default void put(String keyspace, Bytes key, Bytes value) {

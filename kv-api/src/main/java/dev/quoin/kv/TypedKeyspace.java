@@ -6,12 +6,10 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view of a {@link Keyspace} that converts keys and values with a {@link Codec} for each. Obtain
@@ -69,6 +67,16 @@ public final class TypedKeyspace<K, V> {
   public TypedTransaction<K, V> in(Transaction transaction) {
     Objects.requireNonNull(transaction, "transaction").checkSameStore(keyspace);
     return new TypedTransaction<>(transaction, codecs);
+  }
+
+  /**
+   * Returns this keyspace in the state of a view of the same store; see {@link Kv#read}.
+   *
+   * @throws KvException INVALID_ARGUMENT if the view belongs to another store
+   */
+  public TypedReadView<K, V> in(ReadView view) {
+    Objects.requireNonNull(view, "view").checkSameStore(keyspace);
+    return new TypedReadView<>(view, codecs);
   }
 
   /** Returns the entry for a key, or empty if it is absent; see {@link Keyspace#get(Bytes)}. */
@@ -172,12 +180,15 @@ public final class TypedKeyspace<K, V> {
    * their encoded bytes.
    */
   public KeyRange range(K from, K to) {
-    return KeyRange.of(codecs.key(from), codecs.key(to));
+    return KeyRange.of(codecs.bound(from), codecs.bound(to));
   }
 
-  /** Returns the range of the keys whose encoding starts with that of {@code prefix}. */
+  /**
+   * Returns the range of the keys whose encoding starts with that of {@code prefix}. For the
+   * leading components of a record, use {@link TupleCodec#prefix}.
+   */
   public KeyRange prefix(K prefix) {
-    return KeyRange.prefix(codecs.key(prefix));
+    return KeyRange.prefix(codecs.bound(prefix));
   }
 
   /** Returns the range that contains only {@code key}. */
@@ -211,6 +222,11 @@ public final class TypedKeyspace<K, V> {
     return codecs.page(keyspace.scan(codecs.withValues(scan)));
   }
 
+  /** Reads a fixed number of entries, after those of an earlier page; see {@link Keyspace#page}. */
+  public ResultPage<TypedEntry<K, V>> page(Scan scan, int size, @Nullable String token) {
+    return codecs.page(keyspace.page(codecs.withValues(scan), size, token));
+  }
+
   /** Returns a stream of all entries in key order; see {@link #stream(Scan)}. */
   public Stream<TypedEntry<K, V>> stream() {
     return stream(Scan.all());
@@ -221,7 +237,7 @@ public final class TypedKeyspace<K, V> {
    *
    * <p>The stream is weakly consistent, because each page is read at a different time. An entry
    * that exists throughout the scan appears exactly once, and a concurrent write is visible if it
-   * affects a page that has not been fetched yet.
+   * affects a page that has not been fetched yet. For one consistent state, use {@link Kv#read}.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} for a keys-only scan; use {@link
    *     #keys}
@@ -236,9 +252,7 @@ public final class TypedKeyspace<K, V> {
   }
 
   private Stream<Entry> entries(Scan scan) {
-    int order = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
-    return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(new ScanIterator(keyspace, scan), order), false);
+    return ScanIterator.stream(keyspace::scan, scan);
   }
 
   /** Returns a map view whose writes keep existing expiration times; see {@link #asMap(Expiry)}. */

@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view of a {@link TypedKeyspace} inside a {@link Transaction}, obtained from {@link
@@ -38,6 +40,16 @@ public final class TypedTransaction<K, V> {
    */
   public TypedPage<K, V> scan(Scan scan) {
     return codecs.page(transaction.scan(codecs.keyspace(), codecs.withValues(scan)));
+  }
+
+  /** Returns a stream of the entries of a scan; see {@link Transaction#stream}. */
+  public Stream<TypedEntry<K, V>> stream(Scan scan) {
+    return transaction.stream(codecs.keyspace(), codecs.withValues(scan)).map(codecs::entry);
+  }
+
+  /** Reads a fixed number of entries; see {@link Keyspace#page}. */
+  public ResultPage<TypedEntry<K, V>> page(Scan scan, int size, @Nullable String token) {
+    return codecs.page(transaction.page(codecs.keyspace(), codecs.withValues(scan), size, token));
   }
 
   /** Writes a value that never expires. */

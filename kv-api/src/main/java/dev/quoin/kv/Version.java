@@ -11,6 +11,23 @@ package dev.quoin.kv;
  * @param ordinal the order of the write within that position; for implementations of this API only
  */
 public record Version(long index, int ordinal) implements Comparable<Version> {
+  /**
+   * Parses the text that {@link #toString} returns, for example from a hidden field of a form.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the text is not a version
+   */
+  public static Version parse(String text) {
+    int dot = text.indexOf('.');
+    try {
+      return new Version(
+          Long.parseUnsignedLong(text.substring(0, Math.max(0, dot))),
+          Integer.parseUnsignedInt(text.substring(dot + 1)));
+    } catch (NumberFormatException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "version: \"" + text + "\" (expected: a form like 42.0)", e);
+    }
+  }
+
   @Override
   public int compareTo(Version other) {
     int byIndex = Long.compareUnsigned(index, other.index);

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -88,6 +89,11 @@ final class MixedClusterTest {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
       if (!hasLatestLevel()) {
+        for (int attempt = 0; attempt < NODES; attempt++) {
+          assertThatThrownBy(() -> kv.read(Set.of("default"), view -> 1))
+              .isInstanceOfSatisfying(
+                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+        }
         // The request goes to each node in turn, and an old node would accept it.
         for (int attempt = 0; attempt < NODES; attempt++) {
           assertThatThrownBy(kv.admin()::finishUpgrade).hasMessageContaining("older release");

@@ -5,6 +5,7 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -17,8 +18,10 @@ import dev.quoin.kv.client.keyspace.ClientTransactions;
 import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.backup.BackupSource;
+import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Callbacks;
@@ -136,6 +139,15 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   @Override
+  public <T extends @Nullable Object> T read(
+      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    SnapshotView.Requests requests =
+        (request, time) ->
+            Calls.await(calls.call(Arguments.nanos(time), request, Function.identity()));
+    return SnapshotView.run(this, requests, timeout, keyspaces, lifetime, work);
+  }
+
+  @Override
   public Lease lease(Duration time) {
     bulkhead.checkOpen();
     return Leases.begin(this, blocking, platform, time);
@@ -173,6 +185,19 @@ public final class KvClient implements Kv, BackupSource {
     return calls
         .withCallbacks(callbacks)
         .call(Arguments.nanos(time), request, Response.Transacted.class, done -> done);
+  }
+
+  /**
+   * Sends a request that opens, reads or closes a snapshot, without blocking. This is a low-level
+   * method for callers that manage their own waiting; most applications should use {@link #read}.
+   *
+   * @param time the timeout of the call
+   */
+  public CompletableFuture<Response> snapshot(Request request, Duration time) {
+    if (!Feature.SNAPSHOTS.isNeededBy(request)) {
+      throw new IllegalArgumentException("not a request for a snapshot: " + request);
+    }
+    return calls.withCallbacks(callbacks).call(Arguments.nanos(time), request, Function.identity());
   }
 
   /**

@@ -57,5 +57,11 @@ public enum Verb {
   /** Reads the capacity of a keyspace. */
   GET_CAPACITY,
   /** Sets or removes the capacity of a keyspace. */
-  SET_CAPACITY
+  SET_CAPACITY,
+  /** Takes a snapshot. */
+  OPEN_SNAPSHOT,
+  /** Reads from a snapshot. */
+  READ_SNAPSHOT,
+  /** Ends a snapshot. */
+  CLOSE_SNAPSHOT
 }

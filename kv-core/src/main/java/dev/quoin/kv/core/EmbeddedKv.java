@@ -6,9 +6,11 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -102,6 +104,13 @@ public final class EmbeddedKv implements Kv {
   public TransactionResult transact(TransactionRequest request) {
     store.checkOpen();
     return transactions.run(request);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T read(
+      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    return SnapshotView.run(
+        this, new EmbeddedSnapshots(store), store.options.timeout(), keyspaces, lifetime, work);
   }
 
   @Override

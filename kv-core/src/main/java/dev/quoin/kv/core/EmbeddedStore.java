@@ -4,6 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -25,6 +27,7 @@ final class EmbeddedStore {
   final Evictions evictions;
   final BatchPool batches;
   final WriteFeed feed;
+  final HeldSnapshots snapshots;
   private final BoundedExecutor executor;
   private final long maxAsyncCalls;
   private final AtomicLong asyncCalls = new AtomicLong();
@@ -35,7 +38,10 @@ final class EmbeddedStore {
   private volatile boolean closed;
 
   EmbeddedStore(StorageEngine engine, EmbeddedOptions options) {
-    this.engine = engine;
+    this.snapshots =
+        new HeldSnapshots(
+            options.platform(), HeldSnapshots.Budget.of(HeapShare.WHOLE), any -> false);
+    this.engine = new SnapshotsGiveWay(engine, snapshots);
     this.options = options;
     this.durability = options.durability();
     this.clock = options.platform().clock();
@@ -90,6 +96,7 @@ final class EmbeddedStore {
   }
 
   void close() {
+    snapshots.close();
     evictions.close();
     expiries.close();
     closed = true;

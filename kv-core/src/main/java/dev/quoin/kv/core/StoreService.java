@@ -110,6 +110,8 @@ public final class StoreService implements AutoCloseable {
       case GET -> reads(request).found(((Request.Get) request).key());
       case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).execute(request, deadline(context));
       case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
+      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
+          new EmbeddedSnapshots(store).execute(context, request);
       case MANY -> many(context, (Request.Many) request);
       case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE, ADMINISTER ->
           throw KvException.notApplied(

@@ -119,6 +119,12 @@ public final class JsonCodec<T> implements Codec<T> {
     }
   }
 
+  /** Returns false: as JSON, 10 sorts before 9. Use {@link dev.quoin.kv.TupleCodec} for keys. */
+  @Override
+  public boolean keepsOrder() {
+    return false;
+  }
+
   @Override
   public String toString() {
     return "JsonCodec[" + type.toCanonical() + "]";

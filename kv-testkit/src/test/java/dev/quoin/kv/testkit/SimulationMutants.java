@@ -10,6 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.operation.CopyPage;
+import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -18,6 +19,9 @@ import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.storage.Table;
@@ -35,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Clusters with one defect each, which the simulation must detect within a few seeds. */
 final class SimulationMutants {
@@ -106,8 +111,67 @@ final class SimulationMutants {
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
     all.put("locks are lost by a restart", batches(base, withoutLocks()));
     all.put("a transaction is decided twice", base.door(SimulationMutants::withoutSessions));
+    all.put("each shard takes its snapshot when it is first read", engine(base, lateSnapshots()));
     all.put("ranges are not checked", requests(base, SimulationMutants::withoutRanges));
     return all;
+  }
+
+  /** Postpones only the snapshots of clients, not those of transfers or comparisons. */
+  private static Map<String, Interceptor> lateSnapshots() {
+    return Map.of(
+        "snapshot",
+        (original, none) -> {
+          boolean isOfClient =
+              StackWalker.getInstance()
+                  .walk(
+                      frames ->
+                          frames.anyMatch(
+                              it ->
+                                  it.getClassName().equals(HeldSnapshot.class.getName())
+                                      && it.getMethodName().equals("<init>")));
+          Snapshot first = (Snapshot) Objects.requireNonNull(original.call(none));
+          return isOfClient ? new LateSnapshot(first, original) : first;
+        });
+  }
+
+  private static final class LateSnapshot implements Snapshot {
+    private Snapshot snapshot;
+    private Proxies.@Nullable Original retake;
+
+    LateSnapshot(Snapshot first, Proxies.Original retake) {
+      this.snapshot = first;
+      this.retake = retake;
+    }
+
+    private Snapshot late() {
+      if (retake != null) {
+        snapshot.close();
+        try {
+          snapshot = (Snapshot) Objects.requireNonNull(retake.call());
+        } catch (KvException e) {
+          throw e;
+        } catch (Throwable e) {
+          throw new IllegalStateException(e);
+        }
+        retake = null;
+      }
+      return snapshot;
+    }
+
+    @Override
+    public @Nullable Bytes get(Table table, Bytes key) {
+      return late().get(table, key);
+    }
+
+    @Override
+    public Cursor scan(Table table, ScanRange range) {
+      return late().scan(table, range);
+    }
+
+    @Override
+    public void close() {
+      snapshot.close();
+    }
   }
 
   static SimulationOptions log(SimulationOptions base, Map<String, Interceptor> methods) {

@@ -128,6 +128,43 @@ final class TypedApiTest {
     }
   }
 
+  @Test
+  void rangeOverACodecThatDoesNotKeepOrderWarnsOnce() {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    var logger = java.util.logging.Logger.getLogger(TypedKeyspace.class.getName());
+    Handler handler =
+        new java.util.logging.StreamHandler() {
+          @Override
+          public synchronized void publish(LogRecord record) {
+            warnings.add(record.getMessage());
+          }
+        };
+    logger.addHandler(handler);
+    try {
+      embedded.keyspace("ordered").typed(Codec.orderedInt64(), Codec.utf8()).range(2L, 10L);
+      assertThat(warnings).isEmpty();
+      var decimal =
+          embedded
+              .keyspace("decimal")
+              .typed(Codec.int64().map(Long::intValue, Integer::longValue), Codec.utf8());
+      decimal.range(2, 10);
+      decimal.range(3, 10);
+      assertThat(warnings).singleElement().asString().contains("TupleCodec", "orderedInt64");
+    } finally {
+      logger.removeHandler(handler);
+    }
+  }
+
+  @Test
+  void versionIsParsedFromItsText() {
+    Version version = new Version(-1, 7);
+
+    assertThat(Version.parse(version.toString())).isEqualTo(version);
+    for (String text : List.of("", "7", "7.", ".7", "-1.0", "1.2.3")) {
+      assertThatThrownBy(() -> Version.parse(text)).isInstanceOf(KvException.class);
+    }
+  }
+
   @ParameterizedTest(autoCloseArguments = false)
   @MethodSource("stores")
   void typedWatchContinuesAfterAnUndecodableValue(Kv kv) {

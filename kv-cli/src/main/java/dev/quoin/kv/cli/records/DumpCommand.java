@@ -8,19 +8,25 @@ import dev.quoin.kv.cli.command.RangeOptions;
 import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.runtime.BoundedExecutor;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,6 +38,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "dump", description = "Export entries to a file in key order.")
 public final class DumpCommand extends StoreCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
+  private static final Duration SNAPSHOT_LIFETIME = Duration.ofHours(1);
+  private static final int SNAPSHOT_LOOKUPS = 32;
   private static final int OUT_BUFFER_BYTES = 1 << 18;
 
   @Parameters(
@@ -50,6 +58,11 @@ public final class DumpCommand extends StoreCommand {
           "File format: tsv or json (default: json for .json, .jsonl and .ndjson files, otherwise"
               + " tsv).")
   @Nullable RecordFormat recordFormat;
+
+  @Option(
+      names = "--snapshot",
+      description = "Export one consistent state, even during writes. Must finish within an hour.")
+  boolean snapshot;
 
   @Mixin RangeOptions keys = new RangeOptions();
 
@@ -123,12 +136,42 @@ public final class DumpCommand extends StoreCommand {
   private long copy(
       OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
+    boolean hasExpiries = chosen == RecordFormat.JSON;
+    if (!snapshot) {
+      var expiries = hasExpiries ? expiries(opened, keyspace) : null;
+      return copy(new DumpReader(keyspace::scan, keys.range(), expiries), out, chosen, progress);
+    }
+    String name = keyspace.name();
+    Executor lookups =
+        opened.embedded() == null
+            ? new BoundedExecutor(Platform.system().scheduler()::execute, SNAPSHOT_LOOKUPS)
+            : Runnable::run;
+    try {
+      return opened
+          .kv()
+          .read(
+              Set.of(name),
+              SNAPSHOT_LIFETIME,
+              view -> {
+                Function<Bytes, CompletableFuture<Optional<Instant>>> expiries =
+                    key -> CompletableFuture.supplyAsync(() -> view.expiry(name, key), lookups);
+                DumpReader dumped =
+                    new DumpReader(
+                        scan -> view.scan(name, scan), keys.range(), hasExpiries ? expiries : null);
+                try {
+                  return copy(dumped, out, chosen, progress);
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private long copy(DumpReader dumped, OutputStream out, RecordFormat chosen, Progress progress)
+      throws IOException {
     RecordWriter writer = new RecordWriter(out, chosen, RecordFormat.isNamedCsv(file));
-    DumpReader dumped =
-        new DumpReader(
-            keyspace,
-            keys.range(),
-            chosen == RecordFormat.JSON ? expiries(opened, keyspace) : null);
     long records = 0;
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       for (FileRecord record : page) {

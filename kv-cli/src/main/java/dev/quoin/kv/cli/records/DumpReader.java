@@ -4,11 +4,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.ScanIterator;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,16 +26,16 @@ final class DumpReader {
   /** The maximum number of concurrent expiry lookups, equal to the concurrency of a load. */
   private static final int MAX_IN_FLIGHT = 2048;
 
-  private final Keyspace keyspace;
+  private final Function<Scan, Page> reader;
   private @Nullable Scan next;
   private @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry;
 
   /** Creates a reader. {@code expiry} looks up a key's expiry, or is null to omit expiries. */
   DumpReader(
-      Keyspace keyspace,
+      Function<Scan, Page> reader,
       KeyRange range,
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    this.keyspace = keyspace;
+    this.reader = reader;
     this.next = Scan.range(range);
     this.expiry = expiry;
   }
@@ -47,7 +45,7 @@ final class DumpReader {
     if (next == null) {
       return null;
     }
-    Page page = keyspace.scan(next);
+    Page page = reader.apply(next);
     next = page.next();
     List<Entry> entries = page.entries();
     List<Optional<Instant>> expiries = new ArrayList<>(entries.size());
@@ -102,8 +100,12 @@ final class DumpReader {
     Bytes first = page.get(0).key();
     Bytes last = page.get(page.size() - 1).key();
     Set<Bytes> keys = new HashSet<>();
-    new ScanIterator(keyspace, Scan.range(new KeyRange(first, KeyRange.after(last))).keysOnly())
-        .forEachRemaining(entry -> keys.add(entry.key()));
+    Scan rest = Scan.range(new KeyRange(first, KeyRange.after(last))).keysOnly();
+    while (rest != null) {
+      Page part = reader.apply(rest);
+      part.entries().forEach(entry -> keys.add(entry.key()));
+      rest = part.next();
+    }
     return keys;
   }
 }

@@ -90,7 +90,7 @@ class DumpReaderTest {
 
   private List<FileRecord> read(
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    DumpReader dumped = new DumpReader(keyspace, KeyRange.all(), expiry);
+    DumpReader dumped = new DumpReader(keyspace::scan, KeyRange.all(), expiry);
     List<FileRecord> records = new ArrayList<>();
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       records.addAll(page);

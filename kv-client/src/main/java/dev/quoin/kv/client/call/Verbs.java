@@ -38,6 +38,9 @@ public final class Verbs {
       case ADMINISTER -> Verb.ADMINISTER;
       case GET_CAPACITY -> Verb.GET_CAPACITY;
       case SET_CAPACITY -> Verb.SET_CAPACITY;
+      case OPEN_SNAPSHOT -> Verb.OPEN_SNAPSHOT;
+      case READ_SNAPSHOT -> Verb.READ_SNAPSHOT;
+      case CLOSE_SNAPSHOT -> Verb.CLOSE_SNAPSHOT;
     };
   }
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.session.ReadTokens;
+import dev.quoin.kv.spi.internal.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -52,8 +53,18 @@ public final class Router implements Interceptor {
     }
     ReplicaGroup group = groupOf(request);
     return group == null
-        ? callAny(nodes.choose(null), context, request, reply)
+        ? callAny(anyNode(request), context, request, reply)
         : new Routed(group, context, request, reply).start(choose(group, request, null));
+  }
+
+  /** Prefers the node that has taken a snapshot, because the others would forward its pages. */
+  private Node anyNode(Request request) {
+    RoutingTable table = maps.table();
+    Node holder =
+        table != null && request instanceof Request.ReadSnapshot read
+            ? table.node(SnapshotToken.decode(read.snapshot()).node())
+            : null;
+    return holder == null || holder.isUnavailable() ? nodes.choose(null) : holder;
   }
 
   /**

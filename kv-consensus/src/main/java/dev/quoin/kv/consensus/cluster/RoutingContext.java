@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.internal.annotation.Internal;
@@ -10,15 +11,26 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request's context, the shard map that this node had when the request arrived, and the log
  * positions that the caller has already seen. Immutable.
  *
  * @param seen has no positions if the caller's token belongs to another cluster's history
+ * @param snapshot the snapshot to read, whose shard map {@code map} then is; not kept by the copies
  */
 @Internal
-public record RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
+public record RoutingContext(
+    RequestContext context, ShardMap map, ReadToken seen, @Nullable Snapshot snapshot) {
+  /** A snapshot, and the hybrid time that decides which of its entries have expired. */
+  public record Snapshot(SnapshotQuery.Id id, long time) {}
+
+  /** Creates the context of a request on the current state. */
+  public RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
+    this(context, map, seen, null);
+  }
+
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
   public static RoutingContext of(RequestContext context, ShardMap map) {
     ReadToken seen =

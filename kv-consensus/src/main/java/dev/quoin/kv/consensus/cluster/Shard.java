@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Response;
@@ -82,6 +83,12 @@ public interface Shard {
    * are changes or the query's wait time expires. Cancelling the future ends the wait.
    */
   CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query, long deadlineNanos);
+
+  /** Executes a query on the replica of one node, without waiting or retrying. */
+  default CompletableFuture<ReadResult> readAt(
+      String node, SnapshotQuery query, long deadlineNanos) {
+    return read(query, Consistency.EVENTUAL, 0, deadlineNanos);
+  }
 
   /**
    * Executes a query.

@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -40,6 +41,7 @@ public record GroupParts(
     PeerHealth peerHealth,
     HeapShare heap,
     HistoryBudget history,
+    HeldSnapshots.Budget snapshotBudget,
     Consensus consensus,
     Executor applyExecutor,
     ReadThreads readThreads,

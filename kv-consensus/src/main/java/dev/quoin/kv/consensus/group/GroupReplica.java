@@ -62,6 +62,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final StateTransfer transfer;
   private final HealthMonitor monitor;
   private final HistoryKeeper history;
+  private final ReplicaSnapshots clientSnapshots;
   private final ReplicaReads reads;
   private final StoredKeys keys;
 
@@ -106,7 +107,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
             parts.snapshotEvery(),
             new ReplicaStateMachine(spec.self(), replica, this::hasState, leadership));
     this.transfer = new StateTransfer(spec, parts, engine, member, replica);
-    this.reads = new ReplicaReads(parts, member, replica);
+    this.clientSnapshots = new ReplicaSnapshots(spec.self().name(), parts, replica, engine::engine);
+    this.reads = new ReplicaReads(parts, member, replica, clientSnapshots);
     this.monitor = new HealthMonitor(parts, member, replica, transfer, reads.gets());
   }
 
@@ -383,6 +385,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     replica.close();
     parts.consensus().await(stopped);
     snapshots.close();
+    clientSnapshots.close();
     engine.close();
   }
 

@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Response;
@@ -34,12 +35,14 @@ final class ReplicaReads {
   private final GroupParts parts;
   private final GroupMember member;
   private final Replica replica;
+  private final ReplicaSnapshots snapshots;
   private final ReadQueue gets;
   private final Executor pages;
   private final Executor ranges;
   private final Executor polls;
 
-  ReplicaReads(GroupParts parts, GroupMember member, Replica replica) {
+  ReplicaReads(GroupParts parts, GroupMember member, Replica replica, ReplicaSnapshots snapshots) {
+    this.snapshots = snapshots;
     this.group = member.id();
     this.parts = parts;
     this.member = member;
@@ -119,6 +122,8 @@ final class ReplicaReads {
     Executor executor = executorFor(query);
     if (query instanceof Query.ReadChanges watched) {
       return poll(watched, executor, deadlineNanos);
+    } else if (query instanceof SnapshotQuery ofSnapshot) {
+      return snapshots.serve(ofSnapshot, executor, deadlineNanos);
     }
     LocalRead read =
         new LocalRead(replica, query, executor, parts.platform().clock(), deadlineNanos);

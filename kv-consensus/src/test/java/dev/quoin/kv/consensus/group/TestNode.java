@@ -20,6 +20,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
@@ -124,6 +125,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new PeerHealth(),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
+            HeldSnapshots.Budget.of(HeapShare.WHOLE),
             consensus,
             platform.scheduler()::execute,
             new ReadThreads(platform.scheduler()::execute),

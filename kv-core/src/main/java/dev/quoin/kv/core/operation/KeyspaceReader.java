@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name of the keyspace, for error messages
  * @param number the number of the keyspace
+ * @param source the engine, or a snapshot of it
  */
-public record KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
+public record KeyspaceReader(
+    String name, int number, StorageEngine engine, StorageReader source, Table table) {
   /** The value of {@code now} for a store that has no expiring entries. */
   public static final long NOTHING_EXPIRES = 0;
 
@@ -55,21 +58,31 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   /** The number of entries between two deadline checks. */
   private static final int DEADLINE_CHECK_INTERVAL = 256;
 
+  /** Creates a reader of the engine's current state. */
+  public KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
+    this(name, number, engine, engine, table);
+  }
+
+  /** Returns a reader of the same keyspace in a snapshot of the engine. */
+  public KeyspaceReader in(Snapshot snapshot) {
+    return new KeyspaceReader(name, number, engine, snapshot, table);
+  }
+
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
   public @Nullable Entry get(Bytes key, long now) {
-    Bytes stored = VerifiedLookup.get(engine, table, key);
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
     return stored == null ? null : unexpired(key, stored, now);
   }
 
   /** Returns an entry even if it has expired, or null if it is absent. */
   public @Nullable StoredEntry stored(Bytes key) {
-    Bytes stored = VerifiedLookup.get(engine, table, key);
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
     return stored == null ? null : StoredEntry.decode(name, key, stored);
   }
 
   /** Like {@link #get}, but also returns the entry's expiry. */
   public Response.Found found(Bytes key, long now) {
-    Bytes stored = VerifiedLookup.get(engine, table, key);
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
     Entry entry = stored == null ? null : unexpired(key, stored, now);
     return stored == null || entry == null
         ? Response.Found.NOTHING
@@ -77,7 +90,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   }
 
   public Response.Lifetime lifetime(Bytes key, long now) {
-    Bytes stored = VerifiedLookup.get(engine, table, key);
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
     ValueHeader header = stored == null ? null : ValueHeader.decode(name, key, stored);
     return header == null || isExpired(header, now)
         ? Response.Lifetime.NOTHING
@@ -95,7 +108,8 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     List<Entry> found = new ArrayList<>();
     long bytes = 0;
     int examined = 0;
-    try (Snapshot snapshot = engine.snapshot()) {
+    try (Snapshot own = source instanceof StorageEngine ? engine.snapshot() : null) {
+      StorageReader snapshot = own == null ? source : own;
       for (Bytes key : keys) {
         check(++examined, checkDeadline);
         Bytes stored = VerifiedLookup.get(engine, snapshot, table, key);
@@ -132,7 +146,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     long bytes = 0;
     long examinedBytes = 0;
     int examined = 0;
-    try (Cursor cursor = engine.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
+    try (Cursor cursor = source.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
       while (entries.size() < scan.limit() && cursor.next()) {
         check(++examined, checkDeadline);
         Bytes key = cursor.key();
@@ -161,13 +175,13 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
 
   /** Returns whether a key has an expired entry that is not yet deleted. */
   public boolean hasExpired(Bytes key, long now) {
-    Bytes stored = VerifiedLookup.get(engine, table, key);
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
     return stored != null && isExpired(ValueHeader.decode(name, key, stored), now);
   }
 
   /** Returns the first key in a range, including expired entries, or null if there is none. */
   public @Nullable Bytes first(KeyRange range) {
-    try (Cursor cursor = engine.scan(table, ScanRange.forward(range).withoutValues())) {
+    try (Cursor cursor = source.scan(table, ScanRange.forward(range).withoutValues())) {
       return cursor.next() ? cursor.key() : null;
     }
   }
@@ -181,7 +195,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     ScanRange keys = ScanRange.forward(range);
     long count = 0;
     int examined = 0;
-    try (Cursor cursor = engine.scan(table, expires ? keys : keys.withoutValues())) {
+    try (Cursor cursor = source.scan(table, expires ? keys : keys.withoutValues())) {
       while (cursor.next()) {
         check(++examined, checkDeadline);
         boolean exists = !expires || unexpired(cursor.key(), cursor.value(), now) != null;
@@ -195,7 +209,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   Query.ReadSize.Size size(KeyRange range, long now) {
     long bytes = 0;
     long examined = 0;
-    try (Cursor cursor = engine.scan(table, ScanRange.forward(range))) {
+    try (Cursor cursor = source.scan(table, ScanRange.forward(range))) {
       while (cursor.next()) {
         Bytes key = cursor.key();
         if (examined >= MAX_PAGE_BYTES) {
@@ -231,7 +245,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     }
     Table index = engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE));
     Bytes key = LeaseIndex.key(number, -expiry);
-    Bytes stored = engine.get(index, key);
+    Bytes stored = source.get(index, key);
     return LeaseIndex.endMillis(
         stored == null ? null : StoredEntry.decode(index.name(), key, stored));
   }

@@ -1,7 +1,9 @@
 package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -18,6 +20,10 @@ public sealed interface Precondition {
       return new OfEntry(keyspace.number(), one.key(), condition, isNegated);
     }
     Check.RangeUnchanged range = (Check.RangeUnchanged) check;
+    if (range.count() < 0) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "count: " + range.count() + " (expected: >= 0)");
+    }
     return new OfRange(keyspace.number(), range.range(), range.count(), range.digest(), isNegated);
   }
 
@@ -28,7 +34,7 @@ public sealed interface Precondition {
   /**
    * A condition on the entries of a range.
    *
-   * @param count the expected number of entries, or {@link #MEASURED}
+   * @param count the expected number of entries, or {@link #MEASURED} or {@link #ONLY_LOCKS}
    * @param digest the expected sum of their {@link dev.quoin.kv.spi.message.Check#digest digests}
    * @param isNegated whether the check passes if the count or digest differs
    */
@@ -36,5 +42,15 @@ public sealed interface Precondition {
       implements Precondition {
     /** Makes the check pass, and adds the actual count and digest before the steps' results. */
     public static final long MEASURED = -1;
+
+    /**
+     * Makes the check pass without reading, so that a prepare only locks the range. Needs {@link
+     * dev.quoin.kv.spi.message.Feature#SNAPSHOTS}.
+     */
+    public static final long ONLY_LOCKS = -2;
+
+    boolean onlyLocks() {
+      return count == ONLY_LOCKS;
+    }
   }
 }

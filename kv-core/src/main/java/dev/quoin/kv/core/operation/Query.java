@@ -18,7 +18,16 @@ import org.jspecify.annotations.Nullable;
  * A read. Each kind is one record with its encoding, the keys that it reads, and its execution.
  * Immutable. Keyspaces are identified by number.
  */
-public sealed interface Query {
+public sealed interface Query
+    permits Query.Get,
+        Query.GetExpiry,
+        Query.GetAll,
+        Query.ReadPage,
+        Query.Count,
+        Query.ReadCopy,
+        Query.ReadSize,
+        Query.ReadChanges,
+        SnapshotQuery {
   /** How much a query reads, which decides the threads that run it. */
   enum Extent {
     /** One entry. */

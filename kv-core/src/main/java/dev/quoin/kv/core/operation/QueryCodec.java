@@ -20,6 +20,9 @@ public final class QueryCodec {
   static final int READ_CHANGES = 6;
   static final int READ_COPY = 7;
   static final int READ_SIZE = 8;
+  static final int OPEN_SNAPSHOT = 9;
+  static final int READ_SNAPSHOT = 10;
+  static final int CLOSE_SNAPSHOT = 11;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
@@ -47,7 +50,8 @@ public final class QueryCodec {
           case READ_CHANGES -> changes(keyspace, in);
           case READ_COPY -> copy(keyspace, in);
           case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
-          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 8)");
+          case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotQuery.decode(kind, in);
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 11)");
         };
     in.end();
     return query;

@@ -105,6 +105,9 @@ public final class TransactionSteps {
           != one.isNegated();
     }
     Precondition.OfRange range = (Precondition.OfRange) check;
+    if (range.onlyLocks()) {
+      return true;
+    }
     Result.Measured found = view.measure(range.keyspace(), range.range());
     if (range.count() == Precondition.OfRange.MEASURED) {
       measured.add(found);

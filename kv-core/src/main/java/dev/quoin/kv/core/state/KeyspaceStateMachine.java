@@ -22,6 +22,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
@@ -45,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -476,6 +478,27 @@ public final class KeyspaceStateMachine {
   /** Returns the state at {@link #appliedIndex}. Only for the applying thread. */
   public FrozenState freeze() {
     return new FrozenState(engine, tables);
+  }
+
+  /**
+   * Takes a snapshot of ranges that a prepared transaction has locked. Call it once the prepare is
+   * applied.
+   *
+   * @throws KvException HISTORY_GONE if the locks have been released
+   */
+  public HeldSnapshot hold(SnapshotQuery.Open open, LongSupplier hybridTime) {
+    HeldSnapshot snapshot =
+        new HeldSnapshot(
+            engine,
+            open.parts(),
+            tables::reader,
+            tables.hasExpiring(),
+            () -> Math.max(hybridTime.getAsLong(), appliedTimestamp));
+    if (!isPrepared(open.id().lock())) {
+      snapshot.close();
+      throw KvException.notApplied(ErrorCode.HISTORY_GONE, "a shard has released its locks");
+    }
+    return snapshot;
   }
 
   /** Reads a page for a backup, as {@link Export#scan} does. */

@@ -345,6 +345,11 @@ final class PreparedTransactions {
       }
     }
     resolved.add(resolve.id());
+    if (found.prepared().steps().isEmpty()) {
+      // A snapshot that still sees its lock must not contain the writes that follow.
+      visible =
+          visible.stream().filter(each -> !each.prepared().id().equals(resolve.id())).toList();
+    }
     overlay.transaction(TransactionRecords.preparedKey(resolve.id()), null);
     if (continued.remove(resolve.id())) {
       overlay.transaction(TransactionRecords.continuationKey(resolve.id()), null);

@@ -339,7 +339,29 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
               reason -> refuse(arrival, reason),
               audited);
     }
+    if (type == RequestType.OPEN_SNAPSHOT
+        || type == RequestType.READ_SNAPSHOT
+        || type == RequestType.CLOSE_SNAPSHOT) {
+      return new Arrival(
+          asUser(arrival.context(), who),
+          request instanceof Request.OpenSnapshot open ? rights.readable(open) : request,
+          audited);
+    }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
+  }
+
+  /** Names the user, who owns the snapshots of the request, whatever the client has claimed. */
+  private static RequestContext asUser(RequestContext context, Identity who) {
+    return new RequestContext(
+        context.deadlineNanos(),
+        RequestContext.NO_SESSION,
+        0,
+        0,
+        who.name(),
+        context.trace(),
+        context.readToken(),
+        0,
+        context.hops());
   }
 
   /** Returns a user's rights, or null if unauthenticated or the accounts are not loaded. */

@@ -132,6 +132,7 @@ final class AuditLog implements AutoCloseable {
           }
         }
       }
+      case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, who, client);
       case TRANSACT ->
           keysByKeyspace((Request.Transact) request, response)
               .forEach(

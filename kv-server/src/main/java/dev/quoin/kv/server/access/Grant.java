@@ -8,8 +8,10 @@ import dev.quoin.kv.spi.message.Arguments;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A set of permissions on some keys. For example, {@code read,write:carts/eu-} allows reading and
@@ -99,6 +101,20 @@ public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) 
     Bytes to = range.to();
     return (start == null || (from != null && from.compareTo(start) >= 0))
         && (end == null || (to != null && to.compareTo(end) <= 0));
+  }
+
+  /** Returns the keys of a range that have this grant's prefix. */
+  KeyRange within(KeyRange range) {
+    KeyRange own = KeyRange.prefix(prefix);
+    return new KeyRange(
+        Stream.of(own.from(), range.from())
+            .filter(Objects::nonNull)
+            .max(Bytes::compareTo)
+            .orElse(null),
+        Stream.of(own.to(), range.to())
+            .filter(Objects::nonNull)
+            .min(Bytes::compareTo)
+            .orElse(null));
   }
 
   /** Returns the grant in the format that {@link #parse} accepts. */

@@ -6,6 +6,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Request.OpenSnapshot.Part;
 import dev.quoin.kv.spi.message.RequestType;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,6 +45,14 @@ final class Rights {
       case ADMIN -> missingAdmin();
       case KEYSPACE_ADMIN -> missing(Permission.ADMIN, request);
       case READ -> missing(Permission.READ, request);
+      case READ_SOME ->
+          ((Request.OpenSnapshot) request)
+              .parts().stream()
+                  .filter(part -> readable(part).isEmpty())
+                  .map(part -> missing(asRead(part)))
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .orElse(null);
       case WRITE -> {
         String write = missing(Permission.WRITE, request);
         yield write == null && revealsValue(request) ? missing(Permission.READ, request) : write;
@@ -55,6 +64,28 @@ final class Rights {
               .findFirst()
               .orElse(null);
     };
+  }
+
+  /** Returns a request for only the readable keys, so that the user cannot lock any others. */
+  Request.OpenSnapshot readable(Request.OpenSnapshot open) {
+    return new Request.OpenSnapshot(
+        open.parts().stream().flatMap(part -> readable(part).stream()).toList(),
+        open.lifetimeMillis());
+  }
+
+  private List<Part> readable(Part part) {
+    if (missing(asRead(part)) == null) {
+      return List.of(part);
+    }
+    return grants.stream()
+        .map(grant -> new Part(part.keyspace(), grant.within(part.range())))
+        .filter(each -> !each.range().isEmpty() && missing(asRead(each)) == null)
+        .distinct()
+        .toList();
+  }
+
+  private static Request asRead(Part part) {
+    return new Request.Count(part.keyspace(), part.range());
   }
 
   private @Nullable String missingAdmin() {

@@ -39,7 +39,10 @@ public enum RequestKind {
   EXPORT,
   ADMINISTER,
   GET_CAPACITY,
-  SET_CAPACITY;
+  SET_CAPACITY,
+  OPEN_SNAPSHOT,
+  READ_SNAPSHOT,
+  CLOSE_SNAPSHOT;
 
   /** The kinds that read entries. */
   public static final Set<RequestKind> READS =

@@ -1,5 +1,9 @@
 package dev.quoin.kv.spi.internal;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+
 /** A keyspace that can tell whether another belongs to the same store. */
 public interface StoreMember {
   /** The fact by which a standalone node identifies its store until it restarts. */
@@ -7,4 +11,18 @@ public interface StoreMember {
 
   /** May block to ask a node, and fails as any read does. */
   boolean sharesStoreWith(StoreMember other);
+
+  /** Returns whether {@code given} is known to belong to another store than {@code own}. */
+  static boolean isForeign(Keyspace given, Keyspace own) {
+    try {
+      return given instanceof StoreMember one
+          && own instanceof StoreMember other
+          && !one.sharesStoreWith(other);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.CLOSED) {
+        throw e;
+      }
+      return false; // the application may have reopened the same store
+    }
+  }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
  */
 public final class Arguments {
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+  private static final Duration MAX_SNAPSHOT_LIFETIME = Duration.ofHours(1);
 
   private Arguments() {}
 
@@ -65,6 +66,21 @@ public final class Arguments {
     if (timeout.isNegative() || timeout.isZero()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "timeout: " + timeout + " (expected: > 0)");
+    }
+  }
+
+  /** Throws INVALID_ARGUMENT unless a snapshot has valid keyspaces and a valid lifetime. */
+  public static void checkSnapshot(Request.OpenSnapshot open) {
+    if (open.parts().isEmpty()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "a snapshot needs at least one keyspace");
+    }
+    open.parts().forEach(part -> checkKeyspace(part.keyspace()));
+    if (open.lifetimeMillis() < 1 || open.lifetimeMillis() > MAX_SNAPSHOT_LIFETIME.toMillis()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "lifetime of a snapshot: %s ms (expected: 1 ms to 1 hour)"
+              .formatted(open.lifetimeMillis()));
     }
   }
 

@@ -47,7 +47,9 @@ public enum Feature {
   /** A step of a range deletion or of a purge ends after reading a fixed number of bytes. */
   BOUNDED_DELETIONS(15, 0, "bounded deletions"),
   /** Full copies of a replica as a stream of entries. Earlier senders can omit a dropped table. */
-  STREAMED_COPIES(15, 0, "streamed copies");
+  STREAMED_COPIES(15, 0, "streamed copies"),
+  /** Reads of one state of several keyspaces, and the locks under which shards take it. */
+  SNAPSHOTS(16, 1024, "snapshot reads");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -409,6 +409,60 @@ public sealed interface Request {
     }
   }
 
+  /**
+   * Takes a snapshot of key ranges, as {@link dev.quoin.kv.Kv#read} does. The response is {@link
+   * Response.SnapshotOpened}. The node leaves out the keys that the user may not read.
+   *
+   * @param parts the ranges that can be read from the snapshot
+   * @param lifetimeMillis the time after which the node ends the snapshot
+   */
+  record OpenSnapshot(List<Part> parts, long lifetimeMillis) implements Request {
+    /** Copies the list. */
+    public OpenSnapshot {
+      parts = List.copyOf(parts);
+    }
+
+    /**
+     * A range of one keyspace.
+     *
+     * @param keyspace the name of the keyspace, which need not exist
+     * @param range the range
+     */
+    public record Part(String keyspace, KeyRange range) {}
+  }
+
+  /**
+   * Reads from a snapshot, through any node. The response is that of {@code read}; for a scan, it
+   * is the first page.
+   *
+   * @param snapshot from {@link Response.SnapshotOpened}
+   * @param read a {@link GetAll}, {@link GetExpiry}, {@link Scan} or {@link Count}
+   */
+  record ReadSnapshot(Bytes snapshot, Request read) implements Request {
+    /** Throws an IllegalArgumentException if the read is not allowed. */
+    public ReadSnapshot {
+      switch (RequestType.of(read)) {
+        case GET_ALL, GET_EXPIRY, SCAN, COUNT -> {}
+        default ->
+            throw new IllegalArgumentException(
+                "a snapshot supports only GetAll, GetExpiry, Scan and Count, but got "
+                    + read.getClass().getSimpleName());
+      }
+    }
+
+    @Override
+    public long bytes() {
+      return snapshot.length() + read.bytes();
+    }
+  }
+
+  /**
+   * Ends a snapshot, unless it has ended already. The response is {@link Response.Done}.
+   *
+   * @param snapshot from {@link Response.SnapshotOpened}
+   */
+  record CloseSnapshot(Bytes snapshot) implements Request {}
+
   /** A change to a node's cluster membership. The ordinals are stable. */
   enum NodeChange {
     /** Adds the node to the cluster, so that it receives replicas. */

@@ -55,7 +55,13 @@ public enum RequestType {
   GET_CAPACITY(
       Request.GetCapacity.class, Scope.STORE, Access.ANY_USER, Cost.SHORT, Feature.CAPACITIES),
   SET_CAPACITY(
-      Request.SetCapacity.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG, Feature.CAPACITIES);
+      Request.SetCapacity.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG, Feature.CAPACITIES),
+  OPEN_SNAPSHOT(
+      Request.OpenSnapshot.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.SNAPSHOTS),
+  READ_SNAPSHOT(
+      Request.ReadSnapshot.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG, Feature.SNAPSHOTS),
+  CLOSE_SNAPSHOT(
+      Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG, Feature.SNAPSHOTS);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -77,6 +83,8 @@ public enum RequestType {
   public enum Access {
     ANY_USER,
     READ,
+    /** Read permission for some keys of each range of a snapshot. */
+    READ_SOME,
     /** Write permission, and read permission too if the response reveals the value. */
     WRITE,
     /** The permissions of all parts, and read permission for the checks of a transaction. */
@@ -179,6 +187,7 @@ public enum RequestType {
     return switch (of(request)) {
       case MANY -> ((Request.Many) request).requests();
       case TRANSACT -> ((Request.Transact) request).parts();
+      case READ_SNAPSHOT -> List.of(((Request.ReadSnapshot) request).read());
       default -> List.of();
     };
   }

@@ -331,6 +331,13 @@ public sealed interface Response {
    */
   record Bounded(Capacity capacity) implements Response {}
 
+  /**
+   * The response to {@link Request.OpenSnapshot}.
+   *
+   * @param snapshot identifies the snapshot in further requests of the same user; opaque
+   */
+  record SnapshotOpened(Bytes snapshot) implements Response {}
+
   /** The response to {@link Request.Export}; {@code answer} is opaque to transports. */
   record Exported(Bytes answer) implements Response {}
 

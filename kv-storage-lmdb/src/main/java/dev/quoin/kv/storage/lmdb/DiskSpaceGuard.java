@@ -29,6 +29,9 @@ final class DiskSpaceGuard {
   /** Estimated bytes that a write dirties besides its value: the tree path, free list and root. */
   private static final long OVERHEAD_BYTES_PER_WRITE = 16 * 4096;
 
+  /** The statistic of the free pages that a write can use now. */
+  static final String REUSABLE = "reusable_bytes";
+
   private final EngineDisk disk;
   private final Path directory;
   private final long margin;
@@ -79,7 +82,7 @@ final class DiskSpaceGuard {
       long used = pages.diskBytes() - pages.pendingBytes();
       // A commit that ran out of space has extended the file beyond the last page.
       long allocated = isSparse ? pages.diskBytes() : disk.fileBytes(DataFile.NAME);
-      spare += allocated - used;
+      spare += allocated - pages.diskBytes() + pages.details().getOrDefault(REUSABLE, 0L);
       headroom = Math.min(MAX_HEADROOM_BYTES, used / HEADROOM_DIVISOR);
     }
     long surplus = spare - headroom;

@@ -340,8 +340,8 @@ final class Store {
         0,
         freePages * pageBytes,
         Map.of(
-            "reusable_bytes",
-            freePages * pageBytes,
+            DiskSpaceGuard.REUSABLE,
+            views.pinFreePages(usedPages, info.lastTransactionId) ? 0 : freePages * pageBytes,
             "map_bytes",
             environment.mapBytes(),
             "map_growths",

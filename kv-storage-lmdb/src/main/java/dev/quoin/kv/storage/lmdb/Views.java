@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -14,6 +15,13 @@ final class Views {
   private final StorageListener listener;
   private final long longReadNanos;
   private final Set<View> open = ConcurrentHashMap.newKeySet();
+
+  @GuardedBy("this")
+  private long knownPages;
+
+  /** The transaction by which the file had reached its size. */
+  @GuardedBy("this")
+  private long grownBy;
 
   Views(
       Environment environment,
@@ -62,6 +70,18 @@ final class Views {
 
   boolean anyOlderThan(long transaction) {
     return open.stream().anyMatch(view -> view.transaction() < transaction);
+  }
+
+  /**
+   * Returns whether the file has grown since an open view began. LMDB then had no page to reuse,
+   * and cannot reuse those that it has freed since.
+   */
+  synchronized boolean pinFreePages(long filePages, long lastTransaction) {
+    if (filePages > knownPages) {
+      grownBy = lastTransaction;
+    }
+    knownPages = filePages;
+    return anyOlderThan(grownBy);
   }
 
   void remove(View view) {

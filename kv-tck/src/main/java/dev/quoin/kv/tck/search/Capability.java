@@ -13,5 +13,7 @@ public enum Capability {
   LEASES,
   CAPACITIES,
   /** The stack advances its clock, and really stops the store to reopen or restore it. */
-  CONTROL
+  CONTROL,
+  /** {@code Kv.read}. */
+  SNAPSHOTS
 }

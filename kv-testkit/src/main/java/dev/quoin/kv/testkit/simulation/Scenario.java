@@ -46,7 +46,8 @@ record Scenario(
     LOCKS,
     EVENTUAL_POOL,
     SPLITS,
-    BACKUPS
+    BACKUPS,
+    SNAPSHOTS
   }
 
   static Scenario of(long seed, int minShards, int maxShards) {

@@ -7,6 +7,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -16,6 +17,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -83,6 +85,14 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
   @Override
   public TransactionResult transact(TransactionRequest request) {
     return transactions.run(request);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T read(
+      Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
+    SnapshotView.Requests requests =
+        (request, time) -> cluster.await(client.snapshot(request, time));
+    return SnapshotView.run(this, requests, TIMEOUT, keyspaces, lifetime, work);
   }
 
   @Override

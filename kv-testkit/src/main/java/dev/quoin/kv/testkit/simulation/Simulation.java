@@ -341,6 +341,9 @@ public final class Simulation {
         loops.add(new OrderClient("order" + i, i / 2, cluster, scenario));
       }
     }
+    if (scenario.transactionClients() > 0 && scenario.has(Workload.SNAPSHOTS)) {
+      loops.addAll(SnapshotClient.team(cluster, scenario));
+    }
     if (scenario.plainClients() > 0) {
       if (scenario.has(Workload.OWN_WRITES)) {
         loops.add(new OwnWritesClient(cluster, scenario));

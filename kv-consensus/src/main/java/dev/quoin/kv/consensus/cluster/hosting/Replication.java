@@ -31,6 +31,7 @@ import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
@@ -119,6 +120,7 @@ public final class Replication implements AutoCloseable {
               new PeerHealth(),
               options.heap(),
               HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
+              HeldSnapshots.Budget.of(options.heap()),
               consensus,
               consensus.afterTask(
                   new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS)),

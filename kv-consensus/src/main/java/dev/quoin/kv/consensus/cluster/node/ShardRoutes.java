@@ -40,6 +40,7 @@ final class ShardRoutes {
     this.ring = groups.ring();
     this.raft =
         new RoutedShard.Context(
+            node.directory().identity().node(),
             local.groups(),
             local.peerHealth(),
             leads,

@@ -50,6 +50,7 @@ public final class ClusterRequests implements RequestService {
   private final ClusterWatches watches;
   private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
+  private final ClusterSnapshots snapshots;
 
   /** The value limit of new keyspaces, and the count at which writes stop creating them. */
   public record NewKeyspaces(int valueLimitBytes, int maxCount) {}
@@ -86,6 +87,7 @@ public final class ClusterRequests implements RequestService {
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
+    this.snapshots = new ClusterSnapshots(cluster, shards, barrier, clock, executor);
     this.watches = new ClusterWatches(shards, unknown, barrier, clock);
   }
 
@@ -238,6 +240,9 @@ public final class ClusterRequests implements RequestService {
           barrier
               .pass(routing.deadlineNanos())
               .thenCompose(current -> setCapacity(routing, (Request.SetCapacity) request));
+      case OPEN_SNAPSHOT -> snapshots.open(routing, (Request.OpenSnapshot) request);
+      case READ_SNAPSHOT -> snapshots.read(routing, (Request.ReadSnapshot) request);
+      case CLOSE_SNAPSHOT -> completed(snapshots.close(routing, (Request.CloseSnapshot) request));
       case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
       case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
       case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -100,6 +101,11 @@ final class MergedPages implements RequestService.Pages {
                     caller.fail(Futures.unwrap(failure));
                   }
                 });
+  }
+
+  /** Reads only the first page, from the shards of the map that the request was routed by. */
+  CompletableFuture<Answer> first() {
+    return page(routing, Objects.requireNonNull(rest));
   }
 
   private CompletableFuture<Answer> page(RoutingContext now, Scan scan) {

@@ -16,7 +16,10 @@ import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -31,10 +34,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -181,6 +186,9 @@ final class Shards {
   /** Executes a query that makes up the whole request. May redirect the client to the leader. */
   CompletableFuture<Answer> readOne(
       RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    if (routing.snapshot() != null) {
+      return read(routing, location, query, consistency);
+    }
     Shard shard = cluster.shard(location.group());
     return consistency == Consistency.LINEARIZABLE && shouldRedirect(routing)
         ? orRedirect(routing, shard, read(routing, shard.here(), query, consistency))
@@ -190,7 +198,29 @@ final class Shards {
   /** Executes a query, forwarding it to another node if necessary. */
   CompletableFuture<Answer> read(
       RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
-    return read(routing, cluster.shard(location.group()), query, consistency);
+    return routing.snapshot() == null
+        ? read(routing, cluster.shard(location.group()), query, consistency)
+        : readSnapshot(routing, location, query).thenApply(result -> Answer.of(result.response()));
+  }
+
+  /** Reads from the one replica that holds a shard's part of a snapshot. */
+  private CompletableFuture<ReadResult> readSnapshot(
+      RoutingContext routing, ShardMap.Shard location, Query query) {
+    if (location.replicas().isEmpty()) {
+      return CompletableFuture.failedFuture(HeldSnapshot.outside());
+    }
+    RoutingContext.Snapshot snapshot = Objects.requireNonNull(routing.snapshot());
+    String node = location.replicas().get(0);
+    SnapshotQuery read = new SnapshotQuery.Read(snapshot.id(), snapshot.time(), query);
+    return CompletableFuture.completedFuture(location.group())
+        .thenCompose(group -> cluster.shard(group).readAt(node, read, routing.deadlineNanos()))
+        .exceptionally(
+            failure -> {
+              CatalogState.Group group = cluster.catalog().groups().get(location.group());
+              throw group != null && group.replicas().contains(node)
+                  ? Failure.of(failure)
+                  : HeldSnapshots.gone();
+            });
   }
 
   /** Executes one query on each of several shards, and returns their answers in the same order. */
@@ -202,7 +232,7 @@ final class Shards {
       Consistency consistency) {
     GatherLimit limit = gatherLimits.get(keyspace.name());
     if (limit == null) {
-      gatherLimits.keySet().retainAll(routing.map().keyspaces().keySet());
+      gatherLimits.keySet().retainAll(cluster.catalog().keyspaces().keySet());
       long firstBytes = (long) locations.size() * keyspace.valueLimitBytes();
       limit =
           gatherLimits.computeIfAbsent(
@@ -226,7 +256,11 @@ final class Shards {
               routing.seen().index(location.group())));
     }
     List<CompletableFuture<ReadResult>> results =
-        cluster.read(parts, routing.effective(consistency), routing.deadlineNanos());
+        routing.snapshot() == null
+            ? cluster.read(parts, routing.effective(consistency), routing.deadlineNanos())
+            : IntStream.range(0, parts.size())
+                .mapToObj(i -> readSnapshot(routing, locations.get(i), parts.get(i).query()))
+                .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {

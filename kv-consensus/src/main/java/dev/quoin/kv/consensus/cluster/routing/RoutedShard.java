@@ -15,7 +15,9 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Response;
@@ -43,6 +45,7 @@ public final class RoutedShard implements Shard {
    * @param random generates session ids
    */
   public record Context(
+      String self,
       HostedGroups groups,
       PeerHealth health,
       GroupLeaders leads,
@@ -230,6 +233,18 @@ public final class RoutedShard implements Shard {
             () -> context.quorums.noQuorumError(group),
             isFinal ? () -> true : isMisrouted),
         deadlineNanos);
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> readAt(
+      String node, SnapshotQuery query, long deadlineNanos) {
+    if (!node.equals(context.self)) {
+      return context.others.read(node, group, query, Consistency.EVENTUAL, 0, deadlineNanos);
+    }
+    GroupReplica local = context.groups.get(group);
+    return local == null
+        ? CompletableFuture.failedFuture(HeldSnapshots.gone())
+        : local.read(query, Consistency.EVENTUAL, 0, deadlineNanos);
   }
 
   @Override

@@ -129,24 +129,11 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public void checkSameStore(Keyspace keyspace) {
-    if (keyspace instanceof StoreMember given
-        && store.keyspace(keyspace.name()) instanceof StoreMember own
-        && isForeign(given, own)) {
+    if (StoreMember.isForeign(keyspace, store.keyspace(keyspace.name()))) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "keyspace %s belongs to another store than the transaction; get it from the Kv that runs the transaction"
               .formatted(keyspace.name()));
-    }
-  }
-
-  private static boolean isForeign(StoreMember given, StoreMember own) {
-    try {
-      return !given.sharesStoreWith(own);
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.CLOSED) {
-        throw e;
-      }
-      return false; // the application may have reopened the same store
     }
   }
 

@@ -269,7 +269,9 @@ public final class RpcMethods {
 
   /** In the order of kv.proto. */
   public static final List<RpcMethod<?, ?, ?>> ALL =
-      Stream.concat(DATA_METHODS.stream(), ClusterMethods.ALL.stream()).toList();
+      Stream.of(DATA_METHODS, ClusterMethods.ALL, SnapshotMethods.ALL)
+          .flatMap(List::stream)
+          .toList();
 
   /** The full names of the methods in {@link #ALL}. */
   public static final Set<String> NAMES =

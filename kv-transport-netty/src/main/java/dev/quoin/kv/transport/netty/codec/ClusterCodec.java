@@ -138,7 +138,7 @@ final class ClusterCodec {
           new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
       case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 29)");
+      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 32)");
     };
   }
 
@@ -200,6 +200,9 @@ final class ClusterCodec {
     } else if (response instanceof Response.Exported exported) {
       out.unsignedByte(EXPORTED);
       out.bytes(exported.answer());
+    } else if (response instanceof Response.SnapshotOpened opened) {
+      out.unsignedByte(SnapshotCodec.OPENED);
+      out.bytes(opened.snapshot());
     } else if (response instanceof Response.Bounded bounded) {
       out.unsignedByte(BOUNDED);
       write(out, bounded.capacity());
@@ -218,11 +221,12 @@ final class ClusterCodec {
       case MOVED -> new Response.Moved(in.varLong(), optionalText(in), in.varLong());
       case MAPPED -> new Response.Mapped(map(in.bytes()));
       case EXPORTED -> new Response.Exported(in.bytes());
+      case SnapshotCodec.OPENED -> new Response.SnapshotOpened(in.bytes());
       case BOUNDED -> new Response.Bounded(capacity(in));
       case REPLICAS ->
           new Response.Replicas(
               in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica));
-      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 22)");
+      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 23)");
     };
   }
 

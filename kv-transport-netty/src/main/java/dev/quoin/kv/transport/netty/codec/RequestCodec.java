@@ -38,6 +38,7 @@ import java.util.Objects;
  * 19, 20            expiry and updates: see {@code UpdateCodec}
  * 22                transactions: see {@code TransactionCodec}
  * 23                watches: see {@code WatchCodec}
+ * 30 to 32          snapshots: see {@code SnapshotCodec}
  * </pre>
  *
  * {@code ValueCodec} defines the encoding of options and ranges.
@@ -128,6 +129,9 @@ public final class RequestCodec {
       case DROP_KEYSPACE -> ClusterCodec.DROP_KEYSPACE;
       case CHANGE_NODE -> ClusterCodec.CHANGE_NODE;
       case FINISH_UPGRADE -> ClusterCodec.FINISH_UPGRADE;
+      case OPEN_SNAPSHOT -> SnapshotCodec.OPEN;
+      case READ_SNAPSHOT -> SnapshotCodec.READ;
+      case CLOSE_SNAPSHOT -> SnapshotCodec.CLOSE;
       case EXPORT -> ClusterCodec.EXPORT;
       case GET_OVERVIEW ->
           throw new IllegalArgumentException(
@@ -135,7 +139,7 @@ public final class RequestCodec {
     };
   }
 
-  private static void write(FrameWriter out, Request request) {
+  static void write(FrameWriter out, Request request) {
     RequestType type = RequestType.of(request);
     out.unsignedByte(number(type, request));
     if (type.accessesEntries() && type.scope() != RequestType.Scope.PARTS) {
@@ -164,6 +168,7 @@ public final class RequestCodec {
       case MANY -> writeParts(out, ((Request.Many) request).requests());
       case TRANSACT -> TransactionCodec.write(out, (Request.Transact) request);
       case WATCH -> WatchCodec.write(out, (Request.Watch) request);
+      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotCodec.write(out, request);
       default -> ClusterCodec.write(out, request);
     }
   }
@@ -228,7 +233,19 @@ public final class RequestCodec {
       case MANY -> new Request.Many(readParts(in));
       case TransactionCodec.TRANSACT -> TransactionCodec.transact(in);
       case WatchCodec.WATCH -> WatchCodec.watch(in);
+      case SnapshotCodec.OPEN, SnapshotCodec.READ, SnapshotCodec.CLOSE ->
+          SnapshotCodec.read(in, type);
       default -> ClusterCodec.readRequest(in, type);
+    };
+  }
+
+  /** Reads the type and fields of a read from a snapshot. */
+  static Request readQuery(FrameReader in) {
+    int type = in.unsignedByte();
+    return switch (type) {
+      case GET_ALL, SCAN, COUNT, UpdateCodec.GET_EXPIRY -> read(in, type);
+      default ->
+          throw Frame.malformed("nested request type: " + type + " (expected: 6, 11, 12 or 19)");
     };
   }
 

@@ -2,7 +2,9 @@ package dev.quoin.kv.transport.netty.codec;
 
 import static dev.quoin.kv.Bytes.utf8;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
@@ -55,6 +57,15 @@ final class ClusterSamples {
     all.put("create-pool-of-five", new Request.CreatePool("ledger", PoolMode.RAFT, 2, "", 5));
     all.put("get-capacity", new Request.GetCapacity("users"));
     all.put("set-capacity", new Request.SetCapacity("users", new Capacity(300, 1L << 33)));
+    Bytes snapshot = Bytes.utf8("token");
+    all.put(
+        "open-snapshot",
+        new Request.OpenSnapshot(
+            List.of(new Request.OpenSnapshot.Part("users", KeyRange.all())), 60_000));
+    all.put(
+        "read-snapshot",
+        new Request.ReadSnapshot(snapshot, new Request.Count("users", KeyRange.all())));
+    all.put("close-snapshot", new Request.CloseSnapshot(snapshot));
     return all;
   }
 
@@ -73,6 +84,7 @@ final class ClusterSamples {
     all.put("moved-to-nobody", new Response.Moved(1L << 40, null, 1));
     all.put("mapped", new Response.Mapped(MAP));
     all.put("replicas", new Response.Replicas(replicas()));
+    all.put("snapshot-opened", new Response.SnapshotOpened(Bytes.utf8("token")));
     all.put("bounded", new Response.Bounded(Capacity.ofEntries(300)));
     return all;
   }

@@ -83,7 +83,11 @@ final class Samples {
     all.put(
         "welcome-elastic-pools",
         new Welcome(0, Hello.VERSION, elastic, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-capacities", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-capacities",
+        new Welcome(
+            0, Hello.VERSION, elastic | Feature.CAPACITIES.bit(), 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-snapshots", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

@@ -1,0 +1,109 @@
+package dev.quoin.kv;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A codec for composite keys that keeps their order: records sort by their first component, then by
+ * the second, and so on. Thread-safe.
+ *
+ * <pre>{@code
+ * record OrderId(String shop, long number) {}
+ *
+ * TupleCodec<OrderId> ids = TupleCodec.of(OrderId.class);
+ * var orders = kv.keyspace("orders").typed(ids, JsonCodec.of(Order.class));
+ * orders.stream(Scan.range(ids.prefix("oslo")));
+ * }</pre>
+ *
+ * <p>A component may not be null, and has one of these types:
+ *
+ * <ul>
+ *   <li>{@code long}, {@code int}, {@code short}, {@code byte}, {@code boolean}, their wrappers,
+ *       {@link Bytes}, {@link java.time.Instant} and {@link java.time.LocalDate}, in natural order.
+ *   <li>{@link String}, by code point, and an enum, by its <em>name</em>.
+ *   <li>{@link java.util.UUID}, in the order of its text, which differs from its {@code compareTo}.
+ *   <li>Another such record.
+ * </ul>
+ *
+ * <p>The bytes are those of a FoundationDB tuple. An instant is stored as two integers, its epoch
+ * second and nanosecond, a date as its epoch day, and a nested record as its components. Names of
+ * components are not stored, so you may rename one or widen an integer. Any other change of the
+ * record, or renaming an enum constant, makes stored keys unreadable.
+ *
+ * @param <T> the record type
+ */
+public final class TupleCodec<T> implements Codec<T> {
+  /** Sorts after the type code of any further component, and before an escaped zero byte. */
+  private static final Bytes END = Bytes.copyOf(new byte[] {(byte) 0xFF});
+
+  private final Class<T> type;
+  private final TupleField.OfRecord fields;
+
+  private TupleCodec(Class<T> type) {
+    this.type = type;
+    this.fields = TupleField.OfRecord.of(type, List.of());
+  }
+
+  /**
+   * Returns a codec for a record class. Creating one uses reflection, so keep it.
+   *
+   * @throws IllegalArgumentException if a component has an unsupported type, or the record's module
+   *     does not open its package to Quoin
+   */
+  public static <T extends Record> TupleCodec<T> of(Class<T> type) {
+    return new TupleCodec<>(type);
+  }
+
+  /**
+   * Encodes a key.
+   *
+   * @throws IllegalArgumentException if a component is null, or a string has an unpaired surrogate
+   */
+  @Override
+  public Bytes encode(T key) {
+    TupleWriter out = new TupleWriter();
+    fields.write(key, out);
+    return out.finish();
+  }
+
+  @Override
+  public T decode(Bytes bytes) {
+    TupleReader in = new TupleReader(bytes);
+    Object key = fields.read(in);
+    in.end();
+    return type.cast(key);
+  }
+
+  /**
+   * Returns the range of the keys whose first components equal the given values.
+   *
+   * @throws IllegalArgumentException if there are too many values, or one has the wrong type
+   */
+  public KeyRange prefix(Object... leading) {
+    Bytes from = encodeLeading(Arrays.asList(leading));
+    return from.isEmpty() ? KeyRange.all() : KeyRange.of(from, from.concat(END));
+  }
+
+  /**
+   * Returns the range between two lists of leading components, such as {@code range(List.of("oslo",
+   * 2), List.of("oslo", 10))}. It includes the keys that start with {@code from}, and excludes
+   * those that start with {@code to}. An empty list leaves that side unbounded.
+   *
+   * @throws IllegalArgumentException if there are too many values, or one has the wrong type
+   */
+  public KeyRange range(List<?> from, List<?> to) {
+    return new KeyRange(
+        from.isEmpty() ? null : encodeLeading(from), to.isEmpty() ? null : encodeLeading(to));
+  }
+
+  private Bytes encodeLeading(List<?> values) {
+    TupleWriter out = new TupleWriter();
+    fields.writeLeading(values, out);
+    return out.finish();
+  }
+
+  @Override
+  public String toString() {
+    return "TupleCodec[" + type.getName() + "]";
+  }
+}

@@ -1,0 +1,244 @@
+package dev.quoin.kv;
+
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Converts one component of a {@link TupleCodec}'s record. */
+interface TupleField {
+  /** Returns whether a value may stand for this component. Any integer fits an integer. */
+  boolean accepts(Object value);
+
+  void write(Object value, TupleWriter out);
+
+  Object read(TupleReader in);
+
+  /** A value that is not an integer or a record. */
+  record Plain<T>(Class<T> type, BiConsumer<TupleWriter, T> writer, Function<TupleReader, T> reader)
+      implements TupleField {
+    @Override
+    public boolean accepts(Object value) {
+      return type.isInstance(value);
+    }
+
+    @Override
+    public void write(Object value, TupleWriter out) {
+      writer.accept(out, type.cast(value));
+    }
+
+    @Override
+    public Object read(TupleReader in) {
+      return reader.apply(in);
+    }
+  }
+
+  /** An integer of any width. */
+  record Integral(long min, long max, LongFunction<Object> box) implements TupleField {
+    private static final Set<Class<?>> TYPES =
+        Set.of(Long.class, Integer.class, Short.class, Byte.class);
+
+    @Override
+    public boolean accepts(Object value) {
+      return TYPES.contains(value.getClass());
+    }
+
+    @Override
+    public void write(Object value, TupleWriter out) {
+      out.integer(((Number) value).longValue());
+    }
+
+    @Override
+    public Object read(TupleReader in) {
+      return box.apply(in.integer(min, max));
+    }
+  }
+
+  /** A record, which is the sequence of its components. */
+  record OfRecord(Constructor<?> constructor, List<Method> accessors, List<TupleField> fields)
+      implements TupleField {
+    private static final int MAX_NANO = 999_999_999;
+
+    private static final Map<Class<?>, TupleField> BUILT_IN =
+        Map.of(
+            Long.class,
+            new Integral(Long.MIN_VALUE, Long.MAX_VALUE, value -> value),
+            Integer.class,
+            new Integral(Integer.MIN_VALUE, Integer.MAX_VALUE, value -> (int) value),
+            Short.class,
+            new Integral(Short.MIN_VALUE, Short.MAX_VALUE, value -> (short) value),
+            Byte.class,
+            new Integral(Byte.MIN_VALUE, Byte.MAX_VALUE, value -> (byte) value),
+            Boolean.class,
+            new Plain<>(Boolean.class, TupleWriter::flag, TupleReader::flag),
+            String.class,
+            new Plain<>(String.class, TupleWriter::string, TupleReader::string),
+            Bytes.class,
+            new Plain<>(Bytes.class, TupleWriter::bytes, TupleReader::bytes),
+            UUID.class,
+            new Plain<>(UUID.class, TupleWriter::uuid, TupleReader::uuid),
+            LocalDate.class,
+            new Plain<>(
+                LocalDate.class,
+                (out, date) -> out.integer(date.toEpochDay()),
+                in ->
+                    LocalDate.ofEpochDay(
+                        in.integer(LocalDate.MIN.toEpochDay(), LocalDate.MAX.toEpochDay()))),
+            Instant.class,
+            new Plain<>(
+                Instant.class,
+                (out, time) -> {
+                  out.integer(time.getEpochSecond());
+                  out.integer(time.getNano());
+                },
+                in ->
+                    Instant.ofEpochSecond(
+                        in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
+                        in.integer(0, MAX_NANO))));
+
+    /** {@code outer} lists the records that contain this one. */
+    static OfRecord of(Class<?> type, List<Class<?>> outer) {
+      RecordComponent[] components = type.getRecordComponents();
+      if (components == null || components.length == 0 || outer.contains(type)) {
+        throw new IllegalArgumentException(
+            "%s cannot be a tuple key; use a record that has components and does not contain itself"
+                .formatted(type.getName()));
+      }
+      List<Class<?>> path = new ArrayList<>(outer);
+      path.add(type);
+      Class<?>[] types =
+          Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+      try {
+        return new OfRecord(
+            open(type, type.getDeclaredConstructor(types)),
+            Stream.of(components).map(each -> open(type, each.getAccessor())).toList(),
+            Stream.of(components).map(each -> field(each, path)).toList());
+      } catch (NoSuchMethodException e) {
+        throw new IllegalArgumentException(type.getName() + " has no canonical constructor", e);
+      }
+    }
+
+    private static <M extends AccessibleObject> M open(Class<?> type, M member) {
+      if (!member.trySetAccessible()) {
+        throw new IllegalArgumentException(
+            "cannot access %s; add \"opens %s;\" to the module-info.java of %s"
+                .formatted(type.getName(), type.getPackageName(), type.getModule().getName()));
+      }
+      return member;
+    }
+
+    private static TupleField field(RecordComponent component, List<Class<?>> path) {
+      Class<?> type = MethodType.methodType(component.getType()).wrap().returnType();
+      TupleField builtIn = BUILT_IN.get(type);
+      if (builtIn != null) {
+        return builtIn;
+      } else if (type.isEnum()) {
+        return ofEnum(type);
+      } else if (type.isRecord()) {
+        return of(type, path);
+      }
+      throw new IllegalArgumentException(
+          "%s has type %s, which a tuple key does not support; use an integer, boolean, String, Bytes, UUID, Instant, LocalDate, enum or record"
+              .formatted(name(component.getAccessor()), component.getType().getSimpleName()));
+    }
+
+    private static <E> TupleField ofEnum(Class<E> type) {
+      Map<String, E> constants = new HashMap<>();
+      for (E constant : type.getEnumConstants()) {
+        constants.put(((Enum<?>) constant).name(), constant);
+      }
+      return new Plain<>(
+          type,
+          (out, constant) -> out.string(((Enum<?>) constant).name()),
+          in -> {
+            String name = in.string();
+            E constant = constants.get(name);
+            if (constant == null) {
+              throw new IllegalArgumentException(type.getName() + " has no constant " + name);
+            }
+            return constant;
+          });
+    }
+
+    private static String name(Method accessor) {
+      return accessor.getDeclaringClass().getSimpleName() + "." + accessor.getName();
+    }
+
+    @Override
+    public boolean accepts(Object value) {
+      return constructor.getDeclaringClass().isInstance(value);
+    }
+
+    @Override
+    public void write(Object value, TupleWriter out) {
+      try {
+        for (int i = 0; i < fields.size(); i++) {
+          write(i, accessors.get(i).invoke(value), out);
+        }
+      } catch (ReflectiveOperationException e) {
+        throw failed(e);
+      }
+    }
+
+    /** Writes values for the first components. */
+    void writeLeading(List<?> values, TupleWriter out) {
+      if (values.size() > fields.size()) {
+        throw new IllegalArgumentException(
+            "%s has %s components, but got %s values"
+                .formatted(
+                    constructor.getDeclaringClass().getSimpleName(), fields.size(), values.size()));
+      }
+      for (int i = 0; i < values.size(); i++) {
+        write(i, values.get(i), out);
+      }
+    }
+
+    private void write(int index, @Nullable Object value, TupleWriter out) {
+      if (value == null || !fields.get(index).accepts(value)) {
+        Method accessor = accessors.get(index);
+        throw new IllegalArgumentException(
+            "%s: %s (expected: a value of type %s)"
+                .formatted(
+                    name(accessor),
+                    value == null ? "null" : "a value of type " + value.getClass().getSimpleName(),
+                    accessor.getReturnType().getSimpleName()));
+      }
+      fields.get(index).write(value, out);
+    }
+
+    @Override
+    public Object read(TupleReader in) {
+      Object[] values = new Object[fields.size()];
+      for (int i = 0; i < values.length; i++) {
+        values[i] = fields.get(i).read(in);
+      }
+      try {
+        return constructor.newInstance(values);
+      } catch (ReflectiveOperationException e) {
+        throw failed(e);
+      }
+    }
+
+    private static RuntimeException failed(ReflectiveOperationException e) {
+      if (e instanceof InvocationTargetException && e.getCause() instanceof Error error) {
+        throw error;
+      }
+      return e.getCause() instanceof RuntimeException own ? own : new IllegalStateException(e);
+    }
+  }
+}

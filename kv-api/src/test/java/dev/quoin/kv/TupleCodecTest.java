@@ -1,0 +1,212 @@
+package dev.quoin.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.apple.foundationdb.tuple.Tuple;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TupleCodecTest {
+  private record OrderId(String shop, long number) {}
+
+  private record ByCustomer(String customer, OrderId order) {}
+
+  private record Small(byte number) {}
+
+  private record Priced(double price) {}
+
+  private record Chain(int number, Chain next) {}
+
+  private record All(
+      boolean flag,
+      String text,
+      Bytes bytes,
+      DayOfWeek day,
+      int small,
+      Long large,
+      Instant time,
+      LocalDate date,
+      UUID id) {}
+
+  private static final Comparator<All> ORDER =
+      Comparator.comparing(All::flag)
+          .thenComparing(key -> key.text().codePoints().toArray(), Arrays::compare)
+          .thenComparing(All::bytes)
+          .thenComparing(key -> key.day().name())
+          .thenComparing(All::small)
+          .thenComparing(All::large)
+          .thenComparing(All::time)
+          .thenComparing(All::date)
+          .thenComparing(key -> key.id().toString());
+
+  private static final int[] CODE_POINTS = {0, 1, 'a', 0xFF, 0xFFFD, 0xFFFF, 0x1F600};
+
+  private final TupleCodec<OrderId> ids = TupleCodec.of(OrderId.class);
+  private final TupleCodec<All> all = TupleCodec.of(All.class);
+  private final SplittableRandom random = new SplittableRandom(92);
+
+  /** Returns a number near a power of two, where the encoded length changes. */
+  private long number() {
+    long near = (1L << random.nextInt(Long.SIZE)) + random.nextInt(-1, 2);
+    long value = random.nextBoolean() ? near : random.nextLong() >> random.nextInt(Long.SIZE);
+    return random.nextBoolean() ? value : -value;
+  }
+
+  private All randomKey() {
+    StringBuilder text = new StringBuilder();
+    random
+        .ints(random.nextInt(4), 0, CODE_POINTS.length)
+        .forEach(index -> text.appendCodePoint(CODE_POINTS[index]));
+    byte[] bytes = new byte[random.nextInt(4)];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) random.nextInt(-1, 2);
+    }
+    return new All(
+        random.nextBoolean(),
+        text.toString(),
+        Bytes.copyOf(bytes),
+        DayOfWeek.of(random.nextInt(1, 8)),
+        (int) number(),
+        number(),
+        Instant.ofEpochSecond(number() >> 10, random.nextInt(1_000_000_000)),
+        LocalDate.ofEpochDay(number() >> 26),
+        new UUID(number(), number()));
+  }
+
+  /**
+   * Returns a key with the first components of {@code a}, so that a later one decides the order.
+   */
+  private static All mix(All a, All b, int shared) {
+    return new All(
+        (shared > 0 ? a : b).flag(),
+        (shared > 1 ? a : b).text(),
+        (shared > 2 ? a : b).bytes(),
+        (shared > 3 ? a : b).day(),
+        (shared > 4 ? a : b).small(),
+        (shared > 5 ? a : b).large(),
+        (shared > 6 ? a : b).time(),
+        (shared > 7 ? a : b).date(),
+        (shared > 8 ? a : b).id());
+  }
+
+  @Test
+  void byteOrderEqualsValueOrder() {
+    for (int i = 0; i < 50_000; i++) {
+      All one = randomKey();
+      All other = mix(one, randomKey(), i % 10);
+
+      assertThat(Integer.signum(all.encode(one).compareTo(all.encode(other))))
+          .as("%s and %s", one, other)
+          .isEqualTo(Integer.signum(ORDER.compare(one, other)));
+      assertThat(all.decode(all.encode(one))).isEqualTo(one);
+    }
+  }
+
+  @Test
+  void bytesEqualThoseOfFoundationDb() {
+    for (int i = 0; i < 50_000; i++) {
+      All key = randomKey();
+      Tuple expected =
+          Tuple.from(
+              key.flag(),
+              key.text(),
+              key.bytes().toByteArray(),
+              key.day().name(),
+              key.small(),
+              key.large(),
+              key.time().getEpochSecond(),
+              key.time().getNano(),
+              key.date().toEpochDay(),
+              key.id());
+
+      assertThat(all.encode(key)).as("%s", key).isEqualTo(Bytes.copyOf(expected.pack()));
+    }
+  }
+
+  private List<OrderId> within(KeyRange range) {
+    List<OrderId> keys = new ArrayList<>();
+    for (String shop : List.of("osl", "oslo", "oslo\0", "oslo2")) {
+      Stream.of(-1, 2, 9, 10).forEach(number -> keys.add(new OrderId(shop, number)));
+    }
+    return keys.stream().filter(key -> range.contains(ids.encode(key))).toList();
+  }
+
+  @Test
+  void prefixEndsAtAComponentBoundary() {
+    assertThat(within(ids.prefix("oslo"))).hasSize(4).allMatch(key -> key.shop().equals("oslo"));
+    assertThat(within(ids.prefix("oslo", 9))).containsExactly(new OrderId("oslo", 9));
+    assertThat(ids.prefix()).isEqualTo(KeyRange.all());
+  }
+
+  @Test
+  void rangeIncludesItsStartAndExcludesItsEnd() {
+    assertThat(within(ids.range(List.of("oslo", 2), List.of("oslo", 10))))
+        .containsExactly(new OrderId("oslo", 2), new OrderId("oslo", 9));
+    assertThat(within(ids.range(List.of(), List.of("oslo")))).hasSize(4);
+    assertThat(within(ids.range(List.of("oslo"), List.of()))).hasSize(12);
+  }
+
+  @Test
+  void nestedRecordIsStoredAsItsComponents() {
+    TupleCodec<ByCustomer> codec = TupleCodec.of(ByCustomer.class);
+    ByCustomer key = new ByCustomer("ann", new OrderId("oslo", 7));
+
+    assertThat(codec.encode(key)).isEqualTo(Bytes.copyOf(Tuple.from("ann", "oslo", 7).pack()));
+    assertThat(codec.decode(codec.encode(key))).isEqualTo(key);
+  }
+
+  @Test
+  void unsupportedRecordIsRejectedWhenTheCodecIsCreated() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TupleCodec.of(Priced.class))
+        .withMessageContaining("Priced.price has type double");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TupleCodec.of(Chain.class))
+        .withMessageContaining("does not contain itself");
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // The null is the invalid input.
+  void invalidComponentIsNamed() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ids.encode(new OrderId(null, 1)))
+        .withMessageContaining("OrderId.shop: null");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ids.prefix("oslo", "7"))
+        .withMessageContaining("OrderId.number: a value of type String");
+    assertThatIllegalArgumentException().isThrownBy(() -> ids.prefix("oslo", 7, 8));
+    assertThatIllegalArgumentException().isThrownBy(() -> ids.prefix("\uD800"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "15",
+        "1414",
+        "1500",
+        "13ff",
+        "160001",
+        "1580",
+        "1cffffffffffffffff",
+        "026100"
+      })
+  void bytesThatNoKeyEncodesToAreRejected(String hex) {
+    Bytes bytes = Bytes.copyOf(HexFormat.of().parseHex(hex));
+
+    assertThatIllegalArgumentException().isThrownBy(() -> TupleCodec.of(Small.class).decode(bytes));
+  }
+}

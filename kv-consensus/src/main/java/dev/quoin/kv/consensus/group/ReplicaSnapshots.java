@@ -1,0 +1,100 @@
+package dev.quoin.kv.consensus.group;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Serves one replica's part of the snapshots that clients read. Thread-safe. */
+final class ReplicaSnapshots implements AutoCloseable {
+  private final String node;
+  private final GroupParts parts;
+  private final Replica replica;
+  private final Supplier<StorageEngine> engine;
+  private final HeldSnapshots held;
+
+  ReplicaSnapshots(String node, GroupParts parts, Replica replica, Supplier<StorageEngine> engine) {
+    this.node = node;
+    this.parts = parts;
+    this.replica = replica;
+    this.engine = engine;
+    this.held =
+        new HeldSnapshots(
+            parts.platform(),
+            parts.snapshotBudget(),
+            used -> isShortOfSpace() || !used.equals(engine.get()) || replica.machine().isEmpty());
+  }
+
+  /** Snapshots give way when moves and splits do, which is before writes are rejected. */
+  private boolean isShortOfSpace() {
+    Fullness own = parts.admission().own();
+    return own != null && !own.allows(Priority.BACKGROUND);
+  }
+
+  CompletableFuture<ReadResult> serve(SnapshotQuery query, Executor executor, long deadlineNanos) {
+    if (query instanceof SnapshotQuery.Open open) {
+      // Only a linearizable read proves that the locks were held after the last shard took its own.
+      return replica.readWhen(
+          replica.linearizable(deadlineNanos), executor, machine -> open(open, machine));
+    }
+    return CompletableFuture.supplyAsync(
+        () ->
+            new ReadResult(
+                1,
+                query instanceof SnapshotQuery.Read read
+                    ? read(read, deadlineNanos)
+                    : new Response.Counted(held.end(query.id()) ? 1 : 0)),
+        executor);
+  }
+
+  private ReadResult open(SnapshotQuery.Open open, KeyspaceStateMachine machine) {
+    if (isShortOfSpace()) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "node %s is too full to keep a snapshot; use a plain scan, or free space"
+              .formatted(node));
+    }
+    long time = 0;
+    if (open.isTrial()) {
+      held.prepare(engine.get());
+    } else {
+      HeldSnapshot snapshot = machine.hold(open, replica::now);
+      time = snapshot.time();
+      held.add(open.id(), snapshot, open.lifetimeMillis());
+    }
+    return new ReadResult(
+        machine.visibleIndex(), new SnapshotQuery.Opened(node, time).toResponse());
+  }
+
+  private Response read(SnapshotQuery.Read read, long deadlineNanos) {
+    if (replica.machine().isEmpty()) {
+      throw HeldSnapshots.gone();
+    }
+    // The replica records damage that the read finds.
+    return replica.read(
+        machine ->
+            held.read(
+                read,
+                () -> {
+                  if (deadlineNanos - parts.platform().clock().nanos() <= 0) {
+                    throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
+                  }
+                }));
+  }
+
+  @Override
+  public void close() {
+    held.close();
+  }
+}

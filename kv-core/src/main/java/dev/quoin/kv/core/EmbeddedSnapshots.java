@@ -1,0 +1,91 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.core.state.EmptyKeyspace;
+import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.spi.internal.SnapshotToken;
+import dev.quoin.kv.spi.internal.SnapshotView;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Executes the requests for snapshots on an embedded store. Thread-safe. */
+record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
+  @Override
+  public Response execute(Request request, Duration timeout) {
+    return execute(RequestContext.until(store.clock.nanos() + Arguments.nanos(timeout)), request);
+  }
+
+  Response execute(RequestContext context, Request request) {
+    store.checkOpen();
+    if (request instanceof Request.OpenSnapshot open) {
+      return open(context, open);
+    } else if (request instanceof Request.ReadSnapshot read) {
+      return read(context, SnapshotToken.decode(read.snapshot()), read.read());
+    }
+    SnapshotToken token = SnapshotToken.decode(((Request.CloseSnapshot) request).snapshot());
+    store.snapshots.end(SnapshotQuery.Id.of(token, context));
+    return Response.Done.INSTANCE;
+  }
+
+  private Response open(RequestContext context, Request.OpenSnapshot open) {
+    Arguments.checkSnapshot(open);
+    store.snapshots.prepare(store.engine);
+    Map<String, Integer> numbers = new TreeMap<>();
+    HeldSnapshot snapshot;
+    store.locks.lock(store.locks.all(), new Deadline(store.clock, context.deadlineNanos()));
+    try {
+      snapshot = take(open, numbers);
+    } finally {
+      store.locks.unlock(store.locks.all());
+    }
+    long low = store.options.platform().random().nextLong();
+    SnapshotToken token =
+        new SnapshotToken("", snapshot.time(), low, snapshot.time(), numbers, Bytes.EMPTY);
+    store.snapshots.add(SnapshotQuery.Id.of(token, context), snapshot, open.lifetimeMillis());
+    return new Response.SnapshotOpened(token.encode());
+  }
+
+  private HeldSnapshot take(Request.OpenSnapshot open, Map<String, Integer> numbers) {
+    List<SnapshotQuery.Part> parts = new ArrayList<>();
+    Map<Integer, KeyspaceReader> readers = new HashMap<>();
+    for (Request.OpenSnapshot.Part part : open.parts()) {
+      KeyspaceTable table = store.directory.find(part.keyspace());
+      int number = table == null ? SnapshotToken.ABSENT : table.route().number();
+      numbers.put(part.keyspace(), number);
+      if (table != null) {
+        parts.add(new SnapshotQuery.Part(number, part.range()));
+        readers.put(number, table.reader());
+      }
+    }
+    boolean hasExpiring = store.expiries.now() != KeyspaceReader.NOTHING_EXPIRES;
+    return new HeldSnapshot(
+        store.engine, parts, readers::get, hasExpiring, store.revisions.time()::now);
+  }
+
+  private Response read(RequestContext context, SnapshotToken token, Request read) {
+    String name = String.valueOf(read.keyspace());
+    KeyspaceTable current = store.directory.find(name);
+    KeyspaceRoute keyspace = token.find(name, current == null ? null : current.route());
+    if (keyspace == null) {
+      return EmptyKeyspace.respond(read);
+    }
+    Deadline deadline = new Deadline(store.clock, context.deadlineNanos());
+    return store.snapshots.read(
+        new SnapshotQuery.Read(
+            SnapshotQuery.Id.of(token, context), token.time(), Query.of(keyspace, read)),
+        () -> deadline.check(Outcome.NOT_APPLIED));
+  }
+}

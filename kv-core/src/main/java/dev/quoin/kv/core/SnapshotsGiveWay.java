@@ -1,0 +1,61 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.storage.WriteBatch;
+
+/** An engine that ends the clients' snapshots, which keep old data, before it rejects a write. */
+final class SnapshotsGiveWay extends ForwardingStorageEngine {
+  private final HeldSnapshots snapshots;
+
+  SnapshotsGiveWay(StorageEngine engine, HeldSnapshots snapshots) {
+    super(engine);
+    this.snapshots = snapshots;
+  }
+
+  @Override
+  public void write(WriteBatch batch, Durability durability) {
+    try {
+      delegate().write(batch, durability);
+    } catch (KvException e) {
+      makeRoomOrThrow(e);
+      delegate().write(batch, durability);
+    }
+  }
+
+  @Override
+  public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
+    try {
+      delegate().put(table, key, head, body, durability);
+    } catch (KvException e) {
+      makeRoomOrThrow(e);
+      delegate().put(table, key, head, body, durability);
+    }
+  }
+
+  @Override
+  public void delete(Table table, Bytes key, Durability durability) {
+    try {
+      delegate().delete(table, key, durability);
+    } catch (KvException e) {
+      makeRoomOrThrow(e);
+      delegate().delete(table, key, durability);
+    }
+  }
+
+  private void makeRoomOrThrow(KvException failure) {
+    if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
+      throw failure;
+    }
+    if (!snapshots.giveWay()) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.quoin.kv.core.state;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.Snapshot;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A snapshot of one engine, from which a client may read some ranges. Thread-safe. */
+public final class HeldSnapshot implements AutoCloseable {
+  private static final Bytes ANY_KEY = Bytes.utf8("any key");
+
+  private final StorageEngine engine;
+  private final Snapshot snapshot;
+  private final List<SnapshotQuery.Part> parts;
+  private final Map<Integer, KeyspaceReader> readers = new HashMap<>();
+  private final long time;
+  private final boolean hasExpiring;
+
+  /**
+   * Takes a snapshot. The caller must keep writers out of its ranges meanwhile.
+   *
+   * @param current returns the reader of a keyspace, or null if it was never written
+   * @param clock returns the hybrid time
+   */
+  public HeldSnapshot(
+      StorageEngine engine,
+      List<SnapshotQuery.Part> parts,
+      IntFunction<@Nullable KeyspaceReader> current,
+      boolean hasExpiring,
+      LongSupplier clock) {
+    for (SnapshotQuery.Part part : parts) {
+      readers.computeIfAbsent(part.keyspace(), current::apply);
+    }
+    this.engine = engine;
+    this.parts = parts;
+    this.hasExpiring = hasExpiring;
+    this.snapshot = engine.snapshot();
+    this.time = clock.getAsLong();
+  }
+
+  StorageEngine engine() {
+    return engine;
+  }
+
+  /** Returns the hybrid time at which the snapshot was taken. */
+  public long time() {
+    return time;
+  }
+
+  Response read(Query query, long now, Runnable checkDeadline) {
+    List<Bytes> keys = query.keys();
+    if (keys == null
+        ? !covers(query.keyspace(), query.range())
+        : !keys.stream().allMatch(key -> covers(query.keyspace(), KeyRange.single(key)))) {
+      throw outside();
+    }
+    KeyspaceReader reader = readers.get(query.keyspace());
+    Response response =
+        query.execute(
+            reader == null ? null : reader.in(snapshot),
+            hasExpiring ? Math.max(now, time) : KeyspaceReader.NOTHING_EXPIRES,
+            checkDeadline);
+    if (reader != null) {
+      // A snapshot may show a dropped table as empty. This lookup then fails.
+      var unused = engine.get(reader.table(), ANY_KEY);
+    }
+    return response;
+  }
+
+  /** Returns the failure of a read whose keys were not locked, and so may be inconsistent. */
+  public static KvException outside() {
+    return KvException.notApplied(
+        ErrorCode.FORBIDDEN,
+        "the snapshot has only the keys that were requested and readable when it was taken; take a new one");
+  }
+
+  private boolean covers(int keyspace, KeyRange range) {
+    return range.isEmpty()
+        || parts.stream()
+            .anyMatch(part -> part.keyspace() == keyspace && encloses(part.range(), range));
+  }
+
+  private static boolean encloses(KeyRange outer, KeyRange inner) {
+    return (outer.from() == null
+            || (inner.from() != null && inner.from().compareTo(outer.from()) >= 0))
+        && (outer.to() == null || (inner.to() != null && inner.to().compareTo(outer.to()) <= 0));
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}

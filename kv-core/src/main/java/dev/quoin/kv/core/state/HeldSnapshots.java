@@ -1,0 +1,234 @@
+package dev.quoin.kv.core.state;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.BackgroundTask;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots that clients have open on one store or replica. They are limited in number, age and
+ * memory, and exist only until the process ends. Thread-safe.
+ */
+public final class HeldSnapshots implements AutoCloseable {
+  /** A quarter of LMDB's readers. */
+  private static final int MAX_OPEN = 128;
+
+  private static final Duration CHECK_PERIOD = Duration.ofMillis(250);
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
+
+  /** The size of a leaf of the mmap engine's tree, which one write can replace. */
+  private static final long BYTES_PER_WRITE = 4_200;
+
+  private static final System.Logger LOG = System.getLogger(HeldSnapshots.class.getName());
+
+  /** The heap that the snapshots of all replicas of a node may keep for old indexes. */
+  public record Budget(long limitBytes, AtomicLong usedBytes) {
+    public static Budget of(HeapShare heap) {
+      return new Budget(heap.heapBytes() / 8, new AtomicLong());
+    }
+  }
+
+  /** The size of an engine's copy-on-write index and its number of writes; 0 if it has none. */
+  private record Index(long bytes, long writes) {
+    static Index of(StorageEngine engine) {
+      Map<String, Long> details = engine.statistics().details();
+      return new Index(
+          details.getOrDefault("treeBytes", 0L), details.getOrDefault("lastSequence", 0L));
+    }
+  }
+
+  private record Held(HeldSnapshot snapshot, long endNanos, Index index) {}
+
+  private final Clock clock;
+  private final Budget budget;
+  private final Predicate<StorageEngine> mustGiveWay;
+  private final BackgroundTask checks;
+
+  /** Oldest first. */
+  @GuardedBy("this")
+  private final Map<SnapshotQuery.Id, Held> open = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private long chargedBytes;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  @GuardedBy("this")
+  private long retryUntilNanos;
+
+  /** {@code mustGiveWay} is polled, and ends the snapshots of an engine for which it is true. */
+  public HeldSnapshots(Platform platform, Budget budget, Predicate<StorageEngine> mustGiveWay) {
+    this.clock = platform.clock();
+    this.retryUntilNanos = clock.nanos();
+    this.budget = budget;
+    this.mustGiveWay = mustGiveWay;
+    this.checks =
+        new BackgroundTask(
+            platform.scheduler(),
+            CHECK_PERIOD,
+            this::check,
+            failure ->
+                LOG.log(System.Logger.Level.WARNING, "cannot end snapshots; will retry", failure));
+  }
+
+  /**
+   * Checks that there is room for another snapshot, and has the engine do the work that makes the
+   * next one quick, such as merging an index. Blocks.
+   */
+  public void prepare(StorageEngine engine) {
+    checkRoom(Index.of(engine));
+    engine.snapshot().close();
+  }
+
+  /** Keeps a snapshot unless its id is in use. Closes it otherwise, or if there is no room. */
+  public void add(SnapshotQuery.Id id, HeldSnapshot snapshot, long lifetimeMillis) {
+    boolean isKept = false;
+    try {
+      long endNanos = clock.nanos() + Duration.ofMillis(lifetimeMillis).toNanos();
+      isKept = add(id, new Held(snapshot, endNanos, Index.of(snapshot.engine())));
+      checks.request();
+    } finally {
+      if (!isKept) {
+        snapshot.close();
+      }
+    }
+  }
+
+  private synchronized boolean add(SnapshotQuery.Id id, Held held) {
+    if (isClosed || open.containsKey(id)) {
+      return false;
+    }
+    checkRoom(held.index);
+    open.put(id, held);
+    charge();
+    return true;
+  }
+
+  private synchronized void checkRoom(Index now) {
+    long more = retainedBytes(now) - chargedBytes;
+    if (open.size() >= MAX_OPEN
+        || (more > 0 && budget.usedBytes.get() + more > budget.limitBytes)) {
+      throw KvException.notApplied(
+          ErrorCode.OVERLOADED,
+          "%s snapshots are open, which is as many as the store allows or has memory for; retry when one has ended"
+              .formatted(open.size()));
+    }
+  }
+
+  /**
+   * Returns at most the index memory that each snapshot does not share with the next. The newest is
+   * free, because an index's own budget includes one copy.
+   *
+   * @param added a further snapshot, or null
+   */
+  @GuardedBy("this")
+  private long retainedBytes(@Nullable Index added) {
+    List<Index> all =
+        Stream.concat(open.values().stream().map(Held::index), Stream.ofNullable(added)).toList();
+    long bytes = 0;
+    for (int i = 1; i < all.size(); i++) {
+      Index older = all.get(i - 1);
+      bytes += Math.min(older.bytes, Math.abs(all.get(i).writes - older.writes) * BYTES_PER_WRITE);
+    }
+    return bytes;
+  }
+
+  @GuardedBy("this")
+  private void charge() {
+    long bytes = retainedBytes(null);
+    budget.usedBytes.addAndGet(bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
+  /** Executes a read. Blocks. Throws HISTORY_GONE if its snapshot has ended. */
+  public Response read(SnapshotQuery.Read query, Runnable checkDeadline) {
+    try {
+      return find(query.id()).read(query.read(), query.now(), checkDeadline);
+    } catch (KvException e) {
+      throw e.code() == ErrorCode.CLOSED ? gone() : e;
+    }
+  }
+
+  private synchronized HeldSnapshot find(SnapshotQuery.Id id) {
+    Held held = open.get(id);
+    if (held == null || hasExpired(held)) {
+      throw gone();
+    }
+    return held.snapshot;
+  }
+
+  /** Returns the failure of a read whose snapshot has ended. */
+  public static KvException gone() {
+    return KvException.notApplied(
+        ErrorCode.HISTORY_GONE,
+        "the snapshot has ended, because its lifetime is over, space ran short, or a node restarted or gave up"
+            + " its replica; read again, with a longer lifetime if necessary");
+  }
+
+  private boolean hasExpired(Held held) {
+    return clock.nanos() - held.endNanos >= 0;
+  }
+
+  private void check() {
+    endIf((id, held) -> hasExpired(held) || mustGiveWay.test(held.snapshot.engine()));
+    synchronized (this) {
+      if (!open.isEmpty()) {
+        checks.request();
+      }
+    }
+  }
+
+  /** Ends a snapshot, and returns whether it was open. */
+  public boolean end(SnapshotQuery.Id which) {
+    return endIf((id, held) -> id.equals(which));
+  }
+
+  /**
+   * Ends all snapshots because a write has found no space. Returns whether the write is worth
+   * repeating, because this or a concurrent writer has ended any.
+   */
+  public synchronized boolean giveWay() {
+    if (endIf((id, held) -> true)) {
+      retryUntilNanos = clock.nanos() + RETRY_PERIOD.toNanos();
+    }
+    return clock.nanos() - retryUntilNanos < 0;
+  }
+
+  private boolean endIf(BiPredicate<SnapshotQuery.Id, Held> which) {
+    List<HeldSnapshot> ended = new ArrayList<>();
+    synchronized (this) {
+      open.entrySet()
+          .removeIf(
+              it -> which.test(it.getKey(), it.getValue()) && ended.add(it.getValue().snapshot));
+      charge();
+    }
+    ended.forEach(HeldSnapshot::close);
+    return !ended.isEmpty();
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    checks.close();
+    endIf((id, held) -> true);
+  }
+}

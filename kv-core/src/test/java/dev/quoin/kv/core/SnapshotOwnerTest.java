@@ -1,0 +1,63 @@
+package dev.quoin.kv.core;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A snapshot serves only the user who has opened it, and only the ranges that it was opened for.
+ */
+class SnapshotOwnerTest {
+  @TempDir Path directory;
+
+  private static RequestContext as(String user) {
+    long deadline = Platform.system().clock().nanos() + Duration.ofMinutes(1).toNanos();
+    return new RequestContext(deadline, 0, 0, 0, user, null, null, 0, 0);
+  }
+
+  @Test
+  void otherUsersAndOtherRangesAreRejected() {
+    try (EmbeddedKv kv =
+        EmbeddedKv.open(
+            new ReferenceEngineFactory()
+                .open(directory, Platform.system(), StorageListener.NONE, Map.of()))) {
+      kv.keyspace("orders").put(utf8("eu-1"), Bytes.EMPTY);
+      EmbeddedSnapshots snapshots = new EmbeddedSnapshots(kv.store());
+      KeyRange own = KeyRange.prefix(utf8("eu-"));
+      Request open =
+          new Request.OpenSnapshot(List.of(new Request.OpenSnapshot.Part("orders", own)), 60_000);
+      Bytes token = ((Response.SnapshotOpened) snapshots.execute(as("ann"), open)).snapshot();
+      Request count = new Request.ReadSnapshot(token, new Request.Count("orders", own));
+      Request all = new Request.ReadSnapshot(token, new Request.Count("orders", KeyRange.all()));
+
+      snapshots.execute(as("bob"), new Request.CloseSnapshot(token));
+
+      assertThat(snapshots.execute(as("ann"), count)).isEqualTo(new Response.Counted(1));
+      assertThat(
+              catchThrowableOfType(KvException.class, () -> snapshots.execute(as("bob"), count))
+                  .code())
+          .isEqualTo(ErrorCode.HISTORY_GONE);
+      assertThat(
+              catchThrowableOfType(KvException.class, () -> snapshots.execute(as("ann"), all))
+                  .code())
+          .isEqualTo(ErrorCode.FORBIDDEN);
+    }
+  }
+}
