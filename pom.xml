@@ -61,6 +61,7 @@
     <module>kv-json</module>
     <module>kv-backup-s3</module>
     <module>kv-opentelemetry</module>
+    <module>kv-near-cache</module>
     <module>kv-member</module>
     <module>kv-opener</module>
     <module>kv-jcache</module>
@@ -125,6 +126,7 @@
     <lettuce.version>7.5.2.RELEASE</lettuce.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <foundationdb.version>7.4.1</foundationdb.version>
     <guice.version>7.0.0</guice.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -307,6 +309,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-near-cache</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

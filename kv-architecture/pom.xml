@@ -41,6 +41,18 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-near-cache</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For kv-near-cache, if the build has not packaged it with its own copy. -->
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <version>${caffeine.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-opentelemetry</artifactId>
       <scope>test</scope>
     </dependency>

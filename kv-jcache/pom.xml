@@ -47,6 +47,18 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-near-cache</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- For kv-near-cache, if the build has not packaged it with its own copy. -->
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <version>${caffeine.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -37,6 +37,20 @@ public final class TypedKeyspace<K, V> {
     return keyspace;
   }
 
+  /** Returns the bytes under which a key is stored. */
+  public Bytes encodeKey(K key) {
+    return codecs.key(key);
+  }
+
+  /**
+   * Decodes an entry of the underlying keyspace.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if a codec rejects it
+   */
+  public TypedEntry<K, V> decode(Entry entry) {
+    return codecs.entry(entry);
+  }
+
   /** Returns a view with a different time limit; see {@link Keyspace#withTimeout}. */
   public TypedKeyspace<K, V> withTimeout(Duration timeout) {
     return new TypedKeyspace<>(keyspace.withTimeout(timeout), codecs);

@@ -25,6 +25,7 @@ final class Modules {
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
+    module("kv-near-cache", "dev.quoin.kv.nearcache", "kv-spi");
     module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-spi");
     module("kv-tck", "dev.quoin.kv.tck..", "kv-spi");
     module("kv-core", "dev.quoin.kv.core..", "kv-spi");
@@ -58,6 +59,7 @@ final class Modules {
     module(
         "kv-jcache",
         "dev.quoin.kv.jcache..",
+        "kv-near-cache",
         "kv-opener",
         "kv-core",
         "kv-client",
@@ -66,6 +68,7 @@ final class Modules {
     module(
         "kv-spring-boot-starter",
         "dev.quoin.kv.boot..",
+        "kv-near-cache",
         "kv-member",
         "kv-json",
         "kv-opener",

@@ -38,6 +38,7 @@ final class Rules {
   static final Map<String, String> OWNERS =
       Map.ofEntries(
           Map.entry("com.fasterxml.jackson.databind..", "kv-json"),
+          Map.entry("com.github.benmanes.caffeine..", "kv-near-cache"),
           Map.entry("io.opentelemetry..", "kv-opentelemetry"),
           Map.entry("software.amazon.awssdk..", "kv-backup-s3"),
           Map.entry("io.netty..", "kv-netty"),

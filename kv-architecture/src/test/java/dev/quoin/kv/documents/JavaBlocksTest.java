@@ -65,6 +65,7 @@ final class JavaBlocksTest {
               "dev.quoin.kv.core",
               "dev.quoin.kv.json",
               "dev.quoin.kv.member",
+              "dev.quoin.kv.nearcache",
               "dev.quoin.kv.opentelemetry",
               "dev.quoin.kv.server",
               "dev.quoin.kv.server.config",

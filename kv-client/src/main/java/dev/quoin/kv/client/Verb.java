@@ -63,5 +63,9 @@ public enum Verb {
   /** Reads from a snapshot. */
   READ_SNAPSHOT,
   /** Ends a snapshot. */
-  CLOSE_SNAPSHOT
+  CLOSE_SNAPSHOT,
+  /** Reads an entry for a near cache. */
+  LOAD,
+  /** Reads the keys that a near cache must invalidate. */
+  REVALIDATE
 }

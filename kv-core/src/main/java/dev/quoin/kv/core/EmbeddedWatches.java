@@ -2,11 +2,14 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.spi.watch.WatchableStore;
@@ -67,6 +70,24 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
               }
             });
     return response;
+  }
+
+  /** Executes a request. Blocks while a write that has returned is not in the history yet. */
+  Response revalidate(Request.Revalidate request, Deadline deadline) {
+    Arguments.checkKeyspace(request.name());
+    KeyspaceTable table = store.directory.find(request.name());
+    if (table == null) {
+      return Revalidation.NOTHING;
+    }
+    int keyspace = table.route().number();
+    long group = store.feed.group();
+    Query.ReadChanges now =
+        new Query.ReadChanges(keyspace, KeyRange.all(), group, Query.ReadChanges.NOW, false, 1, 0);
+    var unused = await(respond(keyspace, store.feed.read(now, deadline)));
+    deadline.check(Outcome.NOT_APPLIED);
+    Revalidation call =
+        new Revalidation(request, ReadToken.historyOf(""), keyspace, List.of(group));
+    return call.respond(call.queries().stream().map(store.feed.history()::keys).toList());
   }
 
   /**

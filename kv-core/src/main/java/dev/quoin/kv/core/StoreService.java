@@ -108,7 +108,10 @@ public final class StoreService implements AutoCloseable {
           new Response.Bounded(store.evictions.capacity(((Request.GetCapacity) request).name()));
       case SET_CAPACITY -> setCapacity((Request.SetCapacity) request);
       case GET -> reads(request).found(((Request.Get) request).key());
-      case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).execute(request, deadline(context));
+      case REVALIDATE ->
+          new EmbeddedWatches(store).revalidate((Request.Revalidate) request, deadline(context));
+      case GET_ALL, GET_EXPIRY, LOAD, SCAN, COUNT ->
+          reads(request).execute(request, deadline(context));
       case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
       case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
           new EmbeddedSnapshots(store).execute(context, request);

@@ -56,9 +56,11 @@ record BoundedCaches(@Nullable Pattern names, String keyspace, @Nullable Capacit
   }
 
   boolean contains(String cache) {
-    return names != null
-        && names.matcher(cache).matches()
-        && TIMESTAMP_REGIONS.stream().noneMatch(cache::endsWith);
+    return names != null && names.matcher(cache).matches() && !isTimestamps(cache);
+  }
+
+  static boolean isTimestamps(String cache) {
+    return TIMESTAMP_REGIONS.stream().anyMatch(cache::endsWith);
   }
 
   /** Creates the keyspace and sets its capacity. If the store refuses that, logs a warning. */

@@ -123,7 +123,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public @Nullable V get(K key) {
     check(key);
     long start = statistics.start();
-    StoredEntries.Found<V> found = entries.read(entries.ids(key));
+    StoredEntries.Found<V> found = entries.readNear(entries.ids(key));
     if (found.value() == null && integration.readsThrough()) {
       return mutations.run(key, Mode.READING, Mutation::getValue);
     }
@@ -166,7 +166,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public boolean containsKey(K key) {
     check(key);
-    return entries.read(entries.ids(key)).value() != null;
+    return entries.readNear(entries.ids(key)).value() != null;
   }
 
   @Override

@@ -43,6 +43,7 @@ public final class QuoinCacheManager implements CacheManager {
   private final QuoinCachingProvider provider;
   private final Settings settings;
   private final BoundedCaches bounded;
+  private final NearCaches near;
   private final Stores.Store store;
   private final SharedLease lease;
   private final CapacityRestorer restorer;
@@ -56,6 +57,7 @@ public final class QuoinCacheManager implements CacheManager {
     this.provider = provider;
     this.settings = settings;
     this.bounded = BoundedCaches.of(settings);
+    this.near = new NearCaches(settings);
     this.store = Stores.open(settings);
     this.lease = new SharedLease(store.kv(), LEASE_TIME);
     this.restorer = new CapacityRestorer(store.kv(), bounded.keyspace());
@@ -152,6 +154,7 @@ public final class QuoinCacheManager implements CacheManager {
     OutageGuard guard = guards.computeIfAbsent(where, absent -> new OutageGuard(keyspace));
     return new StoredEntries<>(
         keyspace,
+        near.reader(name, keyspace),
         guard,
         settings.namespace(),
         name,
@@ -230,6 +233,7 @@ public final class QuoinCacheManager implements CacheManager {
     if (closed.compareAndSet(false, true)) {
       provider.forget(this);
       caches.values().forEach(Resources::closeQuietly);
+      near.close();
       restorer.close();
       Resources.closeQuietly(lease);
       Resources.closeQuietly((AutoCloseable) store.release()::run);

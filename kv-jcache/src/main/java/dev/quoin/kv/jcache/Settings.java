@@ -43,6 +43,8 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
           BoundedCaches.NAMES,
           BoundedCaches.MAX_ENTRIES,
           BoundedCaches.MAX_BYTES,
+          NearCaches.MAX_STALENESS,
+          NearCaches.MAX_ENTRIES,
           QuoinCachingProvider.KV,
           QuoinCachingProvider.PRIVATE,
           TRUSTED_CLASSES);

@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.io.InvalidClassException;
 import java.io.InvalidObjectException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
@@ -110,6 +112,7 @@ final class StoredEntries<K, V> {
       boolean isOutdated) {}
 
   private final Keyspace keyspace;
+  private final @Nullable Function<Bytes, Optional<Entry>> near;
   private final OutageGuard guard;
   private final String name;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -122,6 +125,7 @@ final class StoredEntries<K, V> {
 
   StoredEntries(
       Keyspace keyspace,
+      @Nullable Function<Bytes, Optional<Entry>> near,
       OutageGuard guard,
       String namespace,
       String name,
@@ -129,6 +133,7 @@ final class StoredEntries<K, V> {
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
+    this.near = near;
     this.guard = guard;
     this.name = name;
     this.codec = codec;
@@ -187,6 +192,17 @@ final class StoredEntries<K, V> {
     }
     Bytes id = ids.get(0);
     return found(id, List.of(), request(() -> keyspace.get(id)).orElse(null));
+  }
+
+  /** Like {@link #read}, but possibly from the near cache, so no write may depend on the result. */
+  Found<V> readNear(List<Bytes> ids) {
+    Function<Bytes, Optional<Entry>> reader = near;
+    if (reader == null) {
+      return read(ids);
+    }
+    Map<Bytes, Entry> entries = new HashMap<>();
+    ids.forEach(id -> request(() -> reader.apply(id)).ifPresent(entry -> entries.put(id, entry)));
+    return found(ids, entries);
   }
 
   /** Returns the state of each key, in the same order. */

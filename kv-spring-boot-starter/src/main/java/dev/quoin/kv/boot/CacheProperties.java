@@ -25,7 +25,9 @@ record CacheProperties(
     boolean transactionAware,
     @DefaultValue("java") Format format,
     @Nullable String maxEntries,
-    @Nullable String maxBytes) {
+    @Nullable String maxBytes,
+    @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration nearMaxStaleness,
+    @DefaultValue("10000") long nearMaxEntries) {
   enum Format {
     JAVA,
     JSON
@@ -34,6 +36,10 @@ record CacheProperties(
   CacheProperties {
     if (timeout != null) {
       QuoinProperties.checkPositive("quoin.cache.timeout", timeout);
+    }
+    if (nearMaxStaleness != null && (nearMaxStaleness.toMillis() < 100 || nearMaxEntries < 1)) {
+      throw new IllegalArgumentException(
+          "quoin.cache.near-max-staleness must be at least 100ms, and quoin.cache.near-max-entries positive");
     }
   }
 
@@ -58,7 +64,9 @@ record CacheProperties(
     // Without the fallback a timeout fails the request, so it is worth waiting out an election,
     // which takes longer among members.
     Duration usual = Duration.ofSeconds(fallback ? 1 : isMember ? 5 : 2);
-    return CacheOptions.defaults()
+    return (nearMaxStaleness == null
+            ? CacheOptions.defaults()
+            : CacheOptions.defaults().near(nearMaxEntries, nearMaxStaleness))
         .timeout(timeout != null ? timeout : Collections.min(List.of(usual, storeTimeout)))
         .fallback(fallback)
         .transactionAware(transactionAware);

@@ -39,6 +39,8 @@ final class ExtraProperties extends AbstractBindHandler {
           "quoin.tls.key",
           "quoin.cache.timeout",
           "quoin.cache.fallback",
+          "quoin.cache.near-max-staleness",
+          "quoin.cache.near-max-entries",
           "quoin.cache.max-entries",
           "quoin.cache.max-bytes",
           "quoin.cache.transaction-aware",

@@ -36,6 +36,7 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnProperty(name = "quoin.cache.enabled", matchIfMissing = true)
 @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
 public final class QuoinCacheAutoConfiguration {
+  private static final String NEAR_CACHE = "dev.quoin.kv.nearcache.NearCache";
   private static final String TRANSACTIONS =
       "org.springframework.transaction.support.TransactionSynchronizationManager";
 
@@ -62,6 +63,13 @@ public final class QuoinCacheAutoConfiguration {
           "Add org.springframework:spring-tx, or remove the property.",
           null);
     }
+    if (more.nearMaxStaleness() != null
+        && !ClassUtils.isPresent(NEAR_CACHE, context.getClassLoader())) {
+      throw new StartupException(
+          "quoin.cache.near-max-staleness is set, but the application has no near cache.",
+          "Add dev.quoin:kv-near-cache, or remove the property.",
+          null);
+    }
     OtherCacheProviders.warnIfConfigured(context);
     Keyspaces keyspaces = Keyspaces.of(kv, context.getEnvironment());
     Keyspace keyspace = keyspaces.spread("quoin.cache.keyspace", settings.keyspace());
@@ -79,6 +87,7 @@ public final class QuoinCacheAutoConfiguration {
             },
             more.options(
                 keyspace.timeout(), MemberProperties.of(context.getEnvironment()).isSet()));
+    manager.nearCache().ifPresent(metrics::createdNear);
     // Actuator lists and clears only the caches that exist, and their entries outlive a restart.
     Binder.get(context.getEnvironment())
         .bind("spring.cache.cache-names", Bindable.listOf(String.class))

@@ -66,6 +66,11 @@ final class QuoinMetrics implements StoreObserver, MeterBinder {
   }
 
   @Override
+  public void createdNear(Object nearCache) {
+    NearMetrics.bind(nearCache, meters);
+  }
+
+  @Override
   public void created(QuoinCache cache) {
     FunctionCounter.builder("quoin.cache.gets", cache, counted -> (double) counted.hits())
         .tags("cache", cache.getName(), "result", "hit")

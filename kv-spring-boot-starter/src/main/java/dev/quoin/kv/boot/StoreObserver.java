@@ -13,4 +13,7 @@ interface StoreObserver {
   default void opened(StorageEngine engine) {}
 
   default void created(QuoinCache cache) {}
+
+  /** Called with the {@code NearCache} of the caches, whose module is optional. */
+  default void createdNear(Object nearCache) {}
 }

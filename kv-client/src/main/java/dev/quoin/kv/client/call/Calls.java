@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Starts calls at the head of the interceptor chain and returns their results as futures. */
@@ -19,11 +20,14 @@ public final class Calls {
   public static final Executor DIRECT = Runnable::run;
 
   private final Interceptor first;
+  private final OwnWrites writes;
   private final Clock clock;
   private final CallTracer callTracer;
   private final Executor callbacks;
 
-  private Calls(Interceptor first, Clock clock, CallTracer callTracer, Executor callbacks) {
+  private Calls(
+      Interceptor first, OwnWrites writes, Clock clock, CallTracer callTracer, Executor callbacks) {
+    this.writes = writes;
     this.first = first;
     this.clock = clock;
     this.callTracer = callTracer;
@@ -32,12 +36,21 @@ public final class Calls {
 
   /** Creates an instance for blocking calls. */
   public Calls(Interceptor first, Clock clock, CallTracer callTracer) {
-    this(first, clock, callTracer, DIRECT);
+    this(new OwnWrites(first), clock, callTracer);
+  }
+
+  private Calls(OwnWrites first, Clock clock, CallTracer callTracer) {
+    this(first, first, clock, callTracer, DIRECT);
+  }
+
+  /** Implements {@link dev.quoin.kv.spi.internal.RemoteKeyspace#onWrite}. */
+  public Runnable onWrite(Consumer<Request> listener) {
+    return writes.add(listener);
   }
 
   /** Returns a copy for asynchronous calls, whose futures are completed on {@code executor}. */
   public Calls withCallbacks(Executor executor) {
-    return new Calls(first, clock, callTracer, executor);
+    return new Calls(first, writes, clock, callTracer, executor);
   }
 
   /** Returns a future for a call that has not started. */
@@ -47,7 +60,7 @@ public final class Calls {
 
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
-    return new Calls(chain, clock, callTracer);
+    return new Calls(chain, writes, clock, callTracer, DIRECT);
   }
 
   /** Starts a call whose response must be an instance of {@code kind}. */

@@ -41,6 +41,8 @@ public final class Verbs {
       case OPEN_SNAPSHOT -> Verb.OPEN_SNAPSHOT;
       case READ_SNAPSHOT -> Verb.READ_SNAPSHOT;
       case CLOSE_SNAPSHOT -> Verb.CLOSE_SNAPSHOT;
+      case LOAD -> Verb.LOAD;
+      case REVALIDATE -> Verb.REVALIDATE;
     };
   }
 }

@@ -8,15 +8,21 @@ import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
+import dev.quoin.kv.spi.internal.RemoteKeyspace;
 import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking view of a client's keyspace. */
-public final class ClientKeyspace extends BlockingKeyspace implements StoreMember {
+public final class ClientKeyspace extends BlockingKeyspace implements StoreMember, RemoteKeyspace {
   final ClientAsyncKeyspace awaited;
   private final ClientAsyncKeyspace async;
   private final Platform platform;
@@ -65,5 +71,25 @@ public final class ClientKeyspace extends BlockingKeyspace implements StoreMembe
   public Watch watch(KeyRange range, WatchOptions options) {
     return StoreWatch.begin(
         awaited.watches(platform.scheduler()), platform, name(), range, options);
+  }
+
+  @Override
+  public Platform platform() {
+    return platform;
+  }
+
+  @Override
+  public Response execute(Request request) {
+    return await(awaited.calls.call(Arguments.nanos(timeout()), request, Function.identity()));
+  }
+
+  @Override
+  public CompletableFuture<Response> send(Request request, Duration timeout) {
+    return async.calls.call(Arguments.nanos(timeout), request, Function.identity());
+  }
+
+  @Override
+  public Runnable onWrite(Consumer<Request> listener) {
+    return awaited.calls.onWrite(listener);
   }
 }

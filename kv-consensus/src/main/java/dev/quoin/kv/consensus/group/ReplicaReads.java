@@ -122,6 +122,8 @@ final class ReplicaReads {
     Executor executor = executorFor(query);
     if (query instanceof Query.ReadChanges watched) {
       return poll(watched, executor, deadlineNanos);
+    } else if (query instanceof Query.ReadKeys keys) {
+      return replica.keys(keys, executor, deadlineNanos);
     } else if (query instanceof SnapshotQuery ofSnapshot) {
       return snapshots.serve(ofSnapshot, executor, deadlineNanos);
     }

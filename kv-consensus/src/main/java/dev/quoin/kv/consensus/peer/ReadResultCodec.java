@@ -24,6 +24,7 @@ final class ReadResultCodec {
   private static final int LIFETIME = 6;
   private static final int CHANGES = 7;
   private static final int ENCODED = 8;
+  private static final int LOADED = 9;
 
   private ReadResultCodec() {}
 
@@ -46,6 +47,12 @@ final class ReadResultCodec {
       out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
     } else if (response instanceof Response.Changes changes) {
       put(changes, out.octet(CHANGES));
+    } else if (response instanceof Response.Loaded loaded) {
+      out.octet(LOADED).flag(loaded.entry() != null);
+      if (loaded.entry() != null) {
+        put(loaded.entry(), out);
+      }
+      out.number(loaded.lifetimeMillis());
     } else if (response instanceof Response.Exported encoded) {
       out.octet(ENCODED).bytes(encoded.answer());
     } else {
@@ -73,8 +80,9 @@ final class ReadResultCodec {
           case COUNTED -> new Response.Counted(in.number());
           case LIFETIME -> new Response.Lifetime(in.flag("exists"), in.number());
           case CHANGES -> changes(in);
+          case LOADED -> new Response.Loaded(in.flag("exists") ? entry(in) : null, in.number());
           case ENCODED -> new Response.Exported(in.bytes("answer", PeerCalls.MAX_BYTES));
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 8)");
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 9)");
         };
     in.end();
     return new ReadResult(index, response);

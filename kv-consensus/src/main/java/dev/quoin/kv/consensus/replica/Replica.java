@@ -268,6 +268,26 @@ public final class Replica implements AutoCloseable {
         .thenCompose(history::read);
   }
 
+  /** Returns the changed keys, once the history has every write that returned before this call. */
+  public CompletableFuture<ReadResult> keys(
+      Query.ReadKeys query, Executor executor, long deadlineNanos) {
+    CompletableFuture<Long> ready =
+        linearizable(deadlineNanos)
+            .thenCompose(index -> resolved(query, index, deadlineNanos))
+            // An entry counts as applied just before its changes reach the history.
+            .thenCompose(index -> sequential(index, deadlineNanos));
+    return readWhen(
+        ready,
+        executor,
+        machine -> {
+          // After a split, writes go to the children.
+          if (!machine.isServing()) {
+            throw KeyspaceStateMachine.NOT_SERVING.toException();
+          }
+          return new ReadResult(machine.visibleIndex(), history.keys(query).toResponse());
+        });
+  }
+
   /**
    * Waits for the transactions that locked a range up to a log index. A transaction returns before
    * its participants have applied it.

@@ -16,15 +16,17 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The recent changes of one group or embedded store, in memory. A watch reads from its last
@@ -58,6 +60,7 @@ public final class ChangeHistory {
 
   private static final int PAGE_BYTES = 256 << 10;
 
+  private final SharedRuns runs = new SharedRuns();
   private final HistoryBudget budget;
   private final Scheduler scheduler;
   private final Clock clock;
@@ -237,6 +240,7 @@ public final class ChangeHistory {
     synchronized (this) {
       written.values().forEach(this::release);
       written.clear();
+      runs.clear();
       restarts++;
       packed = 0;
       recentBytes = 0;
@@ -406,7 +410,6 @@ public final class ChangeHistory {
   private boolean completeOrEnqueue(PendingChanges pending) {
     while (!pending.isDone()) {
       long from = pending.position;
-      Collection<ChangeBlock> newBlocks;
       long last;
       synchronized (this) {
         if (closed || from > end) {
@@ -418,13 +421,12 @@ public final class ChangeHistory {
           return enqueue(pending);
         }
         last = end;
-        newBlocks = List.copyOf(written.tailMap(from, false).values());
       }
-      Part found = find(pending.query, from, last, newBlocks);
+      Part found = find(pending.query, from, last);
       if (!found.changes().isEmpty() || found.position() < last) {
         return pending.complete(found);
       }
-      pending.position = last;
+      pending.position = found.position();
     }
     return true;
   }
@@ -449,30 +451,84 @@ public final class ChangeHistory {
     return false;
   }
 
-  private static Part find(
-      Query.ReadChanges query, long from, long last, Collection<ChangeBlock> newBlocks) {
+  /** Searches up to {@code last} or further, unless the response fills or the history is cut. */
+  private Part find(Query.ReadChanges query, long from, long last) {
     List<Changed> found = new ArrayList<>();
     long size = 0;
-    int examined = 0;
-    for (ChangeBlock each : newBlocks) {
-      for (StoredChange change : each.changes()) {
-        long position = change.changed().position();
-        if (position <= from) {
-          continue;
+    long at = from;
+    for (int examined = 0; at < last && examined < MAX_EXAMINED; ) {
+      ChangeRun run = runAfter(at);
+      if (run == null) {
+        break;
+      }
+      for (StoredChange change : run.select(query.keyspace(), query.range(), at)) {
+        found.add(
+            run.detach(query.previous() ? change.changed() : change.changed().withoutPrevious()));
+        size += change.bytes();
+        if (size >= query.bytes()) {
+          return new Part(query.group(), change.changed().position(), found);
         }
-        if (change.keyspace() == query.keyspace()
-            && query.range().contains(change.changed().key())) {
-          found.add(
-              each.detach(
-                  query.previous() ? change.changed() : change.changed().withoutPrevious()));
-          size += change.bytes();
-        }
-        if (size >= query.bytes() || ++examined == MAX_EXAMINED) {
-          return new Part(query.group(), position, found);
+      }
+      examined += run.size();
+      at = run.until;
+    }
+    return new Part(query.group(), at, found);
+  }
+
+  /** Returns the changes just after a position before the end, or null if they are gone. */
+  private @Nullable ChangeRun runAfter(long position) {
+    ChangeRun shared = runs.after(position);
+    if (shared != null) {
+      return shared;
+    }
+    List<Map.Entry<Long, ChangeBlock>> blocks = new ArrayList<>();
+    long reached;
+    synchronized (this) {
+      if (position < begin || position >= end) {
+        return null;
+      }
+      reached = end;
+      for (Map.Entry<Long, ChangeBlock> block : written.tailMap(position, false).entrySet()) {
+        blocks.add(Map.entry(block.getKey(), block.getValue()));
+        if (blocks.size() == ChangeRun.SHARED_CHANGES) {
+          reached = block.getKey();
+          break;
         }
       }
     }
-    return new Part(query.group(), last, found);
+    long limit = runs.nextStart(position);
+    ChangeRun run = new ChangeRun(position, blocks, reached, limit);
+    if (run.size() >= ChangeRun.SHARED_CHANGES || run.until == limit) {
+      runs.add(run);
+    }
+    return run;
+  }
+
+  /** Returns the keys that a query asks for, as of now. */
+  public Query.ReadKeys.Keys keys(Query.ReadKeys query) {
+    budget.recordRead();
+    long last = end();
+    Set<Bytes> keys = new LinkedHashSet<>();
+    long size = 0;
+    long at = query.from();
+    for (int examined = 0; at != Query.ReadChanges.NOW && at < last; ) {
+      ChangeRun run = runAfter(at);
+      if (run == null || examined >= MAX_EXAMINED) {
+        break;
+      }
+      for (StoredChange change : run.select(query.keyspace(), query.range(), at)) {
+        Bytes key = change.changed().key();
+        size += keys.add(Bytes.copyOf(key.asByteBuffer())) ? key.length() + 1 : 0;
+      }
+      examined += run.size();
+      at = size > query.bytes() ? Query.ReadChanges.NOW : run.until;
+    }
+    if (last == Long.MAX_VALUE) {
+      throw unavailable();
+    }
+    return at >= last && query.from() <= last
+        ? new Query.ReadKeys.Keys(at, List.copyOf(keys))
+        : new Query.ReadKeys.Keys(last, null);
   }
 
   private static KvException gone(long from, long begin) {

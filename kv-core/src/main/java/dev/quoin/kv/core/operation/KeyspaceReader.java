@@ -34,9 +34,15 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of the keyspace, for error messages
  * @param number the number of the keyspace
  * @param source the engine, or a snapshot of it
+ * @param sourceTime the hybrid time of a snapshot, which shows no later renewal of a lease
  */
 public record KeyspaceReader(
-    String name, int number, StorageEngine engine, StorageReader source, Table table) {
+    String name,
+    int number,
+    StorageEngine engine,
+    StorageReader source,
+    long sourceTime,
+    Table table) {
   /** The value of {@code now} for a store that has no expiring entries. */
   public static final long NOTHING_EXPIRES = 0;
 
@@ -60,12 +66,12 @@ public record KeyspaceReader(
 
   /** Creates a reader of the engine's current state. */
   public KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
-    this(name, number, engine, engine, table);
+    this(name, number, engine, engine, Long.MAX_VALUE, table);
   }
 
   /** Returns a reader of the same keyspace in a snapshot of the engine. */
-  public KeyspaceReader in(Snapshot snapshot) {
-    return new KeyspaceReader(name, number, engine, snapshot, table);
+  public KeyspaceReader in(Snapshot snapshot, long time) {
+    return new KeyspaceReader(name, number, engine, snapshot, time, table);
   }
 
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
@@ -87,6 +93,21 @@ public record KeyspaceReader(
     return stored == null || entry == null
         ? Response.Found.NOTHING
         : new Response.Found(entry, endMillis(ValueHeader.expiresAtMillis(stored)));
+  }
+
+  /** Like {@link #get}, but also returns how long a cache may keep the result. */
+  Response.Loaded load(Bytes key, long now) {
+    Bytes stored = VerifiedLookup.get(engine, source, table, key);
+    Entry entry = stored == null ? null : ValueHeader.read(name, key, stored);
+    long expiry = stored == null ? ValueHeader.NEVER : ValueHeader.expiresAtMillis(stored);
+    if (expiry == ValueHeader.NEVER) {
+      return new Response.Loaded(entry, Response.Loaded.FOREVER);
+    } else if (hasEnded(expiry, now)) {
+      return Response.Loaded.NOTHING;
+    }
+    // A lease can end at any time, and the store reports that only when it deletes the entry.
+    boolean isUnknown = expiry < 0 || now == NOTHING_EXPIRES;
+    return new Response.Loaded(entry, isUnknown ? 0 : expiry - HybridLogicalClock.millis(now) - 1);
   }
 
   public Response.Lifetime lifetime(Bytes key, long now) {
@@ -235,7 +256,12 @@ public record KeyspaceReader(
   }
 
   private boolean hasEnded(long expiry, long now) {
-    return expiry != ValueHeader.NEVER && HybridLogicalClock.millis(now) >= endMillis(expiry);
+    if (expiry == ValueHeader.NEVER) {
+      return false;
+    }
+    boolean isLease = expiry < 0;
+    return HybridLogicalClock.millis(isLease ? Math.min(now, sourceTime) : now)
+        >= endMillis(expiry);
   }
 
   /** Resolves the expiry field of a header, which may name a lease. */

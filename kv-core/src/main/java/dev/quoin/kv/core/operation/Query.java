@@ -27,6 +27,8 @@ public sealed interface Query
         Query.ReadCopy,
         Query.ReadSize,
         Query.ReadChanges,
+        Query.Load,
+        Query.ReadKeys,
         SnapshotQuery {
   /** How much a query reads, which decides the threads that run it. */
   enum Extent {
@@ -57,6 +59,7 @@ public sealed interface Query
     return switch (RequestType.of(read)) {
       case GET -> new Get(keyspace, ((Request.Get) read).key());
       case GET_EXPIRY -> new GetExpiry(keyspace, ((Request.GetExpiry) read).key());
+      case LOAD -> new Load(keyspace, ((Request.Load) read).key());
       case GET_ALL -> new GetAll(keyspace, ((Request.GetAll) read).keys());
       case SCAN -> new ReadPage(keyspace, ((Request.Scan) read).scan());
       case COUNT -> new Count(keyspace, ((Request.Count) read).range());
@@ -131,6 +134,72 @@ public sealed interface Query
     @Override
     public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
       return reader == null ? Response.Lifetime.NOTHING : reader.lifetime(key, now);
+    }
+  }
+
+  /**
+   * Reads an entry for a near cache. Needs {@link dev.quoin.kv.spi.message.Feature#NEAR_CACHES}.
+   */
+  record Load(int keyspace, Bytes key) implements Query {
+    @Override
+    public List<Bytes> keys() {
+      return List.of(key);
+    }
+
+    @Override
+    public Extent extent() {
+      return Extent.KEY;
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.LOAD).number(keyspace).bytes(key);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      return reader == null ? Response.Loaded.NOTHING : reader.load(key, now);
+    }
+  }
+
+  /**
+   * Reads the keys of a range that have changed since a position, including those of every write
+   * that has returned. The response is an encoded {@link Keys}.
+   *
+   * @param from the position, or {@link ReadChanges#NOW}
+   * @param bytes the size above which the keys are not listed
+   */
+  record ReadKeys(int keyspace, KeyRange range, long from, int bytes) implements Query {
+    /** The position reached, and the keys, or null if any key may have changed. */
+    public record Keys(long position, @Nullable List<Bytes> keys) {
+      public Response toResponse() {
+        BinaryWriter out = new BinaryWriter().number(position).flag(keys != null);
+        return new Response.Exported((keys == null ? out : out.list(keys, out::bytes)).finish());
+      }
+
+      public static Keys of(Response response) {
+        BinaryReader in = new BinaryReader(((Response.Exported) response).answer(), "keys");
+        return new Keys(
+            in.number(),
+            in.flag("known") ? in.list("keys", it -> it.bytes("key", it.remaining())) : null);
+      }
+    }
+
+    @Override
+    public Extent extent() {
+      return Extent.HISTORY;
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      CommandCodec.range(out.octet(QueryCodec.READ_KEYS).number(keyspace), range)
+          .number(from)
+          .number(bytes);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      throw new IllegalArgumentException("keys are read from the history, not from the engine");
     }
   }
 

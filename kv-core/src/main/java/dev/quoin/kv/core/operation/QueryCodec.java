@@ -23,6 +23,8 @@ public final class QueryCodec {
   static final int OPEN_SNAPSHOT = 9;
   static final int READ_SNAPSHOT = 10;
   static final int CLOSE_SNAPSHOT = 11;
+  static final int LOAD = 12;
+  static final int READ_KEYS = 13;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
@@ -50,8 +52,15 @@ public final class QueryCodec {
           case READ_CHANGES -> changes(keyspace, in);
           case READ_COPY -> copy(keyspace, in);
           case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
+          case LOAD -> new Query.Load(keyspace, key(in));
+          case READ_KEYS ->
+              new Query.ReadKeys(
+                  keyspace,
+                  CommandCodec.range(in),
+                  in.number(),
+                  in.number("bytes", 0, Integer.MAX_VALUE));
           case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotQuery.decode(kind, in);
-          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 11)");
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 13)");
         };
     in.end();
     return query;

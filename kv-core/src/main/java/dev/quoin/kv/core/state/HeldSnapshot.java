@@ -69,7 +69,7 @@ public final class HeldSnapshot implements AutoCloseable {
     KeyspaceReader reader = readers.get(query.keyspace());
     Response response =
         query.execute(
-            reader == null ? null : reader.in(snapshot),
+            reader == null ? null : reader.in(snapshot, time),
             hasExpiring ? Math.max(now, time) : KeyspaceReader.NOTHING_EXPIRES,
             checkDeadline);
     if (reader != null) {

@@ -180,6 +180,30 @@ class ChangeHistoryTest {
   }
 
   @Test
+  void laggingWatchesOfDifferentRangesEachGetTheirOwnChangesInOrder() {
+    List<String> written = new ArrayList<>();
+    for (int i = 0; i < 6_000; i++) {
+      written.add((char) ('a' + i * 7 % 26) + "" + (6_000 - i));
+      write(history, written.get(i));
+    }
+
+    for (int from : new int[] {3_000, 0, 5_999, 1_234}) {
+      for (String prefix : List.of("a", "q", "z1", "none")) {
+        List<String> received = new ArrayList<>();
+        long position = StoredChange.endOf(from);
+        while (position < StoredChange.endOf(written.size())) {
+          var part = history.read(after(position, KeyRange.prefix(utf8(prefix)), 2_000));
+          time.advance(WAIT.plusSeconds(1));
+          received.addAll(keys(part));
+          position = part.join().position();
+        }
+        assertThat(received)
+            .isEqualTo(written.stream().skip(from).filter(key -> key.startsWith(prefix)).toList());
+      }
+    }
+  }
+
+  @Test
   void writeWakesOnlyTheLongPollsThatWatchARangeContainingItsKey() {
     List<CompletableFuture<Part>> all = new ArrayList<>();
     for (char first = 'a'; first <= 'z'; first++) {

@@ -49,6 +49,11 @@ final class ResponseBudget {
     if (response instanceof Response.Found found) {
       Entry entry = found.entry();
       return entry == null ? 0 : bytes(entry);
+    } else if (response instanceof Response.Loaded loaded) {
+      Entry entry = loaded.entry();
+      return entry == null ? 0 : bytes(entry);
+    } else if (response instanceof Response.Invalidated invalidated) {
+      return invalidated.keys().stream().mapToLong(Bytes::length).sum();
     } else if (response instanceof Response.Many many) {
       return bytesOfAll(many.responses());
     } else if (response instanceof Response.Transacted transacted) {

@@ -339,13 +339,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
               reason -> refuse(arrival, reason),
               audited);
     }
-    if (type == RequestType.OPEN_SNAPSHOT
-        || type == RequestType.READ_SNAPSHOT
-        || type == RequestType.CLOSE_SNAPSHOT) {
-      return new Arrival(
-          asUser(arrival.context(), who),
-          request instanceof Request.OpenSnapshot open ? rights.readable(open) : request,
-          audited);
+    if (type.access() == RequestType.Access.READ_SOME) {
+      return new Arrival(asUser(arrival.context(), who), rights.readable(request), audited);
+    } else if (type == RequestType.READ_SNAPSHOT || type == RequestType.CLOSE_SNAPSHOT) {
+      return new Arrival(asUser(arrival.context(), who), request, audited);
     }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
   }

@@ -46,13 +46,12 @@ final class Rights {
       case KEYSPACE_ADMIN -> missing(Permission.ADMIN, request);
       case READ -> missing(Permission.READ, request);
       case READ_SOME ->
-          ((Request.OpenSnapshot) request)
-              .parts().stream()
-                  .filter(part -> readable(part).isEmpty())
-                  .map(part -> missing(asRead(part)))
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .orElse(null);
+          parts(request).stream()
+              .filter(part -> readable(part).isEmpty())
+              .map(part -> missing(asRead(part)))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
       case WRITE -> {
         String write = missing(Permission.WRITE, request);
         yield write == null && revealsValue(request) ? missing(Permission.READ, request) : write;
@@ -66,11 +65,23 @@ final class Rights {
     };
   }
 
-  /** Returns a request for only the readable keys, so that the user cannot lock any others. */
-  Request.OpenSnapshot readable(Request.OpenSnapshot open) {
-    return new Request.OpenSnapshot(
-        open.parts().stream().flatMap(part -> readable(part).stream()).toList(),
-        open.lifetimeMillis());
+  /**
+   * Returns a request for only the readable keys, so that the user can neither lock others nor
+   * learn of their changes.
+   */
+  Request readable(Request request) {
+    List<Part> parts = parts(request).stream().flatMap(part -> readable(part).stream()).toList();
+    return request instanceof Request.Revalidate it
+        ? new Request.Revalidate(it.name(), parts.stream().map(Part::range).toList(), it.token())
+        : new Request.OpenSnapshot(parts, ((Request.OpenSnapshot) request).lifetimeMillis());
+  }
+
+  private static List<Part> parts(Request request) {
+    if (!(request instanceof Request.Revalidate it)) {
+      return ((Request.OpenSnapshot) request).parts();
+    }
+    List<KeyRange> ranges = it.ranges().isEmpty() ? List.of(KeyRange.all()) : it.ranges();
+    return ranges.stream().map(range -> new Part(it.name(), range)).toList();
   }
 
   private List<Part> readable(Part part) {

@@ -42,7 +42,9 @@ public enum RequestKind {
   SET_CAPACITY,
   OPEN_SNAPSHOT,
   READ_SNAPSHOT,
-  CLOSE_SNAPSHOT;
+  CLOSE_SNAPSHOT,
+  LOAD,
+  REVALIDATE;
 
   /** The kinds that read entries. */
   public static final Set<RequestKind> READS =

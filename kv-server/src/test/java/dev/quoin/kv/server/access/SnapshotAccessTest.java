@@ -31,7 +31,7 @@ final class SnapshotAccessTest {
     Rights rights = rights("read:orders/eu-", "write:orders/us-", "read:other/uk-");
 
     assertThat(rights.missing(open("orders"))).isNull();
-    assertThat(rights.readable(open("orders")).parts())
+    assertThat(((Request.OpenSnapshot) rights.readable(open("orders"))).parts())
         .containsExactly(new Part("orders", KeyRange.prefix(utf8("eu-"))));
   }
 

@@ -49,7 +49,8 @@ public enum Feature {
   /** Full copies of a replica as a stream of entries. Earlier senders can omit a dropped table. */
   STREAMED_COPIES(15, 0, "streamed copies"),
   /** Reads of one state of several keyspaces, and the locks under which shards take it. */
-  SNAPSHOTS(16, 1024, "snapshot reads");
+  SNAPSHOTS(16, 1024, "snapshot reads"),
+  NEAR_CACHES(16, 2048, "near caches");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

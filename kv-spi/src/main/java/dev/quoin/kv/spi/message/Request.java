@@ -463,6 +463,29 @@ public sealed interface Request {
    */
   record CloseSnapshot(Bytes snapshot) implements Request {}
 
+  /**
+   * Reads one entry linearizably, for a near cache. The response is {@link Response.Loaded}.
+   *
+   * @param keyspace the name of the keyspace
+   * @param key the key
+   */
+  record Load(String keyspace, Bytes key) implements Request {}
+
+  /**
+   * Reads the keys that have changed since an earlier such request. The response is {@link
+   * Response.Invalidated}, and covers every write that had returned when this request was sent.
+   *
+   * @param name the name of the keyspace, which need not exist
+   * @param ranges the keys to cover. The node leaves out those that the user may not read
+   * @param token the token of the previous response, or empty
+   */
+  record Revalidate(String name, List<KeyRange> ranges, Bytes token) implements Request {
+    /** Copies the list. */
+    public Revalidate {
+      ranges = List.copyOf(ranges);
+    }
+  }
+
   /** A change to a node's cluster membership. The ordinals are stable. */
   enum NodeChange {
     /** Adds the node to the cluster, so that it receives replicas. */

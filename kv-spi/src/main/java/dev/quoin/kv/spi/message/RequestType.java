@@ -61,7 +61,10 @@ public enum RequestType {
   READ_SNAPSHOT(
       Request.ReadSnapshot.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG, Feature.SNAPSHOTS),
   CLOSE_SNAPSHOT(
-      Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG, Feature.SNAPSHOTS);
+      Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG, Feature.SNAPSHOTS),
+  LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT, Feature.NEAR_CACHES),
+  REVALIDATE(
+      Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.NEAR_CACHES);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -83,7 +86,7 @@ public enum RequestType {
   public enum Access {
     ANY_USER,
     READ,
-    /** Read permission for some keys of each range of a snapshot. */
+    /** Read permission for some keys of each keyspace. The request is narrowed to those. */
     READ_SOME,
     /** Write permission, and read permission too if the response reveals the value. */
     WRITE,
@@ -197,6 +200,7 @@ public enum RequestType {
     return switch (of(request)) {
       case CREATE_KEYSPACE -> ((Request.CreateKeyspace) request).name();
       case DROP_KEYSPACE -> ((Request.DropKeyspace) request).name();
+      case REVALIDATE -> ((Request.Revalidate) request).name();
       case GET_CAPACITY -> ((Request.GetCapacity) request).name();
       case SET_CAPACITY -> ((Request.SetCapacity) request).name();
       default -> request.keyspace();

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
@@ -337,6 +338,38 @@ public sealed interface Response {
    * @param snapshot identifies the snapshot in further requests of the same user; opaque
    */
   record SnapshotOpened(Bytes snapshot) implements Response {}
+
+  /**
+   * The response to {@link Request.Load}.
+   *
+   * @param entry the entry, or null if it is absent
+   * @param lifetimeMillis how long the result holds unless the key is written: 0 for an entry that
+   *     a lease owns, and {@link #FOREVER} for one that does not expire
+   */
+  record Loaded(@Nullable Entry entry, long lifetimeMillis) implements Response {
+    /** The lifetime of a result that only a write can change. */
+    public static final long FOREVER = Long.MAX_VALUE;
+
+    /** The response for an absent entry. */
+    public static final Loaded NOTHING = new Loaded(null, FOREVER);
+  }
+
+  /**
+   * The response to {@link Request.Revalidate}.
+   *
+   * @param token for the next request; opaque
+   * @param ranges the keys that the next response will cover
+   * @param keys the keys that have changed
+   * @param all whether any key may have changed, for example because the token is too old
+   */
+  record Invalidated(Bytes token, List<KeyRange> ranges, List<Bytes> keys, boolean all)
+      implements Response {
+    /** Copies the lists. */
+    public Invalidated {
+      ranges = List.copyOf(ranges);
+      keys = List.copyOf(keys);
+    }
+  }
 
   /** The response to {@link Request.Export}; {@code answer} is opaque to transports. */
   record Exported(Bytes answer) implements Response {}

@@ -30,7 +30,34 @@ final class CacheEntries {
    *
    * @param limited the same keyspace, with the short timeout for reading or writing one entry
    */
-  record Store(Keyspace keyspace, Keyspace limited, OutageGuard guard, boolean fallback) {}
+  record Store(
+      Keyspace keyspace, Keyspace limited, Reads reads, OutageGuard guard, boolean fallback) {}
+
+  /** The reads that a near cache may serve. */
+  interface Reads {
+    Optional<Entry> get(Bytes id);
+
+    CompletableFuture<Optional<Entry>> getAsync(Bytes id);
+
+    default @Nullable Object nearCache() {
+      return null;
+    }
+
+    default void close() {}
+  }
+
+  /** Reads that always go to the store. */
+  record DirectReads(Keyspace keyspace) implements Reads {
+    @Override
+    public Optional<Entry> get(Bytes id) {
+      return keyspace.get(id);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Entry>> getAsync(Bytes id) {
+      return keyspace.async().get(id);
+    }
+  }
 
   /**
    * The result of a read.
@@ -71,7 +98,7 @@ final class CacheEntries {
       return new Found(pending.value, null, false);
     }
     try {
-      return Found.of(guard.call(() -> keyspace.get(id)));
+      return Found.of(guard.call(() -> store.reads().get(id)));
     } catch (KvException e) {
       fallBack(e);
       return Found.UNKNOWN;
@@ -84,7 +111,7 @@ final class CacheEntries {
       return CompletableFuture.completedFuture(new Found(pending.value, null, false));
     }
     return guard
-        .callAsync(() -> keyspace.async().get(id))
+        .callAsync(() -> store.reads().getAsync(id))
         .handleAsync(
             (entry, failure) -> {
               if (failure == null) {

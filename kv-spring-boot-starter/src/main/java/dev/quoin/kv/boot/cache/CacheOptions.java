@@ -5,13 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Immutable options for a {@link QuoinCacheManager}. */
 public final class CacheOptions {
-  private static final CacheOptions DEFAULTS = new CacheOptions(null, false, false);
+  private static final CacheOptions DEFAULTS = new CacheOptions(null, false, false, null);
 
   final @Nullable Duration timeout;
   final boolean fallback;
   final boolean transactionAware;
+  final @Nullable Near near;
 
-  private CacheOptions(@Nullable Duration timeout, boolean fallback, boolean transactionAware) {
+  record Near(long maxEntries, Duration maxStaleness) {}
+
+  private CacheOptions(
+      @Nullable Duration timeout, boolean fallback, boolean transactionAware, @Nullable Near near) {
+    this.near = near;
     this.timeout = timeout;
     this.fallback = fallback;
     this.transactionAware = transactionAware;
@@ -30,7 +35,7 @@ public final class CacheOptions {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("timeout: " + limit + " (expected: > 0)");
     }
-    return new CacheOptions(limit, fallback, transactionAware);
+    return new CacheOptions(limit, fallback, transactionAware, near);
   }
 
   /**
@@ -38,7 +43,7 @@ public final class CacheOptions {
    * thrown. {@link QuoinCache#putIfAbsent} always throws it.
    */
   public CacheOptions fallback(boolean enabled) {
-    return new CacheOptions(timeout, enabled, transactionAware);
+    return new CacheOptions(timeout, enabled, transactionAware, near);
   }
 
   /**
@@ -46,6 +51,15 @@ public final class CacheOptions {
    * transaction has committed. This needs {@code spring-tx}.
    */
   public CacheOptions transactionAware(boolean enabled) {
-    return new CacheOptions(timeout, fallback, enabled);
+    return new CacheOptions(timeout, fallback, enabled, near);
+  }
+
+  /**
+   * Returns a copy with a near cache, from which a read may miss the changes that other processes
+   * have made within {@code maxStaleness}. This needs {@code kv-near-cache}.
+   */
+  public CacheOptions near(long maxEntries, Duration maxStaleness) {
+    return new CacheOptions(
+        timeout, fallback, transactionAware, new Near(maxEntries, maxStaleness));
   }
 }

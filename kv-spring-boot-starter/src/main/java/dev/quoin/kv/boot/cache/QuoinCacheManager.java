@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import org.springframework.cache.CacheManager;
  * Thread-safe.
  */
 public final class QuoinCacheManager implements CacheManager, DisposableBean {
+  private final CacheEntries.Reads reads;
   private final Function<String, QuoinCache> factory;
   private final Map<String, QuoinCache> caches = new ConcurrentHashMap<>();
 
@@ -50,8 +52,13 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
       Consumer<QuoinCache> onCreated,
       CacheOptions options) {
     Keyspace limited = options.timeout == null ? keyspace : keyspace.withTimeout(options.timeout);
+    this.reads =
+        options.near == null
+            ? new CacheEntries.DirectReads(limited)
+            : NearReads.open(limited, options.near.maxEntries(), options.near.maxStaleness());
     CacheEntries.Store store =
-        new CacheEntries.Store(keyspace, limited, new OutageGuard(limited), options.fallback);
+        new CacheEntries.Store(
+            keyspace, limited, reads, new OutageGuard(limited), options.fallback);
     this.factory =
         name -> {
           QuoinCache cache =
@@ -79,9 +86,18 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
     return Set.copyOf(caches.keySet());
   }
 
+  /**
+   * Returns the {@code NearCache} that all caches of this manager share, or empty if there is none.
+   * The type is not declared, because its module is optional.
+   */
+  public Optional<Object> nearCache() {
+    return Optional.ofNullable(reads.nearCache());
+  }
+
   /** Waits for the changes that the store does not have yet, up to one timeout for each cache. */
   @Override
   public void destroy() {
+    reads.close();
     List<String> stale =
         caches.values().stream().filter(cache -> !cache.flush()).map(Cache::getName).toList();
     if (!stale.isEmpty()) {

@@ -17,6 +17,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.RemoteKeyspace;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +139,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
   @Override
   public Keyspace keyspace(String name) {
-    return new Blocking((Edits.Async) client.keyspace(name).async());
+    return new Blocking(client.keyspace(name));
   }
 
   /** Returns the keyspaces in the newest shard map of any running node. */
@@ -164,12 +166,34 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
   @Override
   public void close() {}
 
-  private final class Blocking extends BlockingKeyspace {
-    private final Edits.Async async;
+  private final class Blocking extends BlockingKeyspace implements RemoteKeyspace {
+    private final Keyspace real;
+    private final RemoteKeyspace remote;
 
-    Blocking(Edits.Async async) {
-      super(async);
-      this.async = async;
+    Blocking(Keyspace real) {
+      super((Edits.Async) real.async());
+      this.real = real;
+      this.remote = (RemoteKeyspace) real;
+    }
+
+    @Override
+    public Platform platform() {
+      return remote.platform();
+    }
+
+    @Override
+    public Response execute(Request request) {
+      return await(send(request, timeout()));
+    }
+
+    @Override
+    public CompletableFuture<Response> send(Request request, Duration timeout) {
+      return remote.send(request, timeout);
+    }
+
+    @Override
+    public Runnable onWrite(Consumer<Request> listener) {
+      return remote.onWrite(listener);
     }
 
     @Override
@@ -179,12 +203,12 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
     @Override
     public Keyspace withTimeout(Duration timeout) {
-      return new Blocking(async.withTimeout(timeout));
+      return new Blocking(real.withTimeout(timeout));
     }
 
     @Override
     public AsyncKeyspace async() {
-      return async;
+      return real.async();
     }
 
     @Override

@@ -214,7 +214,8 @@ public final class ClusterRequests implements RequestService {
                       : completed(EmptyKeyspace.respond(request)));
     }
     return switch (type) {
-      case GET, GET_EXPIRY -> readKey(routing, request);
+      case REVALIDATE -> watches.revalidate(routing, (Request.Revalidate) request);
+      case GET, GET_EXPIRY, LOAD -> readKey(routing, request);
       case PUT, UPDATE, DELETE, BATCH -> writeKeys(routing, request);
 
       case TRANSACT -> transact(routing, (Request.Transact) request);
@@ -285,6 +286,9 @@ public final class ClusterRequests implements RequestService {
     KeyspaceRoute keyspace = routing.keyspace(String.valueOf(read.keyspace()));
     Query query = Query.of(keyspace, read);
     shards.checkFeatures(read);
+    if (query instanceof Query.Load) {
+      shards.checkOrdered(keyspace, "near caches");
+    }
     return shards.readOne(
         routing,
         routing.map().shard(keyspace, Objects.requireNonNull(read.key())),

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
@@ -9,6 +10,7 @@ import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
+import dev.quoin.kv.core.Revalidation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -63,6 +65,34 @@ final class ClusterWatches {
     return positions.history() == history
         ? answer
         : answer.thenApply(polled -> naming(history, (Response.Changes) polled.response()));
+  }
+
+  /** Asks every shard, so that the response is complete or the request fails. */
+  CompletableFuture<Answer> revalidate(RoutingContext routing, Request.Revalidate request) {
+    Arguments.checkKeyspace(request.name());
+    shards.checkFeatures(request);
+    KeyspaceRoute keyspace = routing.map().keyspaces().get(request.name());
+    if (keyspace == null) {
+      return CompletableFuture.completedFuture(Answer.of(Revalidation.NOTHING));
+    }
+    shards.checkOrdered(keyspace, "near caches");
+    List<Shard> targets = routing.map().shards(keyspace, Revalidation.span(request));
+    Revalidation call =
+        new Revalidation(
+            request,
+            routing.history(),
+            keyspace.number(),
+            targets.stream().map(Shard::group).toList());
+    List<Query.ReadKeys> queries = call.queries();
+    return shards
+        .gather(routing, targets, queries::get, Consistency.LINEARIZABLE)
+        .thenApply(
+            answers ->
+                Answer.of(
+                    call.respond(
+                        answers.stream()
+                            .map(it -> Query.ReadKeys.Keys.of(it.response()))
+                            .toList())));
   }
 
   /** Adds the history as the first part, so that the token of every change includes it. */

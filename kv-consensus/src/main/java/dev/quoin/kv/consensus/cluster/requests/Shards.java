@@ -242,7 +242,8 @@ final class Shards {
     return limit.run(() -> gather(routing, locations, queries, consistency));
   }
 
-  private CompletableFuture<List<Answer>> gather(
+  /** Like {@link #readAll}, for queries whose responses are small. */
+  CompletableFuture<List<Answer>> gather(
       RoutingContext routing,
       List<ShardMap.Shard> locations,
       IntFunction<Query> queries,

@@ -269,7 +269,7 @@ public final class RpcMethods {
 
   /** In the order of kv.proto. */
   public static final List<RpcMethod<?, ?, ?>> ALL =
-      Stream.of(DATA_METHODS, ClusterMethods.ALL, SnapshotMethods.ALL)
+      Stream.of(DATA_METHODS, ClusterMethods.ALL, SnapshotMethods.ALL, NearCacheMethods.ALL)
           .flatMap(List::stream)
           .toList();
 

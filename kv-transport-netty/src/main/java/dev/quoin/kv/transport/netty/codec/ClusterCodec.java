@@ -138,7 +138,7 @@ final class ClusterCodec {
           new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
       case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 32)");
+      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 34)");
     };
   }
 
@@ -203,6 +203,10 @@ final class ClusterCodec {
     } else if (response instanceof Response.SnapshotOpened opened) {
       out.unsignedByte(SnapshotCodec.OPENED);
       out.bytes(opened.snapshot());
+    } else if (response instanceof Response.Loaded loaded) {
+      NearCacheCodec.write(out, loaded);
+    } else if (response instanceof Response.Invalidated invalidated) {
+      NearCacheCodec.write(out, invalidated);
     } else if (response instanceof Response.Bounded bounded) {
       out.unsignedByte(BOUNDED);
       write(out, bounded.capacity());
@@ -222,11 +226,13 @@ final class ClusterCodec {
       case MAPPED -> new Response.Mapped(map(in.bytes()));
       case EXPORTED -> new Response.Exported(in.bytes());
       case SnapshotCodec.OPENED -> new Response.SnapshotOpened(in.bytes());
+      case NearCacheCodec.LOADED -> NearCacheCodec.loaded(in);
+      case NearCacheCodec.INVALIDATED -> NearCacheCodec.invalidated(in);
       case BOUNDED -> new Response.Bounded(capacity(in));
       case REPLICAS ->
           new Response.Replicas(
               in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica));
-      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 23)");
+      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 25)");
     };
   }
 

@@ -39,6 +39,7 @@ import java.util.Objects;
  * 22                transactions: see {@code TransactionCodec}
  * 23                watches: see {@code WatchCodec}
  * 30 to 32          snapshots: see {@code SnapshotCodec}
+ * 33, 34            near caches: see {@code NearCacheCodec}
  * </pre>
  *
  * {@code ValueCodec} defines the encoding of options and ranges.
@@ -132,6 +133,8 @@ public final class RequestCodec {
       case OPEN_SNAPSHOT -> SnapshotCodec.OPEN;
       case READ_SNAPSHOT -> SnapshotCodec.READ;
       case CLOSE_SNAPSHOT -> SnapshotCodec.CLOSE;
+      case LOAD -> NearCacheCodec.LOAD;
+      case REVALIDATE -> NearCacheCodec.REVALIDATE;
       case EXPORT -> ClusterCodec.EXPORT;
       case GET_OVERVIEW ->
           throw new IllegalArgumentException(
@@ -151,7 +154,15 @@ public final class RequestCodec {
       ValueCodec.write(out, Objects.requireNonNull(request.range()));
     }
     switch (type) {
-      case PING, DESCRIBE, LIST_KEYSPACES, LIST_REPLICAS, FINISH_UPGRADE, DELETE_RANGE, COUNT -> {}
+      case PING,
+          DESCRIBE,
+          LIST_KEYSPACES,
+          LIST_REPLICAS,
+          FINISH_UPGRADE,
+          DELETE_RANGE,
+          COUNT,
+          LOAD -> {}
+      case REVALIDATE -> NearCacheCodec.write(out, (Request.Revalidate) request);
       case OPEN_SESSION -> out.fixedLong(((Request.OpenSession) request).session());
       case GET -> ValueCodec.write(out, ((Request.Get) request).options());
       case GET_EXPIRY -> ValueCodec.write(out, ((Request.GetExpiry) request).options());
@@ -235,6 +246,8 @@ public final class RequestCodec {
       case WatchCodec.WATCH -> WatchCodec.watch(in);
       case SnapshotCodec.OPEN, SnapshotCodec.READ, SnapshotCodec.CLOSE ->
           SnapshotCodec.read(in, type);
+      case NearCacheCodec.LOAD -> new Request.Load(in.name(), in.bytes());
+      case NearCacheCodec.REVALIDATE -> NearCacheCodec.revalidate(in);
       default -> ClusterCodec.readRequest(in, type);
     };
   }

@@ -66,6 +66,8 @@ final class ClusterSamples {
         "read-snapshot",
         new Request.ReadSnapshot(snapshot, new Request.Count("users", KeyRange.all())));
     all.put("close-snapshot", new Request.CloseSnapshot(snapshot));
+    all.put("load", new Request.Load("users", snapshot));
+    all.put("revalidate", new Request.Revalidate("users", List.of(KeyRange.all()), snapshot));
     return all;
   }
 
@@ -85,6 +87,11 @@ final class ClusterSamples {
     all.put("mapped", new Response.Mapped(MAP));
     all.put("replicas", new Response.Replicas(replicas()));
     all.put("snapshot-opened", new Response.SnapshotOpened(Bytes.utf8("token")));
+    all.put("loaded", new Response.Loaded(null, 300));
+    all.put(
+        "invalidated",
+        new Response.Invalidated(
+            Bytes.utf8("token"), List.of(KeyRange.all()), List.of(Bytes.utf8("a")), false));
     all.put("bounded", new Response.Bounded(Capacity.ofEntries(300)));
     return all;
   }

@@ -87,7 +87,7 @@ final class Samples {
         "welcome-capacities",
         new Welcome(
             0, Hello.VERSION, elastic | Feature.CAPACITIES.bit(), 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-snapshots", Welcome.of(20 << 20, "cluster-7"));
+    all.put("welcome-snapshots-and-near-caches", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

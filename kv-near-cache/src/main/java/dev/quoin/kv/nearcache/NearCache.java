@@ -1,0 +1,197 @@
+package dev.quoin.kv.nearcache;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.TypedEntry;
+import dev.quoin.kv.TypedKeyspace;
+import dev.quoin.kv.spi.internal.RemoteKeyspace;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps recently read entries of a keyspace in this process. A read sees every write through the
+ * same {@link Kv} at once, and any other write at most {@code maxStaleness} after it has returned.
+ * That holds during a partition too: reads go to the store while freshness cannot be confirmed.
+ *
+ * <pre>{@code
+ * try (NearCache<String, Product> near = NearCache.of(products, 10_000, Duration.ofSeconds(1))) {
+ *   near.get("apple");
+ *   products.put("apple", cheaper); // invalidates the cached entry
+ * }
+ * }</pre>
+ *
+ * <p>Absent keys are cached too. An entry is not served after its expiry, and one that a lease owns
+ * is never cached. On an embedded store, in an eventual pool, and on nodes that have not been
+ * upgraded, every read goes to the store.
+ *
+ * <p>Thread-safe. Create one for each keyspace, share it, and close it before its {@code Kv}.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public final class NearCache<K, V> implements AutoCloseable {
+  private static final Duration MIN_STALENESS = Duration.ofMillis(100);
+
+  private final TypedKeyspace<K, V> keyspace;
+  private final boolean sharesValues;
+  private final Slots slots;
+  private final @Nullable Revalidator revalidator;
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+
+  private NearCache(
+      TypedKeyspace<K, V> keyspace, long maxEntries, Duration maxStaleness, boolean sharesValues) {
+    if (maxEntries < 1) {
+      throw new IllegalArgumentException("maxEntries: " + maxEntries + " (expected: > 0)");
+    } else if (maxStaleness.compareTo(MIN_STALENESS) < 0) {
+      throw new IllegalArgumentException(
+          "maxStaleness: " + maxStaleness + " (expected: >= 100 ms)");
+    }
+    this.keyspace = keyspace;
+    this.sharesValues = sharesValues;
+    this.slots = new Slots(keyspace.keyspace().name(), maxEntries);
+    this.revalidator =
+        keyspace.keyspace() instanceof RemoteKeyspace remote
+            ? Revalidator.start(remote, slots, maxStaleness)
+            : null;
+  }
+
+  /**
+   * Creates a cache that decodes a new value for each read. This does no I/O.
+   *
+   * @param keyspace a keyspace that comes directly from a {@link Kv}; a decorated one is not cached
+   * @param maxEntries the number of entries to keep. They also take at most 1/16 of the heap
+   * @param maxStaleness at least 100 ms, and several times the round trip to the store
+   * @throws IllegalArgumentException if a limit is out of range
+   */
+  public static <K, V> NearCache<K, V> of(
+      TypedKeyspace<K, V> keyspace, long maxEntries, Duration maxStaleness) {
+    return new NearCache<>(keyspace, maxEntries, maxStaleness, false);
+  }
+
+  /**
+   * Like {@link #of}, but decodes an entry once and returns the same objects to all readers, who
+   * must not modify them. The decoded objects do not count against the limit on the heap.
+   */
+  public static <K, V> NearCache<K, V> ofImmutable(
+      TypedKeyspace<K, V> keyspace, long maxEntries, Duration maxStaleness) {
+    return new NearCache<>(keyspace, maxEntries, maxStaleness, true);
+  }
+
+  /**
+   * Returns the entry for a key, or empty if it is absent.
+   *
+   * @throws KvException as {@link TypedKeyspace#get} does, if the read goes to the store
+   */
+  public Optional<TypedEntry<K, V>> get(K key) {
+    Bytes bytes = keyspace.encodeKey(key);
+    Revalidator remote = revalidator;
+    boolean isConfirmed = remote != null && remote.isConfirmed();
+    Slots.Slot slot = lookUp(bytes, isConfirmed);
+    if (slot != null) {
+      return decode(slot);
+    } else if (remote == null || !isConfirmed || !remote.covers(bytes)) {
+      return keyspace.get(key);
+    }
+    Load load = new Load(remote, bytes);
+    return load.end(remote.keyspace().execute(load.request()));
+  }
+
+  /** Like {@link #get}, without blocking. A hit returns a completed future. */
+  public CompletableFuture<Optional<TypedEntry<K, V>>> getAsync(K key) {
+    Bytes bytes = keyspace.encodeKey(key);
+    Revalidator remote = revalidator;
+    boolean isConfirmed = remote != null && remote.isConfirmed();
+    Slots.Slot slot = lookUp(bytes, isConfirmed);
+    if (slot != null) {
+      return CompletableFuture.completedFuture(slot).thenApply(this::decode);
+    } else if (remote == null || !isConfirmed || !remote.covers(bytes)) {
+      return keyspace.async().get(key);
+    }
+    Load load = new Load(remote, bytes);
+    return remote
+        .keyspace()
+        .send(load.request(), keyspace.keyspace().timeout())
+        .thenApply(load::end);
+  }
+
+  private Slots.@Nullable Slot lookUp(Bytes key, boolean isConfirmed) {
+    Slots.Slot slot =
+        isConfirmed ? slots.find(key, Objects.requireNonNull(revalidator).clock()) : null;
+    (slot == null ? misses : hits).increment();
+    return slot;
+  }
+
+  @SuppressWarnings("unchecked") // Only this method sets the field.
+  private Optional<TypedEntry<K, V>> decode(Slots.Slot slot) {
+    Object shared = slot.decoded;
+    if (shared != null) {
+      return (Optional<TypedEntry<K, V>>) shared;
+    }
+    Optional<TypedEntry<K, V>> decoded = Optional.ofNullable(slot.entry).map(keyspace::decode);
+    if (sharesValues) {
+      slot.decoded = decoded;
+    }
+    return decoded;
+  }
+
+  /** A read that fills the cache, unless an invalidation overtakes it. */
+  private final class Load {
+    private final Bytes key;
+    private final Slots.Slot placeholder;
+    private final long sentNanos;
+    private final boolean isCovered;
+
+    Load(Revalidator remote, Bytes key) {
+      this.key = Bytes.copyOf(key.asByteBuffer());
+      this.placeholder = slots.reserve(this.key);
+      // Checked again, because a change of the covered keys clears only the existing placeholders.
+      this.isCovered = remote.covers(key);
+      this.sentNanos = remote.clock().nanos();
+    }
+
+    Request request() {
+      return new Request.Load(slots.keyspace(), key);
+    }
+
+    Optional<TypedEntry<K, V>> end(Response response) {
+      Slots.Slot slot = Slots.Slot.of(key, (Response.Loaded) response, sentNanos);
+      if (isCovered) {
+        slots.fill(key, placeholder, slot);
+      }
+      return decode(slot);
+    }
+  }
+
+  /** Returns how many reads this cache has served. */
+  public long hits() {
+    return hits.sum();
+  }
+
+  /** Returns how many reads have gone to the store. */
+  public long misses() {
+    return misses.sum();
+  }
+
+  /** Returns the approximate number of cached keys. */
+  public long size() {
+    return slots.size();
+  }
+
+  Slots slots() {
+    return slots;
+  }
+
+  /** Stops the polling and frees the entries. Later reads go to the store. Idempotent. */
+  @Override
+  public void close() {
+    if (revalidator != null) {
+      revalidator.close();
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.quoin.kv.nearcache;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cached results of one keyspace. A load first reserves its key with a placeholder, and fills
+ * it only if no invalidation has removed that meanwhile. Thread-safe.
+ */
+final class Slots {
+  /** The approximate size of the objects around a key and its value. */
+  private static final int OVERHEAD_BYTES = 250;
+
+  /** The result of a load, or a placeholder. Compared by identity. */
+  static final class Slot {
+    /** A hundred years, beyond which a deadline in nanoseconds could overflow. */
+    private static final long MAX_LIFETIME_MILLIS = Duration.ofDays(36_500).toMillis();
+
+    final @Nullable Entry entry;
+    private final boolean isFilled;
+    private final boolean expires;
+    private final long endNanos;
+    volatile @Nullable Object decoded;
+
+    private Slot(@Nullable Entry entry, boolean isFilled, boolean expires, long endNanos) {
+      this.entry = entry;
+      this.isFilled = isFilled;
+      this.expires = expires;
+      this.endNanos = endNanos;
+    }
+
+    /** Counts the lifetime from when the request was sent, so that it ends early, not late. */
+    static Slot of(Bytes key, Response.Loaded loaded, long sentNanos) {
+      Entry entry = loaded.entry();
+      long millis = loaded.lifetimeMillis();
+      return new Slot(
+          // The value may be a view of a whole receive buffer.
+          entry == null
+              ? null
+              : new Entry(key, Bytes.copyOf(entry.value().asByteBuffer()), entry.version()),
+          millis > 0,
+          millis < MAX_LIFETIME_MILLIS,
+          sentNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(millis, MAX_LIFETIME_MILLIS)));
+    }
+  }
+
+  private final String keyspace;
+  private final Cache<Bytes, Slot> cache;
+  private final LongAdder fills = new LongAdder();
+  private final LongAdder evictions = new LongAdder();
+
+  Slots(String keyspace, long maxEntries) {
+    this.keyspace = keyspace;
+    // A minimum weight lets one limit bound both the number of entries and their size.
+    long heapBytes = HeapShare.WHOLE.of(16, Integer.MAX_VALUE);
+    long minWeight = Math.max(1, heapBytes / maxEntries);
+    this.cache =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(Math.min(maxEntries, heapBytes) * minWeight)
+            .<Bytes, Slot>weigher((key, slot) -> (int) Math.max(minWeight, bytes(key, slot)))
+            .evictionListener((key, slot, cause) -> evictions.increment())
+            .build();
+  }
+
+  private static long bytes(Bytes key, Slot slot) {
+    return OVERHEAD_BYTES + key.length() + (slot.entry == null ? 0 : slot.entry.value().length());
+  }
+
+  String keyspace() {
+    return keyspace;
+  }
+
+  /** Returns the cached result, or null. */
+  @Nullable Slot find(Bytes key, Clock clock) {
+    Slot slot = cache.getIfPresent(key);
+    return slot != null && slot.isFilled && (!slot.expires || clock.nanos() - slot.endNanos < 0)
+        ? slot
+        : null;
+  }
+
+  /** Returns the key's placeholder. Concurrent loads share one, because all have begun after it. */
+  Slot reserve(Bytes key) {
+    return Objects.requireNonNull(
+        cache
+            .asMap()
+            .compute(
+                key,
+                (same, old) ->
+                    old != null && !old.isFilled ? old : new Slot(null, false, false, 0)));
+  }
+
+  void fill(Bytes key, Slot placeholder, Slot slot) {
+    if (!slot.isFilled) {
+      cache.asMap().remove(key, placeholder);
+    } else if (cache.asMap().replace(key, placeholder, slot)) {
+      fills.increment();
+    }
+  }
+
+  void invalidate(Bytes key) {
+    cache.invalidate(key);
+  }
+
+  void invalidate(KeyRange range) {
+    cache.asMap().keySet().removeIf(range::contains);
+  }
+
+  /** Invalidates the keys that a write may have changed. */
+  void invalidate(Request write) {
+    RequestType.parts(write).stream().filter(Request::isWrite).forEach(this::invalidate);
+    RequestType type = RequestType.of(write);
+    if (type.scope() == RequestType.Scope.PARTS || !keyspace.equals(RequestType.keyspace(write))) {
+      return;
+    }
+    RequestType.keys(write).forEach(this::invalidate);
+    if (type == RequestType.DELETE_RANGE || type == RequestType.DROP_KEYSPACE) {
+      invalidate(Objects.requireNonNullElse(write.range(), KeyRange.all()));
+    }
+  }
+
+  long size() {
+    return cache.estimatedSize();
+  }
+
+  long fills() {
+    return fills.sum();
+  }
+
+  long evictions() {
+    return evictions.sum();
+  }
+}

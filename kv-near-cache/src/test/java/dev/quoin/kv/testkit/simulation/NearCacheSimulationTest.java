@@ -1,0 +1,306 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.TypedEntry;
+import dev.quoin.kv.nearcache.NearCache;
+import dev.quoin.kv.spi.internal.RemoteKeyspace;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks the bound of near caches under partitions, pauses, crashes and splits. It is in the
+ * package of the simulation, whose faults are not public.
+ */
+class NearCacheSimulationTest {
+  private static final Duration BOUND = Duration.ofMillis(300);
+  private static final Duration TIME_TO_LIVE = Duration.ofMillis(200);
+  private static final Duration LENGTH = Duration.ofSeconds(5);
+  private static final String KEYSPACE = Kv.DEFAULT_KEYSPACE;
+  private static final int KEYS = 8;
+  private static final int MUTANT_SEEDS = 30;
+
+  /** A counter had at least this value at this time. */
+  private record Written(Kv by, long value, long nanos) {}
+
+  /** One seed. Counters only grow, so a smaller value is an older one. */
+  private static final class Run {
+    private final VirtualCluster cluster;
+    private final SplittableRandom random;
+    private final Map<String, List<Written>> written = new HashMap<>();
+    private final List<NearCache<String, Long>> caches = new ArrayList<>();
+    private boolean isOver;
+    private int temporaries;
+
+    Run(VirtualCluster cluster) {
+      this.cluster = cluster;
+      this.random = cluster.world().random().split();
+    }
+
+    private long now() {
+      return cluster.world().time().nanos();
+    }
+
+    private String key() {
+      return "counter" + random.nextInt(KEYS);
+    }
+
+    private void repeat(String name, int maxPauseMillis, Runnable round) {
+      cluster.thread(
+          name,
+          () -> {
+            while (!isOver) {
+              try {
+                round.run();
+              } catch (KvException e) {
+                assertThat(e.code().isRetryable() || e.outcome() != Outcome.NOT_APPLIED)
+                    .as("%s", e)
+                    .isTrue();
+              }
+              cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
+            }
+          });
+    }
+
+    void startClient(UnaryOperator<Keyspace> mutation) {
+      Kv kv = cluster.client();
+      Keyspace keyspace = mutation.apply(kv.keyspace(KEYSPACE).withTimeout(Duration.ofSeconds(1)));
+      // Large enough never to evict, because Caffeine's choice of a victim is not repeatable.
+      NearCache<String, Long> near =
+          NearCache.of(keyspace.typed(Codec.utf8(), Codec.int64()), 10_000, BOUND);
+      caches.add(near);
+      repeat("writer", 400, () -> write(kv));
+      repeat("expiry", 400, () -> expire(kv, near));
+      for (int i = 0; i < 3; i++) {
+        repeat("reader", 10, () -> read(kv, near));
+      }
+    }
+
+    private void write(Kv kv) {
+      List<String> keys =
+          Stream.generate(this::key).limit(random.nextInt(1, 3)).distinct().toList();
+      if (keys.size() == 1) {
+        record(kv, keys.get(0), kv.keyspace(KEYSPACE).increment(utf8(keys.get(0)), 1));
+        return;
+      }
+      TransactionRequest.Builder both = TransactionRequest.builder();
+      keys.forEach(
+          key -> both.then(TransactionRequest.Operation.increment(KEYSPACE, utf8(key), 1)));
+      TransactionResult result = kv.transact(both.build());
+      for (int i = 0; i < keys.size(); i++) {
+        record(kv, keys.get(i), result.counters().get(i).orElseThrow());
+      }
+    }
+
+    private void record(Kv kv, String key, long value) {
+      written.computeIfAbsent(key, none -> new ArrayList<>()).add(new Written(kv, value, now()));
+    }
+
+    private void read(Kv kv, NearCache<String, Long> near) {
+      String key = key();
+      long began = now();
+      long least =
+          written.getOrDefault(key, List.of()).stream()
+              .filter(write -> write.by.equals(kv) || began - write.nanos >= BOUND.toNanos())
+              .mapToLong(Written::value)
+              .max()
+              .orElse(0);
+      assertThat(near.get(key).map(TypedEntry::value).orElse(0L))
+          .as("stale %s", key)
+          .isGreaterThanOrEqualTo(least);
+    }
+
+    /** The nodes' clocks differ, so the store decides when the entry has expired. */
+    private void expire(Kv kv, NearCache<String, Long> near) {
+      String key = "temporary" + temporaries++;
+      kv.keyspace(KEYSPACE).put(utf8(key), utf8("1"), PutOptions.ALWAYS.expiresAfter(TIME_TO_LIVE));
+      var unused = near.get(key);
+      cluster.run(TIME_TO_LIVE);
+      if (kv.keyspace(KEYSPACE).get(utf8(key)).isEmpty()) {
+        cluster.run(BOUND);
+        assertThat(near.get(key)).as("stale %s", key).isEmpty();
+      }
+    }
+  }
+
+  private static Scenario faults() {
+    return new Scenario(
+        2,
+        NodeLimits.TIGHT,
+        MembershipChange.of(0),
+        List.of(),
+        0,
+        0,
+        0,
+        1,
+        List.of(
+            RandomFaults.Fault.KILL,
+            RandomFaults.Fault.PAUSE,
+            RandomFaults.Fault.ISOLATION,
+            RandomFaults.Fault.PARTITION,
+            RandomFaults.Fault.BAD_LINK,
+            RandomFaults.Fault.CUT_CLIENTS),
+        900,
+        RequestFaults.Plan.NONE,
+        RequestFaults.Plan.NONE,
+        Duration.ofSeconds(1),
+        0);
+  }
+
+  private static void run(long seed, UnaryOperator<Keyspace> mutation) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.defaults().shards(2), seed)) {
+      cluster.until("the shards to serve", cluster::isServing);
+      Run run = new Run(cluster);
+      run.startClient(mutation);
+      run.startClient(mutation);
+      RandomFaults faults = new RandomFaults(cluster, faults());
+      Splitter splitter = new Splitter(cluster, faults);
+      splitter.begin();
+      faults.begin();
+      cluster.run(LENGTH);
+      faults.end();
+      cluster.until("the splits to finish", splitter::hasEnded);
+      for (NearCache<String, Long> near : run.caches) {
+        long before = near.hits();
+        cluster.until("hits after the faults", () -> near.hits() > before + 10);
+      }
+      run.isOver = true;
+      cluster.join();
+    }
+  }
+
+  @Test
+  void noReadIsOlderThanTheBoundOrTheCallersOwnWrite() {
+    run(1, UnaryOperator.identity());
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(2, Long.getLong("quoin.near.seeds", 20));
+  }
+
+  @Tag("campaign")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void boundHoldsInManySeeds(long seed) {
+    run(seed, UnaryOperator.identity());
+  }
+
+  /** Returns a keyspace whose calls pass through a handler, which may call the original. */
+  private static Keyspace proxy(Keyspace real, InvocationHandler handler) {
+    Class<?>[] types = {Keyspace.class, RemoteKeyspace.class};
+    return (Keyspace)
+        Proxy.newProxyInstance(
+            Keyspace.class.getClassLoader(),
+            types,
+            (self, method, arguments) -> {
+              try {
+                return method.getName().equals("typed")
+                    ? InvocationHandler.invokeDefault(self, method, arguments)
+                    : handler.invoke(real, method, arguments);
+              } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+              }
+            });
+  }
+
+  /** Takes a poll that has failed for one without changes, as a plain watch would. */
+  private static Keyspace withoutConfirmation(Keyspace keyspace) {
+    return proxy(
+        keyspace,
+        (real, method, arguments) ->
+            method.getName().equals("send") && arguments[0] instanceof Request.Revalidate poll
+                ? ((RemoteKeyspace) real)
+                    .send(poll, BOUND.dividedBy(3))
+                    .exceptionally(
+                        failure ->
+                            new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false))
+                : method.invoke(real, arguments));
+  }
+
+  /**
+   * Ignores the invalidations of a key while it is loading, as a cache without placeholders would.
+   */
+  private static Keyspace withoutPlaceholders(Keyspace keyspace) {
+    List<Bytes> loading = new ArrayList<>();
+    return proxy(
+        keyspace,
+        (real, method, arguments) -> {
+          if (method.getName().equals("execute") && arguments[0] instanceof Request.Load load) {
+            loading.add(load.key());
+            try {
+              return method.invoke(real, arguments);
+            } finally {
+              loading.remove(load.key());
+            }
+          } else if (method.getName().equals("send")
+              && arguments[0] instanceof Request.Revalidate poll) {
+            return ((RemoteKeyspace) real)
+                .send(poll, (Duration) arguments[1])
+                .thenApply(Response.Invalidated.class::cast)
+                .thenApply(
+                    it ->
+                        new Response.Invalidated(
+                            it.token(),
+                            it.ranges(),
+                            it.keys().stream().filter(key -> !loading.contains(key)).toList(),
+                            it.all()));
+          } else if (method.getName().equals("onWrite")) {
+            @SuppressWarnings("unchecked") // The parameter of onWrite.
+            Consumer<Request> listener = (Consumer<Request>) arguments[0];
+            return ((RemoteKeyspace) real)
+                .onWrite(
+                    write -> {
+                      if (!loading.contains(write.key())) {
+                        listener.accept(write);
+                      }
+                    });
+          }
+          return method.invoke(real, arguments);
+        });
+  }
+
+  @Tag("campaign")
+  @ParameterizedTest
+  @ValueSource(strings = {"confirmation", "placeholders"})
+  void mutantIsFound(String missing) {
+    UnaryOperator<Keyspace> mutation =
+        missing.equals("confirmation")
+            ? NearCacheSimulationTest::withoutConfirmation
+            : NearCacheSimulationTest::withoutPlaceholders;
+
+    assertThatThrownBy(
+            () -> LongStream.rangeClosed(1, MUTANT_SEEDS).forEach(seed -> run(seed, mutation)))
+        .hasStackTraceContaining("stale counter");
+  }
+}
