@@ -28,7 +28,7 @@ import java.util.List;
  * <p>The bytes are those of a FoundationDB tuple. An instant is stored as two integers, its epoch
  * second and nanosecond, a date as its epoch day, and a nested record as its components. Names of
  * components are not stored, so you may rename one or widen an integer. Any other change of the
- * record, or renaming an enum constant, makes stored keys unreadable.
+ * record, or renaming an enum constant, makes stored keys unreadable or misread.
  *
  * @param <T> the record type
  */

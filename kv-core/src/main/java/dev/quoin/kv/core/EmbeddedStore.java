@@ -49,8 +49,8 @@ final class EmbeddedStore {
     engine.keepRoomFor(meta);
     StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, Durability.SYNC);
     this.directory =
-        new KeyspaceDirectory(engine, meta, options.valueLimitBytes(), options.route(), clock);
-    this.revisions = new RevisionSource(engine, meta, options.platform());
+        new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
+    this.revisions = new RevisionSource(this.engine, meta, options.platform());
     this.feed = new WriteFeed(options.platform(), locks, revisions, this::expiryTime);
     this.expiries = new Expiries(this);
     this.evictions = new Evictions(this, meta);

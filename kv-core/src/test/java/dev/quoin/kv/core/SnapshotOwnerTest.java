@@ -32,12 +32,34 @@ class SnapshotOwnerTest {
     return new RequestContext(deadline, 0, 0, 0, user, null, null, 0, 0);
   }
 
+  private EmbeddedKv open() {
+    return EmbeddedKv.open(
+        new ReferenceEngineFactory()
+            .open(directory, Platform.system(), StorageListener.NONE, Map.of()));
+  }
+
+  @Test
+  void oneUserCannotTakeEverySnapshot() {
+    try (EmbeddedKv kv = open()) {
+      EmbeddedSnapshots snapshots = new EmbeddedSnapshots(kv.store());
+      Request open =
+          new Request.OpenSnapshot(
+              List.of(new Request.OpenSnapshot.Part("orders", KeyRange.all())), 60_000);
+      for (int i = 0; i < 112; i++) {
+        snapshots.execute(as("ann"), open);
+      }
+
+      assertThat(
+              catchThrowableOfType(KvException.class, () -> snapshots.execute(as("ann"), open))
+                  .code())
+          .isEqualTo(ErrorCode.OVERLOADED);
+      assertThat(snapshots.execute(as("bob"), open)).isInstanceOf(Response.SnapshotOpened.class);
+    }
+  }
+
   @Test
   void otherUsersAndOtherRangesAreRejected() {
-    try (EmbeddedKv kv =
-        EmbeddedKv.open(
-            new ReferenceEngineFactory()
-                .open(directory, Platform.system(), StorageListener.NONE, Map.of()))) {
+    try (EmbeddedKv kv = open()) {
       kv.keyspace("orders").put(utf8("eu-1"), Bytes.EMPTY);
       EmbeddedSnapshots snapshots = new EmbeddedSnapshots(kv.store());
       KeyRange own = KeyRange.prefix(utf8("eu-"));

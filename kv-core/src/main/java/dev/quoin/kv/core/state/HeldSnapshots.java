@@ -29,6 +29,11 @@ public final class HeldSnapshots implements AutoCloseable {
   /** A quarter of LMDB's readers. */
   private static final int MAX_OPEN = 128;
 
+  /** The last places are kept for users who hold few snapshots, so that no user takes them all. */
+  private static final int RESERVED = 16;
+
+  private static final int FEW = 4;
+
   private static final Duration CHECK_PERIOD = Duration.ofMillis(250);
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
 
@@ -116,9 +121,24 @@ public final class HeldSnapshots implements AutoCloseable {
       return false;
     }
     checkRoom(held.index);
+    checkShare(id.owner());
     open.put(id, held);
     charge();
     return true;
+  }
+
+  @GuardedBy("this")
+  private void checkShare(String user) {
+    if (user.isEmpty() || open.size() < MAX_OPEN - RESERVED) {
+      return;
+    }
+    long own = open.keySet().stream().filter(id -> id.owner().equals(user)).count();
+    if (own >= FEW) {
+      throw KvException.notApplied(
+          ErrorCode.OVERLOADED,
+          "user %s has %s snapshots open, and the rest are kept for other users; retry when one has ended"
+              .formatted(user, own));
+    }
   }
 
   private synchronized void checkRoom(Index now) {
