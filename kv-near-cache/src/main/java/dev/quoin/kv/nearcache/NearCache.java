@@ -7,7 +7,6 @@ import dev.quoin.kv.spi.internal.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -91,8 +90,9 @@ public final class NearCache<K, V> implements AutoCloseable {
   public Optional<TypedEntry<K, V>> get(K key) {
     Bytes bytes = keyspace.encodeKey(key);
     Revalidator remote = revalidator;
-    boolean isConfirmed = remote != null && remote.isConfirmed();
-    Slots.Slot slot = lookUp(bytes, isConfirmed);
+    long now = remote == null ? 0 : remote.clock().nanos();
+    boolean isConfirmed = remote != null && remote.isConfirmed(now);
+    Slots.Slot slot = count(isConfirmed ? slots.find(bytes, now) : null);
     if (slot != null) {
       return decode(slot);
     } else if (remote == null || !isConfirmed || !remote.covers(bytes)) {
@@ -106,10 +106,15 @@ public final class NearCache<K, V> implements AutoCloseable {
   public CompletableFuture<Optional<TypedEntry<K, V>>> getAsync(K key) {
     Bytes bytes = keyspace.encodeKey(key);
     Revalidator remote = revalidator;
-    boolean isConfirmed = remote != null && remote.isConfirmed();
-    Slots.Slot slot = lookUp(bytes, isConfirmed);
+    long now = remote == null ? 0 : remote.clock().nanos();
+    boolean isConfirmed = remote != null && remote.isConfirmed(now);
+    Slots.Slot slot = count(isConfirmed ? slots.find(bytes, now) : null);
     if (slot != null) {
-      return CompletableFuture.completedFuture(slot).thenApply(this::decode);
+      try {
+        return CompletableFuture.completedFuture(decode(slot));
+      } catch (RuntimeException e) {
+        return CompletableFuture.failedFuture(e);
+      }
     } else if (remote == null || !isConfirmed || !remote.covers(bytes)) {
       return keyspace.async().get(key);
     }
@@ -120,9 +125,7 @@ public final class NearCache<K, V> implements AutoCloseable {
         .thenApply(load::end);
   }
 
-  private Slots.@Nullable Slot lookUp(Bytes key, boolean isConfirmed) {
-    Slots.Slot slot =
-        isConfirmed ? slots.find(key, Objects.requireNonNull(revalidator).clock()) : null;
+  private Slots.@Nullable Slot count(Slots.@Nullable Slot slot) {
     (slot == null ? misses : hits).increment();
     return slot;
   }

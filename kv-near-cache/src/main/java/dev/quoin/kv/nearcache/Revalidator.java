@@ -61,7 +61,7 @@ final class Revalidator {
 
   static Revalidator start(RemoteKeyspace keyspace, Slots slots, Duration bound) {
     Revalidator revalidator = new Revalidator(keyspace, slots, bound);
-    var unused = revalidator.isConfirmed();
+    var unused = revalidator.isConfirmed(revalidator.clock.nanos());
     return revalidator;
   }
 
@@ -76,14 +76,14 @@ final class Revalidator {
   /**
    * Returns whether the cache is fresh. Call it before each lookup, which keeps the polls going.
    */
-  boolean isConfirmed() {
+  boolean isConfirmed(long nowNanos) {
     if (!wasRead) {
       wasRead = true;
       if (!isClosed && isPolling.compareAndSet(false, true)) {
         keyspace.platform().scheduler().execute(this::poll);
       }
     }
-    return clock.nanos() - confirmedUntilNanos < 0 && !isClosed;
+    return nowNanos - confirmedUntilNanos < 0 && !isClosed;
   }
 
   /** Returns whether the polls report changes of a key. */

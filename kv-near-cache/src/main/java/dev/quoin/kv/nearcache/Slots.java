@@ -9,7 +9,6 @@ import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -85,9 +84,12 @@ final class Slots {
   }
 
   /** Returns the cached result, or null. */
-  @Nullable Slot find(Bytes key, Clock clock) {
-    Slot slot = cache.getIfPresent(key);
-    return slot != null && slot.isFilled && (!slot.expires || clock.nanos() - slot.endNanos < 0)
+  @Nullable Slot find(Bytes key, long nowNanos) {
+    // Recording a read for eviction costs half as much as the lookup, and a sample finds the same
+    // popular keys. The hashed time picks one read in 16 without state that threads would share.
+    boolean isRecorded = (nowNanos * 0x9E3779B97F4A7C15L) >>> 60 == 0;
+    Slot slot = isRecorded ? cache.getIfPresent(key) : cache.policy().getIfPresentQuietly(key);
+    return slot != null && slot.isFilled && (!slot.expires || nowNanos - slot.endNanos < 0)
         ? slot
         : null;
   }
