@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous view of a {@link Keyspace}, obtained from {@link Keyspace#async}. Each operation
@@ -110,6 +111,11 @@ public interface AsyncKeyspace {
 
   /** Reads the first page of a scan; see {@link Keyspace#scan}. */
   CompletableFuture<Page> scan(Scan scan);
+
+  /** Reads a fixed number of entries after a token; see {@link Keyspace#page}. */
+  default CompletableFuture<ResultPage<Entry>> page(Scan scan, int size, @Nullable String token) {
+    return new PageTokens(name(), scan).pageAsync(this::scan, size, token);
+  }
 
   /** Counts the entries in a range; see {@link Keyspace#count}. */
   CompletableFuture<Long> count(KeyRange range);

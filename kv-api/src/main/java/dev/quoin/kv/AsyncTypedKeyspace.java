@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous view of a {@link TypedKeyspace}. Threading, failures and cancellation are as
@@ -129,6 +130,12 @@ public final class AsyncTypedKeyspace<K, V> {
   /** Reads the first page of a scan; see {@link TypedKeyspace#scan}. */
   public CompletableFuture<TypedPage<K, V>> scan(Scan scan) {
     return AsyncCalls.call(() -> keyspace.scan(codecs.withValues(scan)), codecs::page);
+  }
+
+  /** Reads a fixed number of entries after a token; see {@link Keyspace#page}. */
+  public CompletableFuture<ResultPage<TypedEntry<K, V>>> page(
+      Scan scan, int size, @Nullable String token) {
+    return AsyncCalls.call(() -> keyspace.page(codecs.withValues(scan), size, token), codecs::page);
   }
 
   /** Counts the entries in a range; see {@link Keyspace#count}. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,36 @@ record PageTokens(String keyspace, Scan scan) {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
   ResultPage<Entry> page(Function<Scan, Page> reader, int size, @Nullable String token) {
+    List<Entry> entries = new ArrayList<>();
+    for (Scan rest = firstScan(size, token); rest != null; ) {
+      Page page = reader.apply(rest);
+      entries.addAll(page.entries());
+      rest = page.next();
+    }
+    return result(entries, size);
+  }
+
+  CompletableFuture<ResultPage<Entry>> pageAsync(
+      Function<Scan, CompletableFuture<Page>> reader, int size, @Nullable String token) {
+    return AsyncCalls.call(
+        () -> collect(reader, firstScan(size, token), new ArrayList<>()),
+        entries -> result(entries, size));
+  }
+
+  private static CompletableFuture<List<Entry>> collect(
+      Function<Scan, CompletableFuture<Page>> reader, @Nullable Scan rest, List<Entry> entries) {
+    return rest == null
+        ? CompletableFuture.completedFuture(entries)
+        : reader
+            .apply(rest)
+            .thenCompose(
+                page -> {
+                  entries.addAll(page.entries());
+                  return collect(reader, page.next(), entries);
+                });
+  }
+
+  private @Nullable Scan firstScan(int size, @Nullable String token) {
     if (size < 1) {
       throw invalid("page size: " + size + " (expected: > 0)");
     }
@@ -26,13 +57,11 @@ record PageTokens(String keyspace, Scan scan) {
           "cannot page through a scan that has a limit; pass it as the page size instead");
     }
     Scan rest = token == null || token.isEmpty() ? scan : scan.after(lastKey(token), 0);
-    List<Entry> entries = new ArrayList<>();
     // One more entry shows whether there is another page.
-    for (rest = rest == null ? null : rest.limit(size + 1L); rest != null; ) {
-      Page page = reader.apply(rest);
-      entries.addAll(page.entries());
-      rest = page.next();
-    }
+    return rest == null ? null : rest.limit(size + 1L);
+  }
+
+  private ResultPage<Entry> result(List<Entry> entries, int size) {
     return entries.size() <= size
         ? new ResultPage<>(entries, Optional.empty())
         : new ResultPage<>(

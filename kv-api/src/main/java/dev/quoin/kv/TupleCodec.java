@@ -57,7 +57,9 @@ public final class TupleCodec<T> implements Codec<T> {
   /**
    * Encodes a key.
    *
-   * @throws IllegalArgumentException if a component is null, or a string has an unpaired surrogate
+   * @throws IllegalArgumentException if a component is null
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if a string has an unpaired
+   *     surrogate
    */
   @Override
   public Bytes encode(T key) {

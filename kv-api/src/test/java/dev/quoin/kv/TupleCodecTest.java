@@ -1,6 +1,7 @@
 package dev.quoin.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.apple.foundationdb.tuple.Tuple;
@@ -188,7 +189,9 @@ final class TupleCodecTest {
         .isThrownBy(() -> ids.prefix("oslo", "7"))
         .withMessageContaining("OrderId.number: a value of type String");
     assertThatIllegalArgumentException().isThrownBy(() -> ids.prefix("oslo", 7, 8));
-    assertThatIllegalArgumentException().isThrownBy(() -> ids.prefix("\uD800"));
+    assertThatExceptionOfType(KvException.class)
+        .isThrownBy(() -> ids.prefix("\uD800"))
+        .withMessageContaining("unpaired surrogate");
   }
 
   @ParameterizedTest

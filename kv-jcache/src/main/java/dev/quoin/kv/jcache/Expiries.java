@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.Supplier;
+import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.EternalExpiryPolicy;
 import javax.cache.expiry.ExpiryPolicy;
 import javax.cache.expiry.ModifiedExpiryPolicy;
@@ -36,6 +37,13 @@ record Expiries(ExpiryPolicy policy, Expiry byDefault) {
 
   Expiry forAccess() {
     return translate(policy::getExpiryForAccess, Expiry.KEPT);
+  }
+
+  /** Returns whether a read may have to write a new expiry. */
+  boolean mayChangeOnAccess() {
+    return !(policy instanceof EternalExpiryPolicy
+        || policy instanceof CreatedExpiryPolicy
+        || policy instanceof ModifiedExpiryPolicy);
   }
 
   /** Returns whether a put has the same expiry whether or not the key exists. */

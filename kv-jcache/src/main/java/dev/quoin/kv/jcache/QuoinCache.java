@@ -123,7 +123,10 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public @Nullable V get(K key) {
     check(key);
     long start = statistics.start();
-    StoredEntries.Found<V> found = entries.readNear(entries.ids(key));
+    StoredEntries.Found<V> found =
+        expiries.mayChangeOnAccess()
+            ? entries.read(entries.ids(key))
+            : entries.readNear(entries.ids(key));
     if (found.value() == null && integration.readsThrough()) {
       return mutations.run(key, Mode.READING, Mutation::getValue);
     }
@@ -181,7 +184,10 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
                 if (integration.hasLoader()) {
                   mutations.load(
                       all.stream()
-                          .filter(key -> replaceExistingValues || !containsKey(key))
+                          .filter(
+                              key ->
+                                  replaceExistingValues
+                                      || entries.read(entries.ids(key)).value() == null)
                           .toList(),
                       replaceExistingValues);
                 }

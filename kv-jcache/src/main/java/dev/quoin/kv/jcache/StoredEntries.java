@@ -111,6 +111,9 @@ final class StoredEntries<K, V> {
       @Nullable V decoded,
       boolean isOutdated) {}
 
+  private static final String HIBERNATE_LOCKABLES =
+      "org.hibernate.cache.spi.support.AbstractReadWriteAccess$";
+
   private final Keyspace keyspace;
   private final @Nullable Function<Bytes, Optional<Entry>> near;
   private final OutageGuard guard;
@@ -202,7 +205,13 @@ final class StoredEntries<K, V> {
     }
     Map<Bytes, Entry> entries = new HashMap<>();
     ids.forEach(id -> request(() -> reader.apply(id)).ifPresent(entry -> entries.put(id, entry)));
-    return found(ids, entries);
+    Found<V> found = found(ids, entries);
+    V value = found.decoded();
+    // Hibernate decides whether it may write from an absent key, or from the version or lock that
+    // a read-write region wraps around each value. A stale one would let it restore an old row.
+    boolean mayGuardAWrite =
+        value == null || value.getClass().getName().startsWith(HIBERNATE_LOCKABLES);
+    return mayGuardAWrite ? read(ids) : found;
   }
 
   /** Returns the state of each key, in the same order. */

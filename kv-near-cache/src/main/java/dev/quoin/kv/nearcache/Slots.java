@@ -60,6 +60,7 @@ final class Slots {
   private final Cache<Bytes, Slot> cache;
   private final LongAdder fills = new LongAdder();
   private final LongAdder evictions = new LongAdder();
+  private volatile boolean hasEvicted;
 
   Slots(String keyspace, long maxEntries) {
     this.keyspace = keyspace;
@@ -71,7 +72,11 @@ final class Slots {
             .executor(Runnable::run)
             .maximumWeight(Math.min(maxEntries, heapBytes) * minWeight)
             .<Bytes, Slot>weigher((key, slot) -> (int) Math.max(minWeight, bytes(key, slot)))
-            .evictionListener((key, slot, cause) -> evictions.increment())
+            .evictionListener(
+                (key, slot, cause) -> {
+                  evictions.increment();
+                  hasEvicted = true;
+                })
             .build();
   }
 
@@ -85,9 +90,10 @@ final class Slots {
 
   /** Returns the cached result, or null. */
   @Nullable Slot find(Bytes key, long nowNanos) {
-    // Recording a read for eviction costs half as much as the lookup, and a sample finds the same
-    // popular keys. The hashed time picks one read in 16 without state that threads would share.
-    boolean isRecorded = (nowNanos * 0x9E3779B97F4A7C15L) >>> 60 == 0;
+    // Recording a read costs half as much as the lookup, so until the cache is full, the hashed
+    // time
+    // picks one in 16. From then on, a sample would favor cold keys, whose loads all count.
+    boolean isRecorded = hasEvicted || (nowNanos * 0x9E3779B97F4A7C15L) >>> 60 == 0;
     Slot slot = isRecorded ? cache.getIfPresent(key) : cache.policy().getIfPresentQuietly(key);
     return slot != null && slot.isFilled && (!slot.expires || nowNanos - slot.endNanos < 0)
         ? slot

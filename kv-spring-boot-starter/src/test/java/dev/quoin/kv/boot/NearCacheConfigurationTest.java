@@ -106,6 +106,9 @@ final class NearCacheConfigurationTest {
 
       assertThat(near.getAndPut("a", 0)).isEqualTo(written);
       assertThat(near.get("a")).isZero();
+      assertThat(near.get("b")).isNull();
+      far.put("b", 1);
+      assertThat(near.get("b")).as("a key that was absent").isOne();
     }
   }
 

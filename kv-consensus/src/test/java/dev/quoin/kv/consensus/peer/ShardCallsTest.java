@@ -274,8 +274,8 @@ class ShardCallsTest {
     ReadResult reading = new ReadResult(1, Response.Done.INSTANCE);
     assertThatThrownBy(() -> ReadResultCodec.encode(reading))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 9})))
-        .hasMessageContaining("kind: 9 (expected: 1 to 8)");
+    assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 10})))
+        .hasMessageContaining("kind: 10 (expected: 1 to 9)");
   }
 
   @Test

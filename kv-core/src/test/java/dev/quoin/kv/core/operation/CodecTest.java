@@ -315,7 +315,7 @@ class CodecTest {
     Map<String, String> queries =
         Map.of(
             "010007",
-            "query type: 0 (expected: 1 to 8)",
+            "query type: 0 (expected: 1 to 13)",
             "0107070000000a03",
             "keyspace: 7 (expected: none",
             "010100016b",
