@@ -38,6 +38,13 @@ final class EmbeddedStore {
   private volatile boolean closed;
 
   EmbeddedStore(StorageEngine engine, EmbeddedOptions options) {
+    if (options.durability() == Durability.SYNC
+        && StoreLayout.strongest(engine) != Durability.SYNC) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "engine %s cannot sync with its current settings; use durability BUFFERED, or let the engine sync"
+              .formatted(engine.name()));
+    }
     this.snapshots =
         new HeldSnapshots(
             options.platform(), HeldSnapshots.Budget.of(HeapShare.WHOLE), any -> false);
@@ -47,7 +54,7 @@ final class EmbeddedStore {
     this.clock = options.platform().clock();
     Table meta = engine.table(MetaRecord.TABLE);
     engine.keepRoomFor(meta);
-    StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, Durability.SYNC);
+    StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, StoreLayout.strongest(engine));
     this.directory =
         new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());

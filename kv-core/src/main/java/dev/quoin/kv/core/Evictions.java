@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.spi.message.Arguments;
@@ -96,10 +97,13 @@ final class Evictions {
     keyspace.evictionLock.lock();
     try {
       if (capacity.isUnlimited()) {
-        store.engine.delete(meta, CapacityRecord.key(keyspace.route().number()), Durability.SYNC);
+        store.engine.delete(
+            meta,
+            CapacityRecord.key(keyspace.route().number()),
+            StoreLayout.strongest(store.engine));
         install(keyspace, null);
       } else {
-        save(keyspace, capacity, Evictor.Size.UNKNOWN, Durability.SYNC);
+        save(keyspace, capacity, Evictor.Size.UNKNOWN, StoreLayout.strongest(store.engine));
         install(keyspace, new Evictor(capacity, Evictor.Size.UNKNOWN, store.clock));
         soon.request();
       }

@@ -15,7 +15,6 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -215,7 +214,7 @@ final class KeyspaceDirectory {
         if (dropped.evictor() != null) {
           batch.delete(meta, CapacityRecord.key(dropped.route().number()));
         }
-        engine.write(batch, Durability.SYNC);
+        engine.write(batch, StoreLayout.strongest(engine));
       }
       lifetimes.dropped(dropped.route());
       byName.remove(name);
@@ -297,7 +296,7 @@ final class KeyspaceDirectory {
           meta,
           LAST_NUMBER,
           MetaRecord.seal(LAST_NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(last)));
-      engine.write(batch, Durability.SYNC);
+      engine.write(batch, StoreLayout.strongest(engine));
     }
   }
 }

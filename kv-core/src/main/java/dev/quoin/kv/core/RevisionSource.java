@@ -5,10 +5,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.ByteBuffer;
@@ -138,6 +138,6 @@ final class RevisionSource {
   /** Durably saves a ceiling and a hybrid time. */
   static void save(StorageEngine engine, Table meta, long ceiling, long time) {
     ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(ceiling).putLong(time);
-    engine.put(meta, KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);
+    engine.put(meta, KEY, MetaRecord.seal(KEY, fields), StoreLayout.strongest(engine));
   }
 }

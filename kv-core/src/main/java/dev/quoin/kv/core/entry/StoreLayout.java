@@ -60,6 +60,13 @@ public enum StoreLayout {
         : Durability.BUFFERED;
   }
 
+  /** Returns the strongest durability of an engine, with which a store writes its metadata. */
+  public static Durability strongest(StorageEngine engine) {
+    return engine.capabilities().contains(Capability.NO_SYNC)
+        ? Durability.BUFFERED
+        : Durability.SYNC;
+  }
+
   /**
    * Durably marks an engine so that releases without expiry support reject it. They would return
    * expired entries.
@@ -67,13 +74,14 @@ public enum StoreLayout {
   public void requireExpirySupport(StorageEngine engine) {
     Table meta = engine.table(MetaRecord.TABLE);
     ByteBuffer fields = ByteBuffer.allocate(1).put((byte) number);
-    engine.put(meta, KEY, MetaRecord.sealWithExpiry(KEY, fields), Durability.SYNC);
+    engine.put(meta, KEY, MetaRecord.sealWithExpiry(KEY, fields), strongest(engine));
   }
 
   /**
    * Checks that an engine has the layout {@code wanted}, or durably records it if it has none.
    *
-   * @param durability the durability with which to write the record, which is then synced
+   * @param durability the durability with which to write the record, which is then synced. Only an
+   *     embedded store does without if the engine cannot sync
    * @throws KvException WRONG_ENGINE if the engine has another layout; DAMAGED or FORMAT_TOO_NEW
    */
   public static void claim(
@@ -84,7 +92,7 @@ public enum StoreLayout {
     } else if (!engine.isReadOnly()) {
       ByteBuffer fields = ByteBuffer.allocate(1).put((byte) wanted.number);
       engine.put(meta, KEY, MetaRecord.seal(KEY, fields), durability);
-      if (durability != Durability.SYNC) {
+      if (durability != (wanted == EMBEDDED ? strongest(engine) : Durability.SYNC)) {
         engine.sync();
       }
     }

@@ -16,5 +16,11 @@ public enum Capability {
    * The engine can rely on the replication log instead of its own write-ahead log, and still
    * recovers to a consistent state after a crash.
    */
-  EXTERNAL_LOG
+  EXTERNAL_LOG,
+
+  /**
+   * The engine rejects {@code SYNC} writes and {@code sync}, and refuses to open after a power
+   * loss. Only an embedded or standalone store below {@code SYNC} can use it.
+   */
+  NO_SYNC
 }

@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * is opened.
  */
 public final class LmdbEngine implements StorageEngine {
+  private static final Set<Capability> CAPABILITIES =
+      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS);
+  private static final Set<Capability> UNSYNCED_CAPABILITIES =
+      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS, Capability.NO_SYNC);
+
   static final String NAME = "lmdb";
 
   private final Store store;
@@ -304,7 +309,7 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public Set<Capability> capabilities() {
-    return Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS);
+    return syncs ? CAPABILITIES : UNSYNCED_CAPABILITIES;
   }
 
   @Override
