@@ -45,6 +45,16 @@ final class ChronicleContender implements Contender {
   }
 
   @Override
+  public void delete(Object key) {
+    map.remove(key);
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    throw new UnsupportedOperationException("Chronicle Map does not order its keys");
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     return sink.offer(map.get(key));
   }
@@ -59,7 +69,8 @@ final class ChronicleContender implements Contender {
 
   @Override
   public void scan(boolean reverse, EntrySink sink) {
-    map.forEach((key, value) -> sink.entry(key, 0, key.length, value, 0, value.length));
+    // The map reuses both arrays.
+    map.forEach((key, value) -> sink.entry(key.clone(), value.clone()));
   }
 
   /** Returns false, because Chronicle Map leaves flushing to the operating system. */

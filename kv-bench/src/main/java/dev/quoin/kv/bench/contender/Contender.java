@@ -27,10 +27,14 @@ public interface Contender extends AutoCloseable {
     }
   }
 
-  /** Receives the entries of a scan. */
+  /** Receives the entries of a scan. The arrays must not change afterwards. */
   @FunctionalInterface
   interface EntrySink {
     void entry(byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length);
+
+    default void entry(byte[] key, byte[] value) {
+      entry(key, 0, key.length, value, 0, value.length);
+    }
   }
 
   /** Converts a key to the store's native type, taking ownership of the array. */
@@ -46,6 +50,9 @@ public interface Contender extends AutoCloseable {
   /** Writes one value with the durability that the store was opened with. */
   void put(Object key, Object value) throws IOException;
 
+  /** Deletes one key with the same durability. */
+  void delete(Object key) throws IOException;
+
   /** Passes the key's value to the sink, and returns whether the key exists. */
   boolean get(Object key, ValueSink sink);
 
@@ -54,6 +61,9 @@ public interface Contender extends AutoCloseable {
 
   /** Visits every entry, in key order if the store is ordered. */
   void scan(boolean reverse, EntrySink sink);
+
+  /** Visits at most {@code limit} entries from a key on. Called only on an ordered store. */
+  void scan(Object from, int limit, EntrySink sink);
 
   /** Makes all earlier writes durable. Returns false if the store does not support this. */
   boolean sync() throws IOException;

@@ -7,10 +7,12 @@ import static dev.quoin.kv.spi.storage.Durability.SYNC;
 import dev.quoin.kv.bench.contender.ContenderKind.Role;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.io.Serializable;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
 public record Contenders(List<String> classes, Map<String, String> settings, boolean direct)
     implements Serializable {
   static final String DEFAULTS = "through Kv; default settings";
+
+  /** The name of the LMDB engine without a flush per commit. */
+  private static final String FAST_LMDB = "lmdb-fast";
 
   private static final Map<String, Integer> ENGINE_ORDER = Map.of("mmap", 0, "rocks", 1, "lmdb", 2);
 
@@ -53,13 +58,18 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
                   && (other.getClass() != factory.getClass() || other instanceof EngineClass)) {
                 throw new IllegalArgumentException("two engines are named " + factory.name());
               }
-              kinds.put(factory.name(), engine(factory));
+              kinds.put(factory.name(), engine(factory, factory.name()));
+              if (factory.name().equals("lmdb")
+                  && !direct
+                  && !settings.containsKey("lmdb.crash-safety")) {
+                kinds.put(FAST_LMDB, engine(factory, FAST_LMDB));
+              }
             });
     for (String setting : settings.keySet()) {
-      if (kinds.keySet().stream().noneMatch(name -> setting.startsWith(name + "."))) {
+      if (factories.keySet().stream().noneMatch(name -> setting.startsWith(name + "."))) {
         throw new IllegalArgumentException(
             "--set: %s (expected: ENGINE.NAME=VALUE for one of %s)"
-                .formatted(setting, kinds.keySet()));
+                .formatted(setting, factories.keySet()));
       }
     }
     others().forEach(kind -> kinds.putIfAbsent(kind.name(), kind));
@@ -71,7 +81,7 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
     return EngineClass.load(className).name();
   }
 
-  private ContenderKind engine(StorageEngineFactory factory) {
+  private ContenderKind engine(StorageEngineFactory factory, String contender) {
     Map<String, String> own = new TreeMap<>();
     settings.forEach(
         (name, value) -> {
@@ -79,6 +89,13 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
             own.put(name.substring(factory.name().length() + 1), value);
           }
         });
+    Map<Durability, String> durabilities =
+        new EnumMap<>(Map.of(NONE, "Durability.NONE", BUFFERED, "Durability.BUFFERED"));
+    if (contender.equals(FAST_LMDB)) {
+      own.put("crash-safety", "process-end");
+    } else {
+      durabilities.put(SYNC, "Durability.SYNC, group commit");
+    }
     factory.checkSettings(own);
     Map<String, String> belowSync = new TreeMap<>(own);
     StringJoiner described = new StringJoiner(", ").setEmptyValue("default settings");
@@ -89,13 +106,10 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
       described.add("crash-safety=process-end unless SYNC, to match lmdb-raw");
     }
     return new ContenderKind(
-        factory.name(),
+        contender,
         Role.ENGINE,
         true,
-        Map.of(
-            NONE, "Durability.NONE",
-            BUFFERED, "Durability.BUFFERED",
-            SYNC, "Durability.SYNC, group commit"),
+        durabilities,
         (direct ? "storage SPI, without Kv; " : "through Kv; ") + described,
         setup -> {
           StorageEngine engine =

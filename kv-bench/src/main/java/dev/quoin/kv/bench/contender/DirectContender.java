@@ -29,6 +29,20 @@ final class DirectContender extends EngineContender {
   }
 
   @Override
+  public void delete(Object key) {
+    engine.delete(table, (Bytes) key, durability);
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    try (Cursor cursor = engine.scan(table, ScanRange.forward(new KeyRange((Bytes) from, null)))) {
+      for (int i = 0; i < limit && cursor.next(); i++) {
+        pass(cursor.key(), cursor.value(), sink);
+      }
+    }
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     Bytes value = engine.get(table, (Bytes) key);
     return value != null && pass(value, sink);

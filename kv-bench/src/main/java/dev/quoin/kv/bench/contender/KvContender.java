@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.contender;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
@@ -32,6 +33,17 @@ final class KvContender extends EngineContender {
   @Override
   public void put(Object key, Object value) {
     keyspace.put((Bytes) key, (Bytes) value);
+  }
+
+  @Override
+  public void delete(Object key) {
+    keyspace.delete((Bytes) key);
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    new ScanIterator(keyspace, Scan.range(new KeyRange((Bytes) from, null)).limit(limit))
+        .forEachRemaining(entry -> pass(entry.key(), entry.value(), sink));
   }
 
   @Override

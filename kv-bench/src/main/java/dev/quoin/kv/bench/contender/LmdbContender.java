@@ -13,6 +13,7 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
+import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /**
@@ -52,6 +53,34 @@ final class LmdbContender implements Contender {
       dbi.put(txn, fill(keys, key), fill(values, value));
       txn.commit();
     }
+  }
+
+  @Override
+  public void delete(Object key) {
+    try (Txn<ByteBuffer> txn = env.txnWrite()) {
+      dbi.delete(txn, fill(keys, key));
+      txn.commit();
+    }
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    Txn<ByteBuffer> txn = renewed();
+    try (Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
+      boolean valid = cursor.get(fill(keys, from), GetOp.MDB_SET_RANGE);
+      for (int i = 0; i < limit && valid; i++, valid = cursor.next()) {
+        sink.entry(copy(cursor.key()), copy(cursor.val()));
+      }
+    } finally {
+      txn.reset();
+      readers.add(txn);
+    }
+  }
+
+  private static byte[] copy(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(bytes);
+    return bytes;
   }
 
   @Override
@@ -98,11 +127,7 @@ final class LmdbContender implements Contender {
       for (boolean valid = reverse ? cursor.last() : cursor.first();
           valid;
           valid = reverse ? cursor.prev() : cursor.next()) {
-        byte[] key = new byte[cursor.key().remaining()];
-        cursor.key().get(key);
-        byte[] value = new byte[cursor.val().remaining()];
-        cursor.val().get(value);
-        sink.entry(key, 0, key.length, value, 0, value.length);
+        sink.entry(copy(cursor.key()), copy(cursor.val()));
       }
     }
   }

@@ -57,6 +57,22 @@ final class MapDbContender implements Contender {
   }
 
   @Override
+  public void delete(Object key) {
+    map.remove(key);
+    commit();
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    Iterator<Map.Entry<byte[], byte[]>> entries =
+        map.entryIterator((byte[]) from, true, null, false);
+    for (int i = 0; i < limit && entries.hasNext(); i++) {
+      Map.Entry<byte[], byte[]> entry = entries.next();
+      sink.entry(entry.getKey(), entry.getValue());
+    }
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     return sink.offer(map.get(key));
   }

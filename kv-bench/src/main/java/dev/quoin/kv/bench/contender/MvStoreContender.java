@@ -10,6 +10,7 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * H2's MVStore, which keeps writes in memory until a commit. NONE commits in the background once
@@ -77,6 +78,17 @@ final class MvStoreContender implements Contender {
   }
 
   @Override
+  public void delete(Object key) {
+    map.remove(key);
+    commit();
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    scan((byte[]) from, false, limit, sink);
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     byte[] value;
     MVStore.TxCounter version = store.registerVersionUsage();
@@ -98,11 +110,15 @@ final class MvStoreContender implements Contender {
 
   @Override
   public void scan(boolean reverse, EntrySink sink) {
+    scan(null, reverse, Long.MAX_VALUE, sink);
+  }
+
+  private void scan(byte @Nullable [] from, boolean reverse, long limit, EntrySink sink) {
     MVStore.TxCounter version = store.registerVersionUsage();
     try {
-      byte[] from = reverse ? map.lastKey() : map.firstKey();
-      Cursor<byte[], byte[]> cursor = map.cursor(from, null, reverse);
-      while (cursor.hasNext()) {
+      byte[] first = from != null ? from : reverse ? map.lastKey() : map.firstKey();
+      Cursor<byte[], byte[]> cursor = map.cursor(first, null, reverse);
+      for (long i = 0; i < limit && cursor.hasNext(); i++) {
         byte[] key = cursor.next();
         byte[] value = cursor.getValue().clone();
         sink.entry(key, 0, key.length, value, 0, value.length);

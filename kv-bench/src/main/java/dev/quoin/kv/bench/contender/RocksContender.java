@@ -112,6 +112,28 @@ final class RocksContender implements Contender {
   }
 
   @Override
+  public void delete(Object key) throws IOException {
+    try {
+      db.delete(family, writing, (byte[]) key);
+    } catch (RocksDBException e) {
+      throw new IOException(e);
+    }
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    try (RocksIterator iterator = db.newIterator(family, reading)) {
+      iterator.seek((byte[]) from);
+      for (int i = 0; i < limit && iterator.isValid(); i++, iterator.next()) {
+        sink.entry(iterator.key(), iterator.value());
+      }
+      iterator.status();
+    } catch (RocksDBException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     try {
       return sink.offer(db.get(family, reading, (byte[]) key));

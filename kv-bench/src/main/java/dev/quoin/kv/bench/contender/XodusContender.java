@@ -92,6 +92,29 @@ final class XodusContender implements Contender {
   }
 
   @Override
+  public void delete(Object key) {
+    Transaction txn = env.beginExclusiveTransaction();
+    try {
+      store.delete(txn, (ByteIterable) key);
+    } finally {
+      commit(txn);
+    }
+  }
+
+  @Override
+  public void scan(Object from, int limit, EntrySink sink) {
+    Transaction txn = env.beginReadonlyTransaction();
+    try (Cursor cursor = store.openCursor(txn)) {
+      boolean valid = cursor.getSearchKeyRange((ByteIterable) from) != null;
+      for (int i = 0; i < limit && valid; i++, valid = cursor.getNext()) {
+        sink.entry(copy(cursor.getKey()), copy(cursor.getValue()));
+      }
+    } finally {
+      txn.abort();
+    }
+  }
+
+  @Override
   public boolean get(Object key, ValueSink sink) {
     Transaction txn = env.beginReadonlyTransaction();
     try {

@@ -65,9 +65,15 @@ final class ChildMain {
   record Job(Contenders contenders, String name, Source source, RunPlan plan, Stage stage)
       implements Serializable {
     /** Runs the job in a child JVM. If the JVM fails, that becomes a result too. */
-    void fork(String heap, Path directory, Consumer<String> progress, Consumer<Result> results)
+    void fork(
+        String heap,
+        List<String> jvmOptions,
+        Path directory,
+        Consumer<String> progress,
+        Consumer<Result> results)
         throws IOException, InterruptedException {
       List<String> command = ChildProcess.command(heap);
+      command.addAll(jvmOptions);
       if (stage == Stage.AGE) {
         // Aging is not timed, and the optimizing compiler's memory would count as the store's.
         command.add("-XX:TieredStopAtLevel=1");

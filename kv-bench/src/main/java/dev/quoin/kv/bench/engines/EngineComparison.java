@@ -14,8 +14,11 @@ import dev.quoin.kv.bench.workload.RunPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -36,35 +39,57 @@ record EngineComparison(
   /** Below this size, data fits in the write buffers and preallocated files of an engine. */
   private static final long SMALL_BYTES = 64 << 20;
 
+  private static final String BUSY =
+      "Other programs were using the CPU, so the results may be distorted.";
+
   /** Measures every contender on every source, and returns the report. */
   EngineReport run(List<ChildMain.Source> sources, Path directory)
       throws IOException, InterruptedException {
     for (ChildMain.Source source : sources) {
       checkSpace(source, directory);
     }
-    rounds.run(
-        1,
-        options.repeats,
-        round -> {
-          for (ChildMain.Source source : sources) {
-            if (options.needsFloors()) {
-              measure(Floors.NAME, source, plans.get(0), directory);
-            }
-            for (RunPlan plan : plans) {
-              for (ContenderKind kind : chosen) {
-                measure(kind.name(), source, plan, directory);
-              }
-            }
-          }
-        });
+    Set<String> warnings = new LinkedHashSet<>();
+    if (sources.stream().anyMatch(source -> source.bytes() < SMALL_BYTES)) {
+      warnings.add(
+          "The data is small: disk, memory and recovery are mostly fixed costs, and a larger store may have other winners.");
+    }
+    long start = System.nanoTime();
+    int done = 0;
+    for (; done < options.repeats && hasTimeForAnother(done, System.nanoTime() - start); done++) {
+      if (Machine.isBusy() && warnings.add(BUSY)) {
+        rounds.progress("warning: " + BUSY);
+      }
+      rounds.run(done + 1, done + 1, round -> runRound(sources, directory));
+    }
     return new EngineReport(
-        header(sources, directory),
+        header(sources, directory, done),
         rounds,
         chosen,
         sources.stream().map(ChildMain.Source::valueBytes).toList(),
         plans.stream().map(RunPlan::durability).toList(),
         contenders.direct(),
-        sources.stream().anyMatch(source -> source.bytes() < SMALL_BYTES));
+        options.quick,
+        List.copyOf(warnings));
+  }
+
+  /** Returns whether another round would end within the time limit, if there is one. */
+  private boolean hasTimeForAnother(int done, long elapsedNanos) {
+    Duration limit = options.timeLimit();
+    return done == 0 || limit == null || elapsedNanos + elapsedNanos / done * 1.1 < limit.toNanos();
+  }
+
+  private void runRound(List<ChildMain.Source> sources, Path directory)
+      throws IOException, InterruptedException {
+    for (ChildMain.Source source : sources) {
+      if (options.needsFloors()) {
+        measure(Floors.NAME, source, plans.get(0), directory);
+      }
+      for (RunPlan plan : plans) {
+        for (ContenderKind kind : chosen) {
+          measure(kind.name(), source, plan, directory);
+        }
+      }
+    }
   }
 
   private static void checkSpace(ChildMain.Source source, Path directory) throws IOException {
@@ -84,7 +109,12 @@ record EngineComparison(
     for (ChildMain.Stage stage : ChildMain.Stage.values()) {
       if (isDue(stage, name, source, plan)) {
         new ChildMain.Job(contenders, name, source, plan, stage)
-            .fork(options.heap, directory, step -> rounds.progress(prefix + step), rounds::add);
+            .fork(
+                options.heap,
+                options.jvmOptions,
+                directory,
+                step -> rounds.progress(prefix + step),
+                rounds::add);
       }
     }
     Directories.remove(directory);
@@ -103,7 +133,7 @@ record EngineComparison(
     };
   }
 
-  private Map<String, String> header(List<ChildMain.Source> sources, Path directory)
+  private Map<String, String> header(List<ChildMain.Source> sources, Path directory, int repeats)
       throws IOException {
     ChildMain.Source first = sources.get(0);
     RunPlan plan = plans.get(0);
@@ -113,15 +143,18 @@ record EngineComparison(
     header.put(
         "data",
         options.dump == null
-            ? "%s keys of %s bytes (zero-padded even numbers), random values of %s bytes"
+            ? "%s keys of %s bytes (zero-padded even numbers), partly compressible values of %s bytes"
                 .formatted(first.keys(), first.keyBytes(), sizes)
             : "%s entries of %s; on average, keys of %s and values of %s bytes"
                 .formatted(first.keys(), options.dump.getFileName(), first.keyBytes(), sizes));
     header.put(
         "runs",
         "medians of %s interleaved round(s) in new JVMs; heap %s; at most %s s per workload; seed %s"
-            .formatted(options.repeats, options.heap, plan.capSeconds(), plan.seed()));
+            .formatted(repeats, options.heap, plan.capSeconds(), plan.seed()));
     header.put("flags", String.join(" ", ChildProcess.flags(options.heap)));
+    if (!options.jvmOptions.isEmpty()) {
+      header.put("jvm options", String.join(" ", options.jvmOptions));
+    }
     header.put("threads", "%s for mixed, 64 for durable-64, otherwise 1".formatted(plan.threads()));
     header.put("durability", "shown after each workload name; applies when a write returns");
     header.put(

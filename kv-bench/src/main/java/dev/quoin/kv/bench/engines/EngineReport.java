@@ -2,6 +2,7 @@ package dev.quoin.kv.bench.engines;
 
 import dev.quoin.kv.bench.contender.ContenderKind;
 import dev.quoin.kv.bench.report.JsonReport;
+import dev.quoin.kv.bench.report.Numbers;
 import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.report.Report;
 import dev.quoin.kv.bench.run.Label;
@@ -28,7 +29,8 @@ record EngineReport(
     List<Integer> sizes,
     List<Durability> durabilities,
     boolean direct,
-    boolean smallData) {
+    boolean quick,
+    List<String> warnings) {
   /** The columns of {@code -w simple}. */
   static final List<Metric> NARROW =
       List.of(Metric.RATE, Metric.P50, Metric.P95, Metric.P99, Metric.P999, Metric.MAX);
@@ -65,7 +67,7 @@ record EngineReport(
         (size, durability) ->
             report
                 .title(title(size, durability))
-                .table(Summary.of(rounds.all(), size, durability).table()));
+                .table(Summary.of(rounds.all(), size, durability, quick).table()));
     notes().forEach(report::note);
     forEachTable((size, durability) -> report.figure(chart(size, durability)));
     if (!columns.isEmpty()) {
@@ -91,19 +93,20 @@ record EngineReport(
   }
 
   String chart(int size, Durability durability) {
-    return SvgChart.render(title(size, durability), Summary.of(rounds.all(), size, durability));
+    return SvgChart.render(
+        title(size, durability), Summary.of(rounds.all(), size, durability, quick));
   }
 
   private Set<String> notes() {
     Set<String> notes = new LinkedHashSet<>();
+    int count = rounds.all().stream().mapToInt(Result::round).max().orElse(1);
     notes.add(
-        rounds.all().stream().anyMatch(result -> result.round() > 1)
-            ? "± is half the range of the rounds. The best leads by the factor shown, and wins only if no rounds overlap and the medians differ by more than 5 %."
-            : "One round does not show how much the results vary, so small leads may be chance.");
-    if (smallData) {
-      notes.add(
-          "The data is small: disk, memory and recovery are mostly fixed costs, and a larger store may have other winners.");
-    }
+        (count > 1
+                ? "± is half the range of the rounds."
+                : "One round does not show how much the results vary.")
+            + " The best leads by the factor shown, and wins only if its worst round is %s as good as the best round of any other."
+                .formatted(Numbers.ratio(Summary.margin(quick, count))));
+    notes.addAll(warnings);
     notes.add("Engines without * are used through Kv, with default settings.");
     if (!rounds.matching(Map.of(Label.WORKLOAD, Row.AGED.text())).isEmpty()) {
       notes.add(

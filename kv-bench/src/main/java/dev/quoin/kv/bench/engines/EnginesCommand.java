@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -46,12 +47,13 @@ import picocli.CommandLine.Option;
     description = {
       "Compares storage engines through Kv with default settings, and names the best for each"
           + " workload. Engines on KV_CLASSPATH are included.",
-      "Every value read is verified. Exits with 3 if a store fails or returns a wrong value."
+      "Every write is read back, and every value is verified. Exits with 3 if a store fails or returns a wrong value."
     })
 public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--quick",
-      description = "Run for about a minute, with few keys and short workloads.")
+      description =
+          "Run for about two minutes, with few keys and short workloads. Names only clear winners.")
   boolean quick;
 
   @Option(
@@ -114,8 +116,8 @@ public final class EnginesCommand extends BenchCommand {
 
   @Option(
       names = "--keys",
-      description = "Number of keys (default: 1000000; quick: 10000; with --dump: all).")
-  long keys = 1_000_000;
+      description = "Number of keys (default: 300000; quick: 10000; with --dump: all).")
+  long keys = 300_000;
 
   @Option(
       names = "--key-bytes",
@@ -138,7 +140,10 @@ public final class EnginesCommand extends BenchCommand {
               + " (default: buffered).")
   List<String> durabilities = List.of("buffered");
 
-  @Option(names = "--repeats", description = "Number of interleaved rounds (default: 3).")
+  @Option(
+      names = "--repeats",
+      description =
+          "Number of interleaved rounds (default: 3, or as many of them as fit in ten minutes).")
   int repeats = 3;
 
   @Option(
@@ -147,12 +152,19 @@ public final class EnginesCommand extends BenchCommand {
   String heap = "2g";
 
   @Option(
+      names = "--jvm-option",
+      paramLabel = "FLAG",
+      description =
+          "A further flag for the JVMs that run the stores, as in --jvm-option=-XX:MaxGCPauseMillis=50. May be repeated.")
+  List<String> jvmOptions = List.of();
+
+  @Option(
       names = "--cap-seconds",
       converter = Quantities.InSeconds.class,
       description =
           "Time limit per workload, in seconds. If loading a store reaches the limit, the remaining"
-              + " keys are written in batches (default: 10; quick: 0.15).")
-  double capSeconds = 10;
+              + " keys are written in batches (default: 1.5; quick: 0.15).")
+  double capSeconds = 1.5;
 
   @Option(
       names = "--data",
@@ -221,6 +233,12 @@ public final class EnginesCommand extends BenchCommand {
     }
     EngineComparison comparison =
         new EngineComparison(this, registry, chosen(kinds), plans(), new Rounds(this::progress));
+    if (timeLimit() != null) {
+      progress(
+          quick
+              ? "This takes about two minutes."
+              : "This takes up to ten minutes with the default options; --quick takes about two.");
+    }
     return measure(
         out -> {
           EngineReport report;
@@ -243,6 +261,12 @@ public final class EnginesCommand extends BenchCommand {
     check(capSeconds >= 0.001, "--cap-seconds: %s (expected: >= 0.001)", capSeconds);
     checkRange("--reads", readPercent, 0, 100);
     checkHeap(heap);
+    jvmOptions.forEach(
+        flag ->
+            check(
+                flag.startsWith("-"),
+                "--jvm-option: %s (expected: a flag that starts with -)",
+                flag));
     check(
         List.of("summary", "simple", "table", "json").contains(format),
         "-w: %s (expected: summary, simple, table or json)",
@@ -285,6 +309,11 @@ public final class EnginesCommand extends BenchCommand {
     check(!isDump, "the report would overwrite the dump %s", file);
   }
 
+  /** Returns the time in which rounds must fit, or null if the user has chosen their number. */
+  @Nullable Duration timeLimit() {
+    return givenOr("--repeats", true, false) ? null : Duration.ofMinutes(10);
+  }
+
   /** Returns whether any output shows the machine's baselines. */
   boolean needsFloors() {
     return details
@@ -317,7 +346,7 @@ public final class EnginesCommand extends BenchCommand {
     List<RunPlan> plans = new ArrayList<>();
     for (String level : select("--durability", levels, List.of("none", "buffered", "sync"))) {
       Durability durability = Durability.valueOf(level.toUpperCase(Locale.ROOT));
-      long warmupKeys = quick ? 5_000 : 50_000;
+      long warmupKeys = quick ? 3_000 : 10_000;
       plans.add(
           new RunPlan(
               durability,
@@ -326,7 +355,7 @@ public final class EnginesCommand extends BenchCommand {
               List.copyOf(chosen),
               warmupKeys,
               capSeconds,
-              Math.min(capSeconds, 5),
+              Math.min(capSeconds / 2, 5),
               seed));
       // Durable puts always use SYNC, so they run only once.
       chosen.remove("durable");

@@ -23,8 +23,14 @@ import java.util.stream.Stream;
  * @param contenders the column headings, with an asterisk if the contender has a caveat
  */
 record Summary(List<String> contenders, List<Line> lines) {
-  /** The factor by which medians must differ to count, however consistent the rounds are. */
-  private static final double MARGIN = 1.05;
+  /**
+   * The factor by which the winner's worst round must beat the best round of any other. Without a
+   * margin, three rounds would name one of two identical engines one time in ten.
+   */
+  private static final double MARGIN = 1.15;
+
+  /** The same for a quick run, whose samples are short, and for fewer than three rounds. */
+  private static final double WIDE_MARGIN = 1.5;
 
   private record Measure(String title, Row row, Metric metric) {}
 
@@ -36,9 +42,11 @@ record Summary(List<String> contenders, List<Line> lines) {
           new Measure("put, SYNC, 1 thread", Row.DURABLE_1, Metric.RATE),
           new Measure("put, SYNC, 64 threads", Row.DURABLE_64, Metric.RATE),
           new Measure("overwrite", Row.OVERWRITE, Metric.RATE),
+          new Measure("delete", Row.DELETE, Metric.RATE),
           new Measure("get", Row.GET, Metric.RATE),
           new Measure("get, absent key", Row.MISS, Metric.RATE),
           new Measure("get p99 in overwrites", Row.GET_WHILE_OVERWRITING, Metric.P99),
+          new Measure("scan of 20 entries", Row.SHORT_SCAN, Metric.RATE),
           new Measure("scan", Row.SCAN, Metric.RATE),
           new Measure("%s%% reads, %s threads", Row.MIXED, Metric.RATE),
           new Measure("reopen after close", Row.REOPEN, Metric.SECONDS),
@@ -73,7 +81,7 @@ record Summary(List<String> contenders, List<Line> lines) {
   }
 
   /** One measure of all contenders. */
-  record Line(String title, Metric metric, List<Cell> cells) {
+  record Line(String title, Metric metric, List<Cell> cells, boolean quick) {
     boolean higherIsBetter() {
       return metric == Metric.RATE;
     }
@@ -105,7 +113,17 @@ record Summary(List<String> contenders, List<Line> lines) {
     private boolean isClearlyBetter(Cell best, Cell other) {
       Cell high = higherIsBetter() ? best : other;
       Cell low = higherIsBetter() ? other : best;
-      return high.min() > low.max() && high.median() > MARGIN * low.median();
+      double margin = margin(quick, Math.min(high.rounds(), low.rounds()));
+      return high.min() > margin * low.max() && high.min() - low.max() > resolution();
+    }
+
+    /** Returns the difference that the JVM or the file system can cause by themselves. */
+    private double resolution() {
+      return switch (metric.unit()) {
+        case MIB -> 1 << 20;
+        case MILLIS -> 0.002;
+        default -> 0;
+      };
     }
 
     String verdict() {
@@ -114,8 +132,9 @@ record Summary(List<String> contenders, List<Line> lines) {
       if (ranking.size() < 2) {
         return "";
       } else if (leaders.size() > 1) {
-        return "no clear difference"
-            + (leaders.size() < ranking.size() ? ": " + String.join(", ", leaders) : "");
+        return leaders.size() < ranking.size()
+            ? String.join(" or ", leaders)
+            : "no clear difference";
       }
       double ratio = ranking.get(0).median() / ranking.get(1).median();
       double lead = higherIsBetter() ? ratio : 1 / ratio;
@@ -123,7 +142,11 @@ record Summary(List<String> contenders, List<Line> lines) {
     }
   }
 
-  static Summary of(List<Result> results, int valueBytes, Durability durability) {
+  static double margin(boolean quick, int rounds) {
+    return quick || rounds < 3 ? WIDE_MARGIN : MARGIN;
+  }
+
+  static Summary of(List<Result> results, int valueBytes, Durability durability, boolean quick) {
     Map<String, String> headings = new LinkedHashMap<>();
     Set<String> failed = new HashSet<>();
     for (Result result : results) {
@@ -152,7 +175,8 @@ record Summary(List<String> contenders, List<Line> lines) {
         }
       }
       if (!title.isEmpty()) {
-        lines.add(new Line(title.replace(" 1 threads", " 1 thread"), measure.metric(), cells));
+        lines.add(
+            new Line(title.replace(" 1 threads", " 1 thread"), measure.metric(), cells, quick));
       }
     }
     return new Summary(List.copyOf(headings.values()), lines);

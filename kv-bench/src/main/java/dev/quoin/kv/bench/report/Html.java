@@ -11,17 +11,18 @@ public final class Html {
       <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
       <style>
       :root { color-scheme: light dark; }
-      body { font: 15px/1.45 system-ui, sans-serif; max-width: 62rem; margin: 2rem auto; padding: 0 1rem; }
+      body { font: 15px/1.45 system-ui, sans-serif; max-width: 76rem; margin: 2rem auto; padding: 0 1rem; }
       h2 { font-size: 1.15rem; margin-top: 2rem; }
       p, dl { font-size: 13px; margin: .4rem 0; overflow-wrap: anywhere; }
       dl { display: grid; grid-template-columns: max-content auto; gap: .1rem 1rem; }
       dt { font-weight: 600; }
       dd { margin: 0; }
       .table { overflow-x: auto; margin-bottom: 1rem; }
-      table { border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums; }
-      th, td { padding: .2rem .6rem; text-align: left; white-space: nowrap; border-bottom: 1px solid #8883; }
+      table { border-collapse: collapse; font-size: 13px; font-variant-numeric: tabular-nums; }
+      th, td { padding: .2rem .35rem; text-align: left; border-bottom: 1px solid #8883; }
       .group td { border-top: 2px solid #8888; }
       .number { text-align: right; }
+      td.number { white-space: nowrap; }
       svg { max-width: 100%; height: auto; margin-top: 1.5rem; }
       </style>
       """;

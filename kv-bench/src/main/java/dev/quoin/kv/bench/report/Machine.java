@@ -1,27 +1,32 @@
 package dev.quoin.kv.bench.report;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.quoin.kv.cli.command.Release;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 
 /** Describes the machine that a benchmark runs on. */
 public final class Machine {
   private Machine() {}
 
   /**
-   * Returns a mutable report header that describes the hardware, operating system, JVM and the file
-   * system that holds {@code data}.
+   * Returns a mutable report header that has the date and version, and describes the hardware,
+   * operating system, JVM and the file system that holds {@code data}.
    */
   public static Map<String, String> describe(Path data) throws IOException {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     Map<String, String> header = new LinkedHashMap<>();
+    header.put("date", LocalDate.now(ZoneId.systemDefault()) + ", Quoin " + Release.VERSION);
     header.put(
         "machine",
         String.format(
@@ -44,6 +49,17 @@ public final class Machine {
     FileStore store = Files.getFileStore(data);
     header.put("file system", store.type());
     return header;
+  }
+
+  /** Samples the CPU load, and returns whether other processes use more than a quarter of it. */
+  public static boolean isBusy() throws InterruptedException {
+    OperatingSystemMXBean system =
+        (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    // Each call reports the load since the one before.
+    DoubleSupplier others = () -> system.getCpuLoad() - system.getProcessCpuLoad();
+    var unused = others.getAsDouble();
+    Thread.sleep(500);
+    return others.getAsDouble() > 0.25;
   }
 
   private static String processor() throws IOException {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench.run;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,18 +72,24 @@ public final class Directories {
   }
 
   /**
-   * Returns the disk space allocated to a directory tree, or NaN if it is unknown. Runs {@code du},
-   * because Java has no API for this.
+   * Returns the disk space that the contents of all files take, or NaN if it is unknown. Neither
+   * holes nor space reserved beyond the end of a file count. Runs {@code du}, because Java has no
+   * API for this.
    */
   public static double allocatedBytes(Path directory) throws IOException, InterruptedException {
     String output;
     try {
-      output = ChildProcess.output("du", List.of("du", "-sk", directory.toString()));
+      output = ChildProcess.output("du", List.of("du", "-ak", directory.toString()));
     } catch (IOException e) {
-      // du also fails if the store deletes a file under it, but still prints the total.
+      // du also fails if the store deletes a file under it, but still prints the others.
       output = String.valueOf(e.getMessage());
     }
-    Matcher total = Pattern.compile("(?m)^(\\d+)\t").matcher(output);
-    return total.find() ? Long.parseLong(total.group(1)) * 1024.0 : Double.NaN;
+    double total = Double.NaN;
+    for (Matcher line = Pattern.compile("(?m)(\\d+)\t(.*)$").matcher(output); line.find(); ) {
+      File file = new File(line.group(2));
+      long bytes = file.isFile() ? Math.min(Long.parseLong(line.group(1)) << 10, file.length()) : 0;
+      total = Double.isNaN(total) ? bytes : total + bytes;
+    }
+    return total;
   }
 }

@@ -33,7 +33,10 @@ public enum Metric {
   FLUSH("flushSeconds", "flush ms", Unit.MILLIS),
   /** The total duration of a single long operation, such as a scan or a compaction. */
   SECONDS("seconds", "time ms", Unit.MILLIS),
-  /** The disk space allocated to the store's files. */
+  /**
+   * The disk space of the store's files, without holes and without space reserved beyond their
+   * ends.
+   */
   DISK("diskBytes", "disk MiB", Unit.MIB),
   /** The total length of the store's files. */
   APPARENT("apparentBytes", "files MiB", Unit.MIB),

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each thread works in chunks. It prepares the keys and values for a few hundred operations,
  * then runs them, reading the clock once per operation (about 25 ns, included in each latency). The
  * time, CPU time and allocations of preparing and verifying are not counted. With one thread, the
- * rate is based on the time spent in operations. With several it is based on wall-clock time,
- * including preparation, because per-thread times are not meaningful on shared cores.
+ * rate is based on the time spent in operations. With several, whose own times are not meaningful
+ * on shared cores, it is based on wall-clock time, minus each core's share of the preparation.
  */
 public final class Phase {
   /** The operations of one thread. */
@@ -188,7 +188,9 @@ public final class Phase {
         allocated += worker.allocatedBytes;
         preparing += worker.preparingCpuNanos;
       }
-      double nanos = workers.size() == 1 ? workers.get(0).busyNanos : wall;
+      int cores = Math.min(workers.size(), Runtime.getRuntime().availableProcessors());
+      double nanos =
+          workers.size() == 1 ? workers.get(0).busyNanos : Math.max(1, wall - preparing / cores);
       return new Totals(
           calls,
           nanos / 1e9,
@@ -196,6 +198,17 @@ public final class Phase {
           gcMillis * 1e6 / Math.max(1, wall),
           Math.max(0, cpu - preparing),
           all);
+    }
+
+    /** Returns these totals without time that a single thread has spent on checks. */
+    public Totals minus(long nanos) {
+      return new Totals(
+          calls,
+          seconds - nanos / 1e9,
+          allocatedBytes,
+          gcShare,
+          Math.max(0, cpuNanos - nanos),
+          latencies);
     }
 
     /**

@@ -32,7 +32,7 @@ public final class AgedStore {
           for (int version = 1; version <= VERSIONS; version++) {
             trial.writeInBulk(store, trial.shuffled(20 + version), 0, version);
           }
-          trial.verify(store, VERSIONS, VERSIONS);
+          trial.verify(store, ordinal -> VERSIONS);
           // The whole heap is resident from the start, so only native memory adds to the second.
           Result memory =
               Result.EMPTY
@@ -52,7 +52,7 @@ public final class AgedStore {
             throw new Trial.Skipped("writes with durability NONE need not survive a crash");
           }
           trial.step("recovering after a crash");
-          trial.reopen(Row.RECOVER, VERSIONS, VERSIONS);
+          trial.reopen(Row.RECOVER, ordinal -> VERSIONS);
         });
   }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.bench.run.Phase;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -14,29 +15,89 @@ final class Calls {
 
   /** Returns puts of the keys in {@code order}. Each pass over all keys writes the next version. */
   static Phase.Operations puts(
-      Contender store, Dataset data, int firstVersion, LongUnaryOperator order) {
+      Contender store, Dataset data, Ledger ledger, int firstVersion, LongUnaryOperator order) {
     return new Phase.Operations() {
+      private final long[] ordinals = new long[Phase.CHUNK];
+      private final int[] versions = new int[Phase.CHUNK];
       private final Object[] keys = new Object[Phase.CHUNK];
       private final Object[] values = new Object[Phase.CHUNK];
 
       @Override
       public void prepare(int slot, long index) {
-        long ordinal = order.applyAsLong(index);
-        keys[slot] = store.key(data.key(ordinal));
-        values[slot] =
-            store.value(data.value(ordinal, firstVersion + (int) (index / data.entries())));
+        ordinals[slot] = order.applyAsLong(index);
+        versions[slot] = firstVersion + (int) (index / data.entries());
+        keys[slot] = store.key(data.key(ordinals[slot]));
+        values[slot] = store.value(data.value(ordinals[slot], versions[slot]));
       }
 
       @Override
       public void run(int slot) throws IOException {
         store.put(keys[slot], values[slot]);
       }
+
+      @Override
+      public void verify(int slot) {
+        ledger.record(ordinals[slot], versions[slot]);
+      }
+    };
+  }
+
+  /** Returns deletes of the keys in {@code order}. */
+  static Phase.Operations deletes(Contender store, Dataset data, Ledger ledger, Permutation order) {
+    return new Phase.Operations() {
+      private final long[] ordinals = new long[Phase.CHUNK];
+      private final Object[] keys = new Object[Phase.CHUNK];
+
+      @Override
+      public void prepare(int slot, long index) {
+        ordinals[slot] = order.at(index);
+        keys[slot] = store.key(data.key(ordinals[slot]));
+      }
+
+      @Override
+      public void run(int slot) throws IOException {
+        store.delete(keys[slot]);
+      }
+
+      @Override
+      public void verify(int slot) {
+        ledger.record(ordinals[slot], Ledger.DELETED);
+      }
+    };
+  }
+
+  /** Returns scans of at most {@code length} entries, which start at the keys in {@code order}. */
+  static Phase.Operations shortScans(
+      Contender store, Dataset data, Ledger ledger, int length, Permutation order) {
+    return new Phase.Operations() {
+      private final Object[] keys = new Object[Phase.CHUNK];
+      private final ScanCheck[] checks = new ScanCheck[Phase.CHUNK];
+
+      @Override
+      public void prepare(int slot, long index) {
+        long first = order.at(index % data.entries());
+        keys[slot] = store.key(data.key(first));
+        checks[slot] =
+            ScanCheck.range(data, ledger, first, Math.min(length, data.entries() - first));
+      }
+
+      @Override
+      public void run(int slot) {
+        store.scan(keys[slot], length, checks[slot]);
+      }
+
+      @Override
+      public void verify(int slot) {
+        checks[slot].end();
+      }
     };
   }
 
   /** Returns batches of puts. */
-  static Phase.Operations batches(Contender store, Dataset data, int size, Permutation order) {
+  static Phase.Operations batches(
+      Contender store, Dataset data, Ledger ledger, int size, Permutation order) {
     return new Phase.Operations() {
+      private final long[][] ordinals = new long[Phase.CHUNK][size];
       private final Object[][] keys = new Object[Phase.CHUNK][size];
       private final Object[][] values = new Object[Phase.CHUNK][size];
 
@@ -44,6 +105,7 @@ final class Calls {
       public void prepare(int slot, long index) {
         for (int i = 0; i < size; i++) {
           long ordinal = order.at((index * size + i) % data.entries());
+          ordinals[slot][i] = ordinal;
           keys[slot][i] = store.key(data.key(ordinal));
           values[slot][i] = store.value(data.value(ordinal, 1));
         }
@@ -52,6 +114,13 @@ final class Calls {
       @Override
       public void run(int slot) throws IOException {
         store.batch(Arrays.asList(keys[slot]), Arrays.asList(values[slot]));
+      }
+
+      @Override
+      public void verify(int slot) {
+        for (long ordinal : ordinals[slot]) {
+          ledger.record(ordinal, 1);
+        }
       }
     };
   }
@@ -76,9 +145,10 @@ final class Calls {
   }
 
   /** Returns a random mix of reads and writes of existing keys. The writes store version 2. */
-  static Phase.Operations mixed(Contender store, Dataset data, int readPercent, long seed) {
+  static Phase.Operations mixed(
+      Contender store, Dataset data, Ledger ledger, int readPercent, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    return new Gets(store, data, 1, 2, index -> random.nextLong(data.entries())) {
+    return new Gets(store, data, ledger::version, 2, index -> random.nextLong(data.entries())) {
       private final @Nullable Object[] values = new @Nullable Object[Phase.CHUNK];
 
       @Override
@@ -97,10 +167,19 @@ final class Calls {
           store.put(keys[slot], value);
         }
       }
+
+      @Override
+      public void verify(int slot) {
+        if (values[slot] == null) {
+          super.verify(slot);
+        } else {
+          ledger.record(ordinals[slot], 2);
+        }
+      }
     };
   }
 
-  /** Reads of existing keys. The values are verified after the clock has stopped. */
+  /** Reads of keys that were written. The results are verified after the clock has stopped. */
   static class Gets implements Phase.Operations, Contender.ValueSink {
     final Object[] keys = new Object[Phase.CHUNK];
     final long[] ordinals = new long[Phase.CHUNK];
@@ -109,16 +188,27 @@ final class Calls {
     private final int[] lengths = new int[Phase.CHUNK];
     private final Contender store;
     private final Dataset data;
-    private final int oldest;
+    private final int[] oldest = new int[Phase.CHUNK];
+    private final LongToIntFunction expected;
     private final int newest;
     private final LongUnaryOperator order;
     private int current;
 
-    /** Creates reads that expect a version from {@code oldest} to {@code newest}. */
-    Gets(Contender store, Dataset data, int oldest, int newest, LongUnaryOperator order) {
+    /**
+     * Creates the reads.
+     *
+     * @param expected returns a key's version, as a {@link Ledger} does
+     * @param newest the highest version that a concurrent write may store, or 0
+     */
+    Gets(
+        Contender store,
+        Dataset data,
+        LongToIntFunction expected,
+        int newest,
+        LongUnaryOperator order) {
       this.store = store;
       this.data = data;
-      this.oldest = oldest;
+      this.expected = expected;
       this.newest = newest;
       this.order = order;
     }
@@ -127,14 +217,15 @@ final class Calls {
     public void prepare(int slot, long index) {
       ordinals[slot] = order.applyAsLong(index);
       keys[slot] = store.key(data.key(ordinals[slot]));
+      oldest[slot] = expected.applyAsInt(ordinals[slot]);
       lengths[slot] = -1;
     }
 
     @Override
     public void run(int slot) throws IOException {
       current = slot;
-      if (!store.get(keys[slot], this)) {
-        throw new IllegalStateException("key " + data.name(ordinals[slot]) + " has no value");
+      if (oldest[slot] != Ledger.NONE && !store.get(keys[slot], this)) {
+        lengths[slot] = -1;
       }
     }
 
@@ -147,8 +238,23 @@ final class Calls {
 
     @Override
     public void verify(int slot) {
-      if (lengths[slot] >= 0) {
-        data.check(ordinals[slot], oldest, newest, arrays[slot], offsets[slot], lengths[slot]);
+      long ordinal = ordinals[slot];
+      if (oldest[slot] <= Ledger.NONE) {
+        if (lengths[slot] >= 0) {
+          throw new IllegalStateException(
+              "key " + data.name(ordinal) + " was deleted, but has a value");
+        }
+      } else if (lengths[slot] < 0) {
+        throw new IllegalStateException(
+            "key " + data.name(ordinal) + " was written, but has no value");
+      } else {
+        data.check(
+            ordinal,
+            oldest[slot],
+            Math.max(oldest[slot], newest),
+            arrays[slot],
+            offsets[slot],
+            lengths[slot]);
       }
     }
   }

@@ -42,6 +42,13 @@ public interface Dataset {
         return;
       }
     }
+    for (int version = 1; version < oldest; version++) {
+      if (isValue(ordinal, version, array, offset, length)) {
+        throw new IllegalStateException(
+            "wrong value for key %s: it is stale, because a later write has replaced it"
+                .formatted(name(ordinal)));
+      }
+    }
     throw new IllegalStateException(
         "wrong value for key %s: the %s bytes read are not the value last written"
             .formatted(name(ordinal), length));

@@ -12,8 +12,8 @@ import java.util.Random;
  *
  * <p>The key of ordinal {@code i} is {@code 2i} in zero-padded decimal. Keys therefore sort by
  * ordinal, and the odd numbers between them serve as missing keys. A value starts with its ordinal
- * and version. The rest is one of 4096 blocks of random bytes, so that nearby values do not
- * compress.
+ * and version. The rest starts at one of 4096 places in random bytes. Every 32 of those are
+ * repeated once, so that values compress to about 60 %.
  */
 public final class GeneratedData implements Dataset {
   /** The minimum value size: an ordinal, a version and eight bytes to verify. */
@@ -40,6 +40,9 @@ public final class GeneratedData implements Dataset {
     this.seed = seed;
     this.random = new byte[valueBytes + BLOCKS * 64];
     new Random(seed).nextBytes(random);
+    for (int at = 0; at + 64 <= random.length; at += 64) {
+      System.arraycopy(random, at, random, at + 32, 32);
+    }
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.quoin.kv.bench.workload;
 
-import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.bench.contender.Contender;
 import dev.quoin.kv.bench.run.Directories;
 import dev.quoin.kv.bench.run.Metric;
@@ -23,18 +22,21 @@ final class LoadedStore {
   /** Small stores are read repeatedly up to this many entries, so that a run is not too short. */
   private static final int MIN_OPERATIONS = 200_000;
 
+  private static final int SHORT_SCAN_ENTRIES = 20;
+
+  /** The version that the last of the overwrites stores. */
+  private static final int LAST_VERSION = 5;
+
   private final Trial trial;
   private final RunPlan plan;
   private final Dataset data;
   private final Contender store;
   private final long operations;
 
-  /** The range of versions that a key may have. */
-  private int oldest = 1;
+  private final Ledger ledger;
 
-  private int newest = 1;
-
-  LoadedStore(Trial trial, Contender store) {
+  LoadedStore(Trial trial, Contender store, Ledger ledger) {
+    this.ledger = ledger;
     this.trial = trial;
     this.plan = trial.plan;
     this.data = trial.data;
@@ -57,6 +59,10 @@ final class LoadedStore {
           trial.phase(Row.MISS).run(operations, t -> Calls.misses(store, data, order));
       trial.emit(Row.MISS, misses.result(1, 0));
     }
+    if (plan.has(Row.SHORT_SCAN)) {
+      trial.step(Row.SHORT_SCAN.text());
+      trial.attempt(Row.SHORT_SCAN, () -> shortScans(order));
+    }
     if (plan.has(Row.SCAN)) {
       scans(Row.SCAN, Row.SCAN_REVERSE);
       trial.step("settle");
@@ -65,27 +71,54 @@ final class LoadedStore {
     }
     if (plan.has(Row.MIXED)) {
       trial.step("mixed");
-      newest = 2;
       Phase.Totals calls =
           trial
               .phase(Row.MIXED)
               .run(
                   operations,
-                  t -> Calls.mixed(store, data, plan.readPercent(), plan.seed() * 100 + t));
+                  t -> Calls.mixed(store, data, ledger, plan.readPercent(), plan.seed() * 100 + t));
+      trial.verify(store, ledger::version);
       trial.emit(Row.MIXED, calls.result(1, array(data.valueBytes()) * plan.readPercent() / 100));
     }
     if (plan.has(Row.OVERWRITE)) {
       overwrite();
     }
+    if (plan.has(Row.DELETE)) {
+      trial.step("delete");
+      Phase.Totals deletes =
+          trial
+              .phase(Row.DELETE)
+              .run(data.entries() / 2, t -> Calls.deletes(store, data, ledger, trial.shuffled(11)));
+      trial.verify(store, ledger::version);
+      trial.emit(Row.DELETE, deletes.result(1, 0));
+    }
+  }
+
+  private void shortScans(Permutation order) throws Exception {
+    if (!trial.kind.ordered()) {
+      throw new Trial.Skipped("the store does not order its keys");
+    }
+    Phase.Totals scans =
+        new Phase(1, Math.max(1, trial.chunk() / SHORT_SCAN_ENTRIES), plan.capNanos() / 2)
+            .run(
+                operations / 2,
+                t -> Calls.shortScans(store, data, ledger, SHORT_SCAN_ENTRIES, order));
+    trial.emit(
+        Row.SHORT_SCAN,
+        scans.result(1, SHORT_SCAN_ENTRIES * (array(data.valueBytes()) + array(data.keyBytes()))));
   }
 
   /** Measures the reopening of the store, which the caller has closed. */
   void reopen() throws Exception {
-    trial.reopen(Row.REOPEN, oldest, newest);
+    trial.reopen(Row.REOPEN, ledger::version);
   }
 
   private Phase.Operations gets(Permutation order) {
-    return new Calls.Gets(store, data, oldest, newest, i -> order.at(i % data.entries()));
+    return gets(order, 0);
+  }
+
+  private Phase.Operations gets(Permutation order, int newest) {
+    return new Calls.Gets(store, data, ledger::version, newest, i -> order.at(i % data.entries()));
   }
 
   /** Returns the heap size of an array: a 16-byte header plus the content, aligned to 8 bytes. */
@@ -103,16 +136,19 @@ final class LoadedStore {
   /** Measures full scans. The rate counts entries, and there are no latencies. */
   private void scan(Row row, boolean reverse) throws Exception {
     trial.step(row.text());
+    long[] checkNanos = new long[1];
     Phase.Totals scans =
         new Phase(1, 1, plan.capNanos() / 4)
             .run(
                 operations / data.entries(),
                 t ->
                     index -> {
-                      ScanCheck check = new ScanCheck(reverse);
+                      ScanCheck check = ScanCheck.all(data, ledger, trial.kind.ordered(), reverse);
                       store.scan(reverse, check);
                       check.end();
-                    });
+                      checkNanos[0] += check.checkNanos();
+                    })
+            .minus(checkNanos[0]);
     Result result =
         scans.result(
             Math.toIntExact(data.entries()), array(data.valueBytes()) + array(data.keyBytes()));
@@ -144,7 +180,6 @@ final class LoadedStore {
     trial.step("overwrite every key three times");
     long entries = data.entries();
     Permutation[] orders = {trial.shuffled(7), trial.shuffled(8), trial.shuffled(9)};
-    newest = 5;
     Phase.Totals reads =
         readDuring(
             () -> {
@@ -157,11 +192,12 @@ final class LoadedStore {
                               Calls.puts(
                                   store,
                                   data,
+                                  ledger,
                                   3,
                                   i -> orders[(int) (i / entries)].at(i % entries)));
               trial.emit(Row.OVERWRITE, trial.sized(store, writes.result(1, 0)));
-              oldest = writes.calls() < entries ? oldest : 2 + (int) (writes.calls() / entries);
             });
+    trial.verify(store, ledger::version);
     trial.emit(Row.GET_WHILE_OVERWRITING, reads.result(1, array(data.valueBytes())));
 
     trial.step("compact after overwriting, with concurrent reads");
@@ -183,7 +219,7 @@ final class LoadedStore {
   /** Reads on a second thread while a step runs. */
   private Phase.Totals readDuring(Trial.Step step) throws Exception {
     Phase phase = new Phase(1, SHORT_CHUNK, Phase.FOREVER);
-    Phase.Operations gets = gets(trial.shuffled(10));
+    Phase.Operations gets = gets(trial.shuffled(10), LAST_VERSION);
     FutureTask<Phase.Totals> reads = new FutureTask<>(() -> phase.run(Phase.FOREVER, t -> gets));
     Thread reader = new Thread(reads, "reader");
     reader.start();
@@ -197,37 +233,6 @@ final class LoadedStore {
       return reads.get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
-    }
-  }
-
-  /** Checks that a scan returns every entry once, in key order if the store is ordered. */
-  private final class ScanCheck implements Contender.EntrySink {
-    private final boolean reverse;
-    private long seen;
-
-    ScanCheck(boolean reverse) {
-      this.reverse = reverse;
-    }
-
-    @Override
-    public void entry(
-        byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {
-      long expected = reverse ? data.entries() - 1 - seen : seen;
-      long ordinal = data.ordinal(key, keyOffset, keyLength, expected);
-      if (ordinal < 0 || (ordinal != expected && trial.kind.ordered())) {
-        throw new IllegalStateException(
-            "the scan returned the unexpected key %s after %s entries"
-                .formatted(UnsafeBytes.wrap(key, keyOffset, keyLength), seen));
-      }
-      data.check(ordinal, oldest, newest, value, offset, length);
-      seen++;
-    }
-
-    void end() {
-      if (seen != data.entries()) {
-        throw new IllegalStateException(
-            "the scan returned %s entries instead of %s".formatted(seen, data.entries()));
-      }
     }
   }
 }

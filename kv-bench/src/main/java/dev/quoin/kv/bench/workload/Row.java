@@ -32,6 +32,9 @@ public enum Row {
   GET("get", MAP_READ),
   /** Reads of missing keys that sort between the existing ones. */
   MISS("miss", null),
+  /** Scans of 20 entries from a random key. The rate counts scans. */
+  SHORT_SCAN("short-scan", null),
+
   /** A full scan right after the random-order load. */
   SCAN("scan", MAP_SCAN),
   SCAN_REVERSE("scan", MAP_SCAN),
@@ -54,6 +57,9 @@ public enum Row {
   GET_WHILE_COMPACTING("overwrite", MAP_READ),
   /** Compaction after {@link #OVERWRITE}, run to completion. */
   SETTLE_OVERWRITTEN("overwrite", null),
+  /** Deletes of up to half of the keys, in random order. */
+  DELETE("delete", null),
+
   /** The time to reopen the store after a clean close and read the first value. */
   REOPEN("reopen", null),
   /** The disk and memory use of an {@link AgedStore}. */

@@ -34,8 +34,8 @@ public record RunPlan(
         readPercent,
         workloads,
         0,
-        Math.min(capSeconds / 3, 1),
-        Math.min(durableSeconds / 3, 0.1),
+        Math.min(capSeconds / 5, 0.06),
+        Math.min(durableSeconds / 5, 0.06),
         seed + 1);
   }
 

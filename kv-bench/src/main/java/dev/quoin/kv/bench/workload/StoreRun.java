@@ -6,6 +6,8 @@ import dev.quoin.kv.bench.run.Phase;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
+import java.util.DoubleSummaryStatistics;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -13,11 +15,15 @@ import java.util.stream.Stream;
  *
  * <p>One store is loaded in random order and then used for the reads, scans, compaction, mixed
  * workload, overwrites and reopening. Sequential puts, batches and durable puts each get a new,
- * empty store. Every value read is verified.
+ * empty store. Every value read is verified, and every write is read back.
  */
 public final class StoreRun {
   private static final int BATCH = 10;
   private static final int DURABLE_CHUNK = 2;
+  private static final int MAX_WARM_UPS = 6;
+
+  /** The gain in the geometric mean of all rates below which the warm-up ends. */
+  private static final double STEADY = 1.1;
 
   private final Trial trial;
   private final RunPlan plan;
@@ -33,7 +39,7 @@ public final class StoreRun {
   public static void run(Trial trial) throws Exception {
     if (trial.plan.warmupKeys() > 0) {
       trial.step("warming up");
-      run(trial.warmUp());
+      warmUp(trial);
     }
     trial.probe();
     if (!trial.hasFailed()) {
@@ -41,9 +47,32 @@ public final class StoreRun {
     }
   }
 
+  /** Repeats all workloads until a pass is hardly faster than the one before. */
+  private static void warmUp(Trial trial) throws Exception {
+    double previous = 0;
+    for (int pass = 0; pass < MAX_WARM_UPS && !trial.hasFailed(); pass++) {
+      DoubleSummaryStatistics logarithms = new DoubleSummaryStatistics();
+      run(trial.warmUp(rate -> logarithms.accept(Math.log(rate))));
+      double meanRate = Math.exp(logarithms.getAverage());
+      if (meanRate < STEADY * previous) {
+        return;
+      }
+      previous = meanRate;
+    }
+  }
+
   private void stores() throws Exception {
     attempt(Row.SEQPUT, this::sequential);
-    if (Stream.of(Row.PUT, Row.GET, Row.MISS, Row.SCAN, Row.MIXED, Row.OVERWRITE, Row.REOPEN)
+    if (Stream.of(
+            Row.PUT,
+            Row.GET,
+            Row.MISS,
+            Row.SCAN,
+            Row.MIXED,
+            Row.OVERWRITE,
+            Row.REOPEN,
+            Row.SHORT_SCAN,
+            Row.DELETE)
         .anyMatch(plan::has)) {
       trial.attempt(Row.RUN, this::loadedStore);
     }
@@ -60,33 +89,44 @@ public final class StoreRun {
   }
 
   private void sequential() throws Exception {
+    Ledger ledger = new Ledger(data);
     try (Contender store = trial.create(plan.durability())) {
       Phase.Totals puts =
-          trial.phase(Row.SEQPUT).run(data.entries(), t -> Calls.puts(store, data, 1, i -> i));
-      trial.emit(Row.SEQPUT, flushed(store, puts.result(1, 0)));
+          trial
+              .phase(Row.SEQPUT)
+              .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, i -> i));
+      emitVerified(Row.SEQPUT, flushed(store, puts.result(1, 0)), store, ledger);
     }
   }
 
   private void batch() throws Exception {
+    Ledger ledger = new Ledger(data);
     Permutation order = trial.shuffled(5);
     try (Contender store = trial.create(plan.durability())) {
       Phase.Totals batches =
           new Phase(1, Math.max(1, trial.chunk() / BATCH), plan.capNanos())
               .run(
                   (data.entries() + BATCH - 1) / BATCH,
-                  t -> Calls.batches(store, data, BATCH, order));
-      trial.emit(Row.BATCH, flushed(store, batches.result(BATCH, 0)));
+                  t -> Calls.batches(store, data, ledger, BATCH, order));
+      emitVerified(Row.BATCH, flushed(store, batches.result(BATCH, 0)), store, ledger);
     }
   }
 
   private void durable(Row row) throws Exception {
+    Ledger ledger = new Ledger(data);
     Permutation order = trial.shuffled(6);
     try (Contender store = trial.create(Durability.SYNC)) {
       Phase.Totals puts =
           new Phase(trial.threads(row), DURABLE_CHUNK, (long) (plan.durableSeconds() * 1e9))
-              .run(data.entries(), t -> Calls.puts(store, data, 1, order::at));
-      trial.emit(row, puts.result(1, 0));
+              .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, order::at));
+      emitVerified(row, puts.result(1, 0), store, ledger);
     }
+  }
+
+  private void emitVerified(Row row, Result result, Contender store, Ledger ledger)
+      throws Exception {
+    trial.verify(store, ledger::version);
+    trial.emit(row, result);
   }
 
   private static Result flushed(Contender store, Result result) throws IOException {
@@ -96,24 +136,29 @@ public final class StoreRun {
 
   /** Loads a store in random order and runs the workloads that need a full store. */
   private void loadedStore() throws Exception {
+    Ledger ledger = new Ledger(data);
     LoadedStore loaded;
     try (Contender store = trial.create(plan.durability())) {
-      load(store);
-      loaded = new LoadedStore(trial, store);
+      load(store, ledger);
+      loaded = new LoadedStore(trial, store, ledger);
       loaded.run();
     }
     attempt(Row.REOPEN, loaded::reopen);
   }
 
-  private void load(Contender store) throws Exception {
+  private void load(Contender store, Ledger ledger) throws Exception {
     trial.step("put, shuffled");
     Permutation order = trial.shuffled(1);
     Phase.Totals puts =
-        trial.phase(Row.PUT).run(data.entries(), t -> Calls.puts(store, data, 1, order::at));
+        trial
+            .phase(Row.PUT)
+            .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, order::at));
     Result result = puts.result(1, 0);
     try {
       trial.writeInBulk(store, order, puts.calls(), 1);
       result = trial.sized(store, flushed(store, result));
+      LongStream.range(0, data.entries()).forEach(ordinal -> ledger.record(ordinal, 1));
+      trial.verify(store, ledger::version);
     } finally {
       if (plan.has(Row.PUT)) {
         trial.emit(Row.PUT, result);

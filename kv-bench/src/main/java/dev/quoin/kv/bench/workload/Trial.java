@@ -18,6 +18,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongToIntFunction;
 
 /** One contender in this process: opens its stores, and labels and reports its results. */
 public final class Trial {
@@ -70,13 +72,15 @@ public final class Trial {
     this.results = results;
   }
 
-  /** Returns a short trial on a part of the data, which reports only its failures. */
-  Trial warmUp() {
+  /** Returns a short trial on a part of the data, which reports only its rates and failures. */
+  Trial warmUp(DoubleConsumer rates) {
     Consumer<Result> failures =
         result -> {
           if (result.hasErrors()) {
             failed = true;
             results.accept(result);
+          } else if (result.get(Metric.RATE) > 0) {
+            rates.accept(result.get(Metric.RATE));
           }
         };
     return new Trial(
@@ -245,23 +249,23 @@ public final class Trial {
   }
 
   /** Opens the store, reports the time until its first read, and then verifies every entry. */
-  void reopen(Row row, int oldest, int newest) throws Exception {
+  void reopen(Row row, LongToIntFunction versions) throws Exception {
     requirePersistence();
     long start = System.nanoTime();
     try (Contender store = open(files(), plan.durability())) {
       var unused =
           store.get(store.key(data.key(data.entries() / 2)), (array, offset, length) -> {});
       double seconds = (System.nanoTime() - start) / 1e9;
-      verify(store, oldest, newest);
+      verify(store, versions);
       emit(
           row,
           Result.EMPTY.with(Metric.SECONDS, seconds).with(Metric.INDEX, store.indexBytesPerKey()));
     }
   }
 
-  /** Reads every key, and checks that it has a version from {@code oldest} to {@code newest}. */
-  void verify(Contender store, int oldest, int newest) throws Exception {
+  /** Reads every key that was written, and checks that it has the version of a {@link Ledger}. */
+  void verify(Contender store, LongToIntFunction versions) throws Exception {
     new Phase(1, chunk(), Phase.FOREVER)
-        .run(data.entries(), t -> new Calls.Gets(store, data, oldest, newest, ordinal -> ordinal));
+        .run(data.entries(), t -> new Calls.Gets(store, data, versions, 0, ordinal -> ordinal));
   }
 }

@@ -26,7 +26,8 @@ import org.w3c.dom.Document;
 class EngineReportTest {
   private final Rounds rounds = new Rounds(step -> {});
   private boolean direct = true;
-  private boolean smallData;
+  private boolean quick;
+  private List<String> warnings = List.of();
 
   private void add(String contender, Row row, Result result) {
     rounds.add(result.with(row.labels(contender, 1024, Durability.BUFFERED)));
@@ -52,11 +53,12 @@ class EngineReportTest {
         List.of(1024),
         List.of(Durability.BUFFERED),
         direct,
-        smallData);
+        quick,
+        warnings);
   }
 
   private List<String> verdicts() {
-    return Summary.of(rounds.all(), 1024, Durability.BUFFERED).lines().stream()
+    return Summary.of(rounds.all(), 1024, Durability.BUFFERED, quick).lines().stream()
         .map(Summary.Line::verdict)
         .toList();
   }
@@ -69,15 +71,17 @@ class EngineReportTest {
   }
 
   @Test
-  void summaryNamesAWinnerOnlyIfNoRoundsOverlap() {
+  void summaryNamesAWinnerOnlyIfAllItsRoundsAreClearlyBetter() {
     rate("mmap", Row.PUT, 190, 200, 230);
-    rate("rocks", Row.PUT, 90, 100, 189);
+    rate("rocks", Row.PUT, 90, 100, 160);
     rate("lmdb", Row.PUT, 1, 2, 3);
     rate("mmap", Row.GET, 190, 200, 230);
     rate("rocks", Row.GET, 90, 100, 110);
-    rate("lmdb", Row.GET, 10, 20, 195);
+    rate("lmdb", Row.GET, 10, 20, 170);
 
-    assertThat(verdicts()).containsExactly("mmap, 2.00x", "no clear difference: mmap, lmdb");
+    assertThat(verdicts()).containsExactly("mmap, 2.00x", "mmap or lmdb");
+    quick = true;
+    assertThat(verdicts()).containsExactly("mmap or rocks", "mmap or lmdb");
     assertThat(report().report(List.of()).toString())
         .containsPattern("get +ops/s +200 ±10% +100 ±10%");
   }
@@ -85,9 +89,9 @@ class EngineReportTest {
   @Test
   void summaryPrefersLessDiskAndIgnoresATinyLead() {
     add("mmap", Row.SETTLE, Metric.DISK, 100, 100);
-    add("rocks", Row.SETTLE, Metric.DISK, 103, 103);
-    add("mmap", Row.AGED, Metric.DISK, 400, 400);
-    add("rocks", Row.AGED, Metric.DISK, 100, 100);
+    add("rocks", Row.SETTLE, Metric.DISK, 400, 400);
+    add("mmap", Row.AGED, Metric.DISK, 4e6, 4e6);
+    add("rocks", Row.AGED, Metric.DISK, 1e6, 1e6);
 
     assertThat(verdicts()).startsWith("no clear difference", "rocks, 4.00x");
   }
@@ -174,11 +178,11 @@ class EngineReportTest {
   }
 
   @Test
-  void reportWarnsOnlyOfSmallData() {
+  void reportHasTheWarningsOfTheRun() {
     rate("mmap", Row.PUT, 1);
     assertThat(report().report(List.of()).toString()).doesNotContain("The data is small");
 
-    smallData = true;
+    warnings = List.of("The data is small.");
     assertThat(report().report(List.of()).toString()).contains("The data is small");
   }
 

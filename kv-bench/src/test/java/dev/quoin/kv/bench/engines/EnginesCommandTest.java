@@ -58,11 +58,11 @@ class EnginesCommandTest {
         .hasSizeLessThanOrEqualTo(60)
         .allMatch(line -> line.length() <= 120);
     assertThat(bench.out())
-        .containsPattern("workload +unit +mmap +rocks +lmdb +best")
-        .containsPattern("put, SYNC, 1 thread +ops/s( +\\d\\S*){3} ")
-        .containsPattern("aged: disk +MiB( +\\d\\S*){3} ")
-        .containsPattern("aged: heap +MiB( +\\d\\S*){3} ")
-        .containsPattern("aged: crash recovery +ms( +\\d\\S*){3} ")
+        .containsPattern("workload +unit +mmap +rocks +lmdb +lmdb-fast\\* +best")
+        .containsPattern("put, SYNC, 1 thread +ops/s( +\\d\\S*){3} +— ")
+        .containsPattern("aged: disk +MiB( +\\d\\S*){4} ")
+        .containsPattern("aged: heap +MiB( +\\d\\S*){4} ")
+        .containsPattern("aged: crash recovery +ms( +\\d\\S*){4} ")
         .doesNotContain("round 1:");
     assertThat(directory.resolve("data")).isEmptyDirectory();
   }
@@ -191,7 +191,7 @@ class EnginesCommandTest {
 
     assertThat(code).as(bench.output()).isEqualTo(3);
     assertThat(bench.err())
-        .containsPattern("error: lying: .*wrong value for key \\S*0000.*during: get");
+        .containsPattern("error: lying: .*wrong value for key \\S*0000.*during: put");
   }
 
   @ParameterizedTest
@@ -208,6 +208,12 @@ class EnginesCommandTest {
     assertThat(run(dump(text))).isEqualTo(2);
     assertThat(bench.err()).contains("a&b.tsv: " + message).doesNotContain("round 1");
     assertThat(directory.resolve("data")).isEmptyDirectory();
+  }
+
+  @Test
+  void jvmOptionsReachTheChildProcesses() {
+    assertThat(run("--contenders=mmap", "--jvm-option=-XX:+NoSuchFlag")).isEqualTo(3);
+    assertThat(bench.err()).contains("the process exited with code 1");
   }
 
   @Test
@@ -233,6 +239,7 @@ class EnginesCommandTest {
         "--durability=maybe|--durability: maybe",
         "--value-bytes=1|--value-bytes: 1",
         "--reads=101|--reads: 101",
+        "--jvm-option=fast|--jvm-option: fast",
         "--dump=absent.tsv|--dump: absent.tsv",
         "--html=.|cannot write .: ",
         "--engine=no.Such|add its jar to KV_CLASSPATH",

@@ -33,7 +33,7 @@ class ManualTest {
     for (Matcher object = Pattern.compile("\\{[^}]*}").matcher(array); object.find(); ) {
       results.add(ResultJson.parse(object.group()));
     }
-    return Summary.of(results, 1024, Durability.BUFFERED);
+    return Summary.of(results, 1024, Durability.BUFFERED, false);
   }
 
   private static void expect(Path file, String content) throws IOException {

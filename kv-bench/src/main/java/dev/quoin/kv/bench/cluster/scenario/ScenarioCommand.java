@@ -1,8 +1,10 @@
 package dev.quoin.kv.bench.cluster.scenario;
 
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.OutputOptions;
 import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.cluster.local.NodeOptions;
+import dev.quoin.kv.bench.report.JsonReport;
 import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.report.Report;
 import dev.quoin.kv.bench.run.Label;
@@ -25,6 +27,8 @@ public abstract class ScenarioCommand extends BenchCommand {
 
   @Mixin protected final NodeOptions nodes = new NodeOptions();
 
+  @Mixin private final OutputOptions output = new OutputOptions();
+
   protected final Rounds rounds = new Rounds(this::progress);
 
   @Override
@@ -32,6 +36,7 @@ public abstract class ScenarioCommand extends BenchCommand {
     checkRange("--clients", clients, 1, 1_000);
     timing.validate(this);
     nodes.validate(this);
+    output.validate(this);
     return measure(this::run);
   }
 
@@ -53,15 +58,16 @@ public abstract class ScenarioCommand extends BenchCommand {
   }
 
   /** Prints one row per load and the ratios, and returns whether every load ran without errors. */
-  protected final boolean report(Map<String, String> header, List<Ratio> ratios, PrintWriter out) {
+  protected final boolean report(Map<String, String> header, List<Ratio> ratios, PrintWriter out)
+      throws IOException {
     List<Metric> metrics =
         List.of(Metric.RATE, Metric.P50, Metric.P95, Metric.P99, Metric.MAX, Metric.ERRORS);
-    out.print(
+    Report report =
         new Report(header)
             .results("loads", rounds.medians(), List.of(Label.LOAD), metrics, false)
             .problems()
-            .ratios(ratios));
-    out.flush();
+            .ratios(ratios);
+    output.print(report.toString(), JsonReport.of(header, rounds, ratios, json -> {}), out);
     return rounds.isComplete();
   }
 }
