@@ -70,6 +70,9 @@ if [ -n "$cpus" ] && [ -n "$memory" ] && [ -n "$heap" ] && ! has_unread_flags; t
   if { [ "$cpus" -le 2 ] || [ "$memory" -lt 1024 ]; } && ! is_set MaxInlineLevel; then
     add -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:LoopOptsCount=5 \
       -XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate -XX:-DoEscapeAnalysis
+    # Counting branches slows unoptimized code, and each branch that was not taken yet would later
+    # make the JVM discard the optimized method and compile it again.
+    add -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches
     # Code that runs only for heartbeats and at startup is not worth optimizing.
     add -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000
   fi
