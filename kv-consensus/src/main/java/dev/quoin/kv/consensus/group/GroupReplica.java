@@ -179,7 +179,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         : replica.submit(submission, deadlineNanos);
   }
 
-  /** Submits a put or delete as described in {@link Replica#submitWrite}. */
+  @Override
   public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
     KvException rejection = admit(write);
     if (rejection != null) {

@@ -71,6 +71,10 @@ public record CallMessage(int type, long id, int kind, Bytes payload) {
 
   /** Returns the exception that a failure message carries. */
   KvException toException() {
+    return toException(payload);
+  }
+
+  static KvException toException(Bytes payload) {
     try {
       if (ResultCodec.decode(payload) instanceof Result.Refused refused) {
         return new KvException(refused.code(), refused.outcome(), refused.message());

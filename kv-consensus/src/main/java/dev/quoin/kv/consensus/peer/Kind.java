@@ -91,5 +91,8 @@ public final class Kind {
   /** Has a Raft replica rebuilt that differs from the majority. */
   public static final int REBUILD = 33;
 
+  /** Like {@link #SUBMIT}, for several puts and deletes. See {@link ForwardedWrites}. */
+  public static final int SUBMIT_MANY = 34;
+
   private Kind() {}
 }

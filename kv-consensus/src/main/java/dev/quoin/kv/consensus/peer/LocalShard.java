@@ -5,6 +5,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
@@ -21,6 +22,15 @@ import java.util.concurrent.CompletableFuture;
 public interface LocalShard {
   /** Executes a command. Fails with UNAVAILABLE (NOT_APPLIED) if this replica is not the leader. */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos);
+
+  /**
+   * Like {@link #submit}, for a put or delete that fails as NOT_APPLIED instead of waiting for a
+   * lock.
+   */
+  default void submitWrite(Submission write, long deadlineNanos, Completion completion) {
+    completion.failed(
+        KvException.notApplied(ErrorCode.UNSUPPORTED, "only Raft replicas take shared calls"));
+  }
 
   /** Executes a write on an eventual shard. The result's index is the write's hybrid timestamp. */
   default CompletableFuture<Applied> write(EventualWrite write, long deadlineNanos) {

@@ -158,6 +158,10 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     relays = via;
   }
 
+  boolean isRelayed(String node) {
+    return relays.apply(node) != null;
+  }
+
   /** Returns the number of incoming requests in progress. */
   public int serving() {
     return serving.get();
@@ -355,7 +359,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   }
 
   /** Maps a peer's CLOSED to UNAVAILABLE, so that the caller tries another node. */
-  private static KvException remoteFailure(String node, KvException failure) {
+  static KvException remoteFailure(String node, KvException failure) {
     return failure.code() == ErrorCode.CLOSED
         ? new KvException(
             ErrorCode.UNAVAILABLE,

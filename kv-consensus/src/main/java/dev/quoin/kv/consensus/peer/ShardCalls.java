@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotCodec;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.history.HistoryPage;
+import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.Query;
@@ -28,7 +29,9 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,7 @@ public final class ShardCalls implements GroupPeers {
 
   private final PeerCalls calls;
   private final Clock clock;
+  private final Map<String, ForwardedWrites> forwarded = new ConcurrentHashMap<>();
 
   public ShardCalls(PeerCalls calls, Clock clock) {
     this.calls = calls;
@@ -58,6 +62,11 @@ public final class ShardCalls implements GroupPeers {
   public CompletableFuture<Applied> submit(
       String node, long group, Submission submission, long deadlineNanos) {
     Bytes body = CommandCodec.encode(submission);
+    if (CombinedWrites.accepts(submission.command())
+        && body.length() <= ForwardedWrites.MAX_WRITE_BYTES
+        && !calls.isRelayed(node)) {
+      return forwarded.computeIfAbsent(node, this::forwardedTo).submit(group, body, deadlineNanos);
+    }
     if (!(submission.command() instanceof Command.Traced traced)) {
       return submit(node, Kind.SUBMIT, group, body, deadlineNanos);
     }
@@ -71,6 +80,14 @@ public final class ShardCalls implements GroupPeers {
                     // The node runs an older release that does not support tracing.
                     ? submit(node, Kind.SUBMIT, group, body, deadlineNanos)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private ForwardedWrites forwardedTo(String node) {
+    return new ForwardedWrites(
+        node,
+        calls,
+        clock,
+        write -> submit(node, Kind.SUBMIT, write.group(), write.body(), write.deadlineNanos()));
   }
 
   private CompletableFuture<Applied> submit(

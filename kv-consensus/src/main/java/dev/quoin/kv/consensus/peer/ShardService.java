@@ -58,6 +58,8 @@ public final class ShardService {
     calls.serve(
         Kind.STANDINGS,
         (from, input) -> CompletableFuture.completedFuture(service.standings(input)));
+    calls.serve(
+        Kind.SUBMIT_MANY, (from, input) -> ForwardedWrites.serve(input, clock.nanos(), shards));
     calls.serve(Kind.READ_MANY, (from, input) -> service.readMany(input, clock.nanos()));
   }
 

@@ -15,6 +15,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.consensus.replica.TracedEntry;
@@ -31,11 +32,13 @@ import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ShardCallsTest {
@@ -63,6 +66,13 @@ class ShardCallsTest {
     CompletableFuture<Applied> applied = new CompletableFuture<>();
     CompletableFuture<ReadResult> reading = new CompletableFuture<>();
     CompletableFuture<Long> index = completedFuture(77L);
+    final List<Completion> shared = new ArrayList<>();
+
+    @Override
+    public void submitWrite(Submission write, long deadlineNanos, Completion completion) {
+      received.addAll(List.of(write, deadlineNanos));
+      shared.add(completion);
+    }
 
     @Override
     public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
@@ -144,6 +154,62 @@ class ShardCallsTest {
     pair.time.advance(Duration.ofSeconds(1));
     pair.a.tick();
     assertFailed(lost, ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
+  }
+
+  private List<CompletableFuture<Applied>> submitTogether(long... groups) {
+    List<CompletableFuture<Applied>> results = new ArrayList<>();
+    Burst.run(
+        () ->
+            LongStream.of(groups)
+                .forEach(
+                    group -> results.add(calls.submit("b", group, PUT, soon + results.size()))));
+    pair.time.run();
+    return results;
+  }
+
+  @Test
+  void writesOfABurstShareACallAndKeepTheirOwnDeadlinesAndResults() {
+    List<CompletableFuture<Applied>> results = submitTogether(GROUP, GROUP, GROUP, GROUP + 1);
+    assertThat(pair.b.serving()).isOne();
+    assertThat(replica.received).containsExactly(PUT, soon, PUT, soon + 1, PUT, soon + 2);
+    Applied first = new Applied(40, new Result.Written(new Version(40, 1)));
+    Applied afterTheLock = new Applied(41, new Result.Written(new Version(41, 0)));
+    replica.applied.complete(afterTheLock);
+
+    replica.shared.get(0).applied(first.index(), first.result());
+    replica.shared.get(1).failed(KvException.notApplied(ErrorCode.CONFLICT, "locked"));
+    replica.shared.get(2).failed(new KvException(ErrorCode.CLOSED, Outcome.IN_DOUBT, "stopped"));
+    pair.time.run();
+
+    assertThat(results.get(0)).isCompletedWithValue(first);
+    assertThat(results.get(1)).isCompletedWithValue(afterTheLock);
+    assertFailed(results.get(2), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    assertFailed(results.get(3), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void sharedCallWithoutAResponseLeavesEveryWriteInDoubt() {
+    List<CompletableFuture<Applied>> results = submitTogether(GROUP, GROUP);
+    pair.time.advance(Duration.ofSeconds(2));
+    pair.a.tick();
+    pair.time.run();
+
+    results.forEach(result -> assertFailed(result, ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT));
+    assertThat(replica.received).containsExactly(PUT, soon, PUT, soon + 1);
+  }
+
+  @Test
+  void olderNodeGetsTheWritesOfABurstOneByOne() {
+    pair.b.serve(
+        Kind.SUBMIT_MANY,
+        (from, request) -> {
+          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
+        });
+    Applied applied = new Applied(40, new Result.Written(new Version(40, 1)));
+    replica.applied.complete(applied);
+
+    assertThat(submitTogether(GROUP, GROUP))
+        .allSatisfy(result -> assertThat(result).isCompletedWithValue(applied));
   }
 
   @Test
