@@ -74,6 +74,10 @@ final class Proposals {
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile boolean expiring;
   private volatile long flushPeriod;
+
+  /** When a command other than a put or delete was last submitted. */
+  private volatile long otherCommandNanos;
+
   private volatile @Nullable KvException stopped;
 
   /** This queue and {@link #proposed} are confined to the Raft loop. */
@@ -90,6 +94,7 @@ final class Proposals {
     this.proposer = parts.proposer();
     this.hybridClock = hybridClock;
     this.clock = parts.platform().clock();
+    this.otherCommandNanos = clock.nanos();
     this.options = parts.options();
     this.listener = parts.listener();
     this.featureLevel = parts.featureLevel();
@@ -148,6 +153,7 @@ final class Proposals {
   private void checkFits(Command command) {
     KeyspaceStateMachine machine = state.get();
     if (!CombinedWrites.accepts(command)) {
+      otherCommandNanos = clock.nanos();
       WriteCost.of(command)
           .check(machine == null ? EngineLimits.GUARANTEED_BATCH_BYTES : machine.maxBatchBytes());
     }
@@ -175,6 +181,11 @@ final class Proposals {
   /** Returns the number of commands that are queued or in flight. */
   int count() {
     return count.get();
+  }
+
+  /** Returns whether a command other than a put or delete was submitted recently. */
+  boolean hadOtherCommandWithin(long nanos) {
+    return clock.nanos() - otherCommandNanos < nanos;
   }
 
   /** Proposes deferred commands without waiting for another command. */

@@ -401,6 +401,16 @@ public final class Replica implements AutoCloseable {
     return leading || history.hasWaiters() || applier.wasReadWithin(READ_RECENTLY_NANOS);
   }
 
+  /**
+   * Returns whether callers would notice rare ticks. A put or delete needs none, but reads, watches
+   * and the locks of transactions wait for work that a tick starts.
+   */
+  public boolean needsFrequentTicks() {
+    return history.hasWaiters()
+        || applier.wasReadWithin(READ_RECENTLY_NANOS)
+        || proposals.hadOtherCommandWithin(READ_RECENTLY_NANOS);
+  }
+
   /** Sets whether this replica is its group's leader. */
   public void leading(boolean now) {
     leading = now;

@@ -177,6 +177,10 @@ public final class EventualGroups {
     replicas.values().forEach(replica -> replica.follow(state));
   }
 
+  boolean isEmpty() {
+    return replicas.isEmpty();
+  }
+
   void tick() {
     ring.refresh();
     feed.tick();

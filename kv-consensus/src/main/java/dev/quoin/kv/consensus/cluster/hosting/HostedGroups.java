@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
@@ -272,16 +273,28 @@ public final class HostedGroups implements AutoCloseable {
     }
   }
 
+  /** Returns whether any group has work beyond puts and deletes, or is not in its steady state. */
+  public boolean needsFrequentTicks() {
+    for (GroupReplica replica : replicas.values()) {
+      if (replica.replica().needsFrequentTicks()
+          || replica.member().leader() == null
+          || replica.health() != ReplicaHealth.HEALTHY) {
+        return true;
+      }
+    }
+    return !eventual.isEmpty();
+  }
+
   /**
-   * Runs periodic work. A follower that serves no reads runs only every fourth time, so that it
-   * applies several entries at once. Must not be called concurrently.
+   * Runs periodic work. While ticks are frequent, a follower that serves no reads runs only every
+   * fourth time, so that it applies several entries at once. Must not be called concurrently.
    */
-  public void tick() {
+  public void tick(boolean isFrequent) {
     eventual.tick();
 
     long turn = ticks++;
     for (GroupReplica replica : replicas.values()) {
-      if (turn++ % UNUSED_TICK_STRIDE == 0 || replica.replica().isInUse()) {
+      if (!isFrequent || turn++ % UNUSED_TICK_STRIDE == 0 || replica.replica().isInUse()) {
         replica.tick();
       }
     }

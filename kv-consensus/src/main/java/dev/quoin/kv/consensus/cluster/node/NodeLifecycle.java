@@ -332,14 +332,14 @@ final class NodeLifecycle implements AutoCloseable {
     return member == null ? null : member.replication();
   }
 
-  void tick() {
+  void tick(boolean isFrequent) {
     ClusterCalls current = calls;
     if (current != null) {
       current.tick();
     }
     Replication local = replication();
     if (local != null) {
-      local.groups().tick();
+      local.groups().tick(isFrequent);
     }
   }
 

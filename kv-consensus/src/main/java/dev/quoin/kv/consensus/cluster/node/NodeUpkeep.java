@@ -36,6 +36,8 @@ import java.util.function.BooleanSupplier;
 final class NodeUpkeep {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(50);
+  private static final Duration RELAXED_TICK = Duration.ofMillis(80);
+  private static final Duration RELAXED_MAINTENANCE_INTERVAL = Duration.ofMillis(200);
   private static final Duration IDLE_MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
   /** The interval between attempts to transfer leadership away from a running node. */
@@ -57,6 +59,7 @@ final class NodeUpkeep {
   private final UnresolvedTransactions unresolved;
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
   private long lastHandoverNanos;
+  private long tickedEpoch;
   private Map<Long, ReplicaHealth> announcedHealth = Map.of();
   private volatile boolean leaving;
 
@@ -133,10 +136,15 @@ final class NodeUpkeep {
   /** Must not wait for the disk, because heartbeats, retries and timeouts depend on it. */
   private Duration tick() {
     peerNodes.tick(pace.isIdle());
-    lifecycle.tick();
+    lifecycle.tick(!pace.isRelaxed());
     Joined joined = lifecycle.joined();
     clock.update(clockSources(), joined == null ? 0 : joined.replication().hybridMillis());
-    pace.update(joined == null || hasPendingWork(joined));
+    long epoch = view.state().epoch();
+    pace.update(
+        joined == null || hasPendingWork(joined),
+        epoch != tickedEpoch
+            || (joined != null && joined.replication().groups().needsFrequentTicks()));
+    tickedEpoch = epoch;
     if (joined != null) {
       if (view.state().featureLevel() >= Feature.TIME_JUMPS.level()) {
         joined.replication().protectLeases();
@@ -146,7 +154,7 @@ final class NodeUpkeep {
       peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
       joined.replication().peerHealth().update(live);
     }
-    return pace.isIdle() ? peerNodes.untilNextHeartbeat() : TICK;
+    return pace.isIdle() ? peerNodes.untilNextHeartbeat() : pace.isRelaxed() ? RELAXED_TICK : TICK;
   }
 
   /** Returns whether the node has work that needs frequent ticks even when no request arrives. */
@@ -181,7 +189,9 @@ final class NodeUpkeep {
     }
     // The leaders of groups without a local replica come from heartbeats, so refresh the map.
     map.leadersChanged();
-    return pace.isIdle() ? IDLE_MAINTENANCE_INTERVAL : MAINTENANCE_INTERVAL;
+    return pace.isIdle()
+        ? IDLE_MAINTENANCE_INTERVAL
+        : pace.isRelaxed() ? RELAXED_MAINTENANCE_INTERVAL : MAINTENANCE_INTERVAL;
   }
 
   private void announceHealth(Map<Long, ReplicaHealth> health) {

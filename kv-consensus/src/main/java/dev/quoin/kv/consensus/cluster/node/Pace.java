@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides whether a node is idle. A busy node runs its periodic tasks often, to enforce deadlines
- * and retry requests. An idle node wakes only for its heartbeats. Thread-safe.
+ * Decides how often a node runs its periodic tasks. A busy node runs them often, to retry requests
+ * and release locks, and a relaxed one, which only handles puts and deletes, less often. An idle
+ * node wakes only for its heartbeats. Thread-safe.
  */
 final class Pace {
   /** Longer than the delays that follow a request, such as that of an engine's sync. */
@@ -17,12 +18,16 @@ final class Pace {
   private final AtomicBoolean isIdle = new AtomicBoolean();
   private volatile boolean wasActive;
 
-  /** Accessed only by {@link #update}. */
+  private volatile boolean isRelaxed;
+
+  // Accessed only by update().
   private long activeNanos;
+  private long busyNanos;
 
   Pace(Clock clock) {
     this.clock = clock;
     this.activeNanos = clock.nanos();
+    this.busyNanos = activeNanos;
   }
 
   /** Sets the task that runs when the node stops being idle. It must not block. */
@@ -46,9 +51,19 @@ final class Pace {
     }
   }
 
-  /** Decides whether the node is idle now. Must not be called concurrently. */
-  void update(boolean hasPendingWork) {
+  /**
+   * Decides on the pace from now on. Must not be called concurrently.
+   *
+   * @param hasPendingWork whether the node must stay busy even without requests
+   * @param isUrgent whether its requests need frequent ticks
+   */
+  void update(boolean hasPendingWork, boolean isUrgent) {
     long now = clock.nanos();
+    // A node that wakes does not know yet what kind of work has come.
+    if (hasPendingWork || isUrgent || now - activeNanos >= IDLE_AFTER_NANOS) {
+      busyNanos = now;
+    }
+    isRelaxed = now - busyNanos >= IDLE_AFTER_NANOS;
     if (wasActive || hasPendingWork) {
       wasActive = false;
       activeNanos = now;
@@ -62,5 +77,9 @@ final class Pace {
 
   boolean isIdle() {
     return isIdle.get();
+  }
+
+  boolean isRelaxed() {
+    return isRelaxed;
   }
 }

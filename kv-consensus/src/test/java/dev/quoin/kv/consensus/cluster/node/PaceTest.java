@@ -13,7 +13,7 @@ class PaceTest {
 
   private void advance(int seconds, boolean hasPendingWork) {
     clock.advance(Duration.ofSeconds(seconds));
-    pace.update(hasPendingWork);
+    pace.update(hasPendingWork, false);
   }
 
   @Test
@@ -37,5 +37,26 @@ class PaceTest {
   void nodeIsNotIdleWhileWorkIsPending() {
     advance(60, true);
     assertThat(pace.isIdle()).isFalse();
+  }
+
+  @Test
+  void activeNodeRelaxesUntilItsWorkIsUrgent() {
+    advance(60, false);
+    assertThat(afterASecondOfWrites(false)).as("relaxed just after waking").isFalse();
+    assertThat(afterASecondOfWrites(false)).isFalse();
+    assertThat(afterASecondOfWrites(false)).isTrue();
+    assertThat(pace.isIdle()).isFalse();
+
+    assertThat(afterASecondOfWrites(true)).isFalse();
+    assertThat(afterASecondOfWrites(false)).isFalse();
+    assertThat(afterASecondOfWrites(false)).isTrue();
+  }
+
+  /** Returns whether the node is relaxed. */
+  private boolean afterASecondOfWrites(boolean isUrgent) {
+    pace.recordActivity();
+    clock.advance(Duration.ofSeconds(1));
+    pace.update(false, isUrgent);
+    return pace.isRelaxed();
   }
 }
