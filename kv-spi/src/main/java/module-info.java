@@ -45,6 +45,9 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,
       dev.quoin.kv.server;
+  exports dev.quoin.kv.spi.internal.cache to
+      dev.quoin.kv.client,
+      dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.connect to
       dev.quoin.kv.client,
       dev.quoin.kv.transport.netty;
@@ -79,6 +82,7 @@ module dev.quoin.kv.spi {
   // export cannot name them, so these directives give access at run time but not at compile time.
   opens dev.quoin.kv.spi.internal;
   opens dev.quoin.kv.spi.internal.annotation;
+  opens dev.quoin.kv.spi.internal.cache;
   opens dev.quoin.kv.spi.internal.connect;
   opens dev.quoin.kv.spi.internal.disk;
   opens dev.quoin.kv.spi.internal.range;

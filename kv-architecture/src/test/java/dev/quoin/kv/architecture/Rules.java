@@ -32,13 +32,14 @@ import java.util.Set;
 
 /** The rules over compiled classes. A module without classes satisfies all of them. */
 final class Rules {
-  private static final String OURS = "dev.quoin..";
+  private static final String OURS = "dev.quoin.kv..";
 
   /** Libraries whose types stay inside one module: package pattern to the owner's name. */
   static final Map<String, String> OWNERS =
       Map.ofEntries(
           Map.entry("com.fasterxml.jackson.databind..", "kv-json"),
           Map.entry("com.github.benmanes.caffeine..", "kv-near-cache"),
+          Map.entry("dev.quoin.shaded.caffeine..", "kv-near-cache"),
           Map.entry("io.opentelemetry..", "kv-opentelemetry"),
           Map.entry("software.amazon.awssdk..", "kv-backup-s3"),
           Map.entry("io.netty..", "kv-netty"),

@@ -36,6 +36,13 @@ final class SearchCoverageTest {
               "(Bytes|UnsafeBytes|Version|ErrorCode|KvException)\\..*"),
           entry("a codec does not reach a store; TypedSuite tests them", "Codec\\..*"),
           entry(
+              "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
+          entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
+          entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
+          entry(
+              "a shorthand for a call that the search makes",
+              "Kv\\.read\\(Set, Function\\)|(Transaction|TypedReadView)\\.stream\\(.*"),
+          entry(
               "returns what the handle was created with",
               "\\w+\\.(name|timeout|keyspace|permits)\\(\\)|Lease\\.time\\(\\)"),
           entry(

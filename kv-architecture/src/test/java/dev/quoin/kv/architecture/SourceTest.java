@@ -31,27 +31,24 @@ final class SourceTest {
 
   /** The test-scoped dependencies that each module may have, apart from the kits. */
   private static final Map<String, Set<String>> TEST_DEPENDENCIES =
-      Map.of(
-          "kv-backup",
-          Set.of("kv-storage-mmap"),
-          "kv-client",
-          Set.of("kv-core"),
-          "kv-consensus",
-          Set.of("kv-storage-mmap"),
-          "kv-server",
-          Set.of("kv-storage-mmap"),
-          "kv-resp",
-          Set.of("kv-core"),
-          "kv-transport-netty",
-          Set.of("kv-core"),
-          "kv-http",
-          Set.of("kv-server", "kv-storage-mmap"),
-          "kv-member",
-          Set.of("kv-transport-grpc"),
-          "kv-spring-boot-starter",
-          Set.of("kv-jcache"),
-          "kv-testkit",
-          Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-grpc", "kv-transport-netty"));
+      Map.ofEntries(
+          Map.entry("kv-backup", Set.of("kv-storage-mmap")),
+          Map.entry("kv-client", Set.of("kv-core")),
+          Map.entry("kv-consensus", Set.of("kv-storage-mmap")),
+          Map.entry("kv-server", Set.of("kv-storage-mmap")),
+          Map.entry("kv-resp", Set.of("kv-core")),
+          Map.entry("kv-transport-netty", Set.of("kv-core")),
+          Map.entry("kv-http", Set.of("kv-server", "kv-storage-mmap")),
+          Map.entry("kv-member", Set.of("kv-transport-grpc")),
+          Map.entry("kv-near-cache", Set.of("kv-transport-grpc", "kv-transport-netty")),
+          Map.entry("kv-spring-boot-starter", Set.of("kv-jcache")),
+          Map.entry(
+              "kv-testkit",
+              Set.of(
+                  "kv-storage-lmdb",
+                  "kv-storage-rocks",
+                  "kv-transport-grpc",
+                  "kv-transport-netty")));
 
   static List<Module> modules() {
     return Modules.all();

@@ -3,7 +3,7 @@ package dev.quoin.kv.nearcache;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
-import dev.quoin.kv.spi.internal.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;

@@ -43,7 +43,7 @@ public final class Calls {
     this(first, first, clock, callTracer, DIRECT);
   }
 
-  /** Implements {@link dev.quoin.kv.spi.internal.RemoteKeyspace#onWrite}. */
+  /** Implements {@link dev.quoin.kv.spi.internal.cache.RemoteKeyspace#onWrite}. */
   public Runnable onWrite(Consumer<Request> listener) {
     return writes.add(listener);
   }

@@ -15,7 +15,7 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.nearcache.NearCache;
-import dev.quoin.kv.spi.internal.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.lang.reflect.InvocationHandler;

@@ -36,6 +36,10 @@ final class LimitsPageTest {
           Map.entry(
               "Replicas per shard",
               "kv-testkit RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
+          Map.entry(
+              "Lifetime of a [snapshot](../guides/modelling.md#consistent-reads)",
+              "kv-testkit SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
+          Map.entry("Open snapshots", "kv-testkit SnapshotReadsTest.numberOfSnapshotsIsLimited"),
           Map.entry("Nodes", "kv-consensus CatalogTest.registerNodeRejectsInvalidArguments"),
           Map.entry(
               "Pools", "kv-consensus CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),

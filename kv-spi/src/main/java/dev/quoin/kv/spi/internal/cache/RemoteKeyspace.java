@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.internal;
+package dev.quoin.kv.spi.internal.cache;
 
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
