@@ -162,9 +162,8 @@ public final class EnginesCommand extends BenchCommand {
       names = "--cap-seconds",
       converter = Quantities.InSeconds.class,
       description =
-          "Time limit per workload, in seconds. If loading a store reaches the limit, the remaining"
-              + " keys are written in batches (default: 1.5; quick: 0.15).")
-  double capSeconds = 1.5;
+          "Time limit per workload, in seconds. Loading a store may take three times as long, and then writes the remaining keys in batches (default: 1; quick: 0.15).")
+  double capSeconds = 1;
 
   @Option(
       names = "--data",

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A store in which every key was overwritten three times. Every contender gets the same writes, or
@@ -16,6 +17,9 @@ import java.lang.management.MemoryMXBean;
  */
 public final class AgedStore {
   private static final int VERSIONS = 4;
+
+  /** Single keys in random order would take a B-tree most of the benchmark's time. */
+  private static final int RUN_KEYS = 50;
 
   private AgedStore() {}
 
@@ -30,7 +34,7 @@ public final class AgedStore {
           Contender store = trial.create(trial.plan.durability());
           trial.step("aging a store");
           for (int version = 1; version <= VERSIONS; version++) {
-            trial.writeInBulk(store, trial.shuffled(20 + version), 0, version);
+            trial.writeInBulk(store, shuffledRuns(trial, version), 0, version);
           }
           trial.verify(store, ordinal -> VERSIONS);
           // The whole heap is resident from the start, so only native memory adds to the second.
@@ -54,6 +58,13 @@ public final class AgedStore {
           trial.step("recovering after a crash");
           trial.reopen(Row.RECOVER, ordinal -> VERSIONS);
         });
+  }
+
+  /** Returns an order of all ordinals in which runs of adjacent keys are shuffled. */
+  private static LongUnaryOperator shuffledRuns(Trial trial, int version) {
+    long runs = trial.data.entries() / RUN_KEYS;
+    Permutation order = new Permutation(runs, Permutation.mix(trial.plan.seed() + version));
+    return i -> i < runs * RUN_KEYS ? order.at(i / RUN_KEYS) * RUN_KEYS + i % RUN_KEYS : i;
   }
 
   private static double heapBytes() {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public final class StoreRun {
   private static final int BATCH = 10;
   private static final int DURABLE_CHUNK = 2;
+  private static final int LOAD_CAPS = 3;
   private static final int MAX_WARM_UPS = 6;
 
   /** The gain in the geometric mean of all rates below which the warm-up ends. */
@@ -155,7 +156,7 @@ public final class StoreRun {
             .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, order::at));
     Result result = puts.result(1, 0);
     try {
-      trial.writeInBulk(store, order, puts.calls(), 1);
+      trial.writeInBulk(store, order::at, puts.calls(), 1);
       result = trial.sized(store, flushed(store, result));
       LongStream.range(0, data.entries()).forEach(ordinal -> ledger.record(ordinal, 1));
       trial.verify(store, ledger::version);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongToIntFunction;
+import java.util.function.LongUnaryOperator;
 
 /** One contender in this process: opens its stores, and labels and reports its results. */
 public final class Trial {
@@ -212,7 +213,7 @@ public final class Trial {
   /**
    * Writes a version of the entries from position {@code from} of an order on, in large batches.
    */
-  void writeInBulk(Contender store, Permutation order, long from, int version)
+  void writeInBulk(Contender store, LongUnaryOperator order, long from, int version)
       throws IOException, Skipped {
     double seconds = Math.max(60, 10 * plan.capSeconds());
     long began = System.nanoTime();
@@ -226,7 +227,7 @@ public final class Trial {
       List<Object> values = new ArrayList<>();
       long bytes = 0;
       while (next < data.entries() && keys.size() < BULK_ENTRIES && bytes < MAX_PREPARED_BYTES) {
-        long ordinal = order.at(next++);
+        long ordinal = order.applyAsLong(next++);
         byte[] value = data.value(ordinal, version);
         keys.add(store.key(data.key(ordinal)));
         values.add(store.value(value));

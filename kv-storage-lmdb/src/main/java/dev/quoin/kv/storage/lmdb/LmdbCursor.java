@@ -18,7 +18,9 @@ import org.lmdbjava.SeekOp;
  * short scans are cheap, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}.
  */
 final class LmdbCursor implements Cursor {
-  private static final int FIRST_ENTRIES = 16;
+  /** The check of an absent key's neighbours reads only one entry. */
+  private static final int FIRST_ENTRIES = 1;
+
   private static final int MAX_ENTRIES = 1024;
   private static final int MAX_BYTES = 256 << 10;
 
