@@ -37,7 +37,8 @@ public record SnapshotToken(
   /** Throws INVALID_ARGUMENT if the input is malformed. */
   public static SnapshotToken decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "snapshot token");
-    in.format(FORMAT);
+    // A token lives no longer than its snapshot, so another format is not that of a later release.
+    in.number("format", FORMAT, FORMAT);
     String node = in.text("node", in.remaining());
     long high = in.number();
     long low = in.number();
