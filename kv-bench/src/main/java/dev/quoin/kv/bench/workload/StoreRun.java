@@ -150,9 +150,9 @@ public final class StoreRun {
   private void load(Contender store, Ledger ledger) throws Exception {
     trial.step("put, shuffled");
     Permutation order = trial.shuffled(1);
+    // The load gets more time than other workloads, so that it outgrows the write buffers.
     Phase.Totals puts =
-        trial
-            .phase(Row.PUT)
+        new Phase(1, trial.chunk(), LOAD_CAPS * plan.capNanos())
             .run(data.entries(), t -> Calls.puts(store, data, ledger, 1, order::at));
     Result result = puts.result(1, 0);
     try {
