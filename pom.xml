@@ -35,47 +35,48 @@
   </scm>
 
   <modules>
-    <!-- Core: the API, the embedded store, replication, the node and the client -->
+    <!-- The layers: the API, the embedded store, replication, the node and the client -->
     <module>kv-api</module>
     <module>kv-spi</module>
     <module>kv-core</module>
-    <module>kv-backup</module>
     <module>kv-consensus</module>
     <module>kv-log</module>
     <module>kv-client</module>
     <module>kv-server</module>
+    <module>kv-member</module>
 
-    <!-- Engines: implementations of StorageEngine -->
+    <!-- Engines and transports -->
     <module>kv-storage-rocks</module>
     <module>kv-storage-lmdb</module>
     <module>kv-storage-mmap</module>
-
-    <!-- Protocols: how clients and nodes reach a node -->
-    <module>kv-netty</module>
-    <module>kv-resp</module>
     <module>kv-transport-netty</module>
     <module>kv-transport-grpc</module>
-    <module>kv-http</module>
+
+    <!-- Protocols: other ways to reach a node, and the Netty code that they share -->
+    <module>protocols/kv-netty</module>
+    <module>protocols/kv-resp</module>
+    <module>protocols/kv-http</module>
 
     <!-- Integrations: adapters for other libraries and services -->
-    <module>kv-json</module>
-    <module>kv-backup-s3</module>
-    <module>kv-opentelemetry</module>
-    <module>kv-near-cache</module>
-    <module>kv-member</module>
-    <module>kv-opener</module>
-    <module>kv-jcache</module>
-    <module>kv-spring-boot-starter</module>
+    <module>integrations/kv-backup</module>
+    <module>integrations/kv-backup-s3</module>
+    <module>integrations/kv-json</module>
+    <module>integrations/kv-opentelemetry</module>
+    <module>integrations/kv-near-cache</module>
+    <module>integrations/kv-opener</module>
+    <module>integrations/kv-jcache</module>
+    <module>integrations/kv-spring-boot-starter</module>
 
     <!-- Tools: test kits, the command, packaging and checks of the whole project -->
-    <module>kv-bom</module>
-    <module>kv-tck</module>
-    <module>kv-testkit</module>
-    <module>kv-cli</module>
-    <module>kv-bench</module>
-    <module>kv-dist</module>
+    <module>tools/kv-bom</module>
+    <module>tools/kv-tck</module>
+    <module>tools/kv-testkit</module>
+    <module>tools/kv-cli</module>
+    <module>tools/kv-bench</module>
+    <module>tools/kv-dist</module>
+    <module>tools/kv-architecture</module>
+
     <module>kv-examples</module>
-    <module>kv-architecture</module>
   </modules>
 
   <properties>
@@ -1054,9 +1055,9 @@
       <!-- Adds the tests tagged "campaign", all rounds of random tests and the coverage floors. -->
       <id>full</id>
       <modules>
-        <module>kv-architecture/spring/boot3</module>
-        <module>kv-architecture/spring/boot4</module>
-        <module>kv-architecture/windows</module>
+        <module>tools/kv-architecture/spring/boot3</module>
+        <module>tools/kv-architecture/spring/boot4</module>
+        <module>tools/kv-architecture/windows</module>
         <module>kv-examples/spring-boot</module>
       </modules>
       <properties>

@@ -45,7 +45,7 @@ final class CheckSkips {
   }
 
   private static List<Path> reports(Path project) throws Exception {
-    try (Stream<Path> files = Files.walk(project, 6)) {
+    try (Stream<Path> files = Files.walk(project, 7)) {
       return files.filter(file -> file.toString().matches(".*-reports/TEST-.*\\.xml")).toList();
     }
   }

@@ -81,7 +81,7 @@ final class ShowFailures {
   }
 
   private static List<Path> reports(Path project) throws Exception {
-    try (Stream<Path> files = Files.walk(project, 6)) {
+    try (Stream<Path> files = Files.walk(project, 7)) {
       return files.filter(file -> file.toString().matches(".*-reports/TEST-.*\\.xml")).toList();
     }
   }

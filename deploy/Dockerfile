@@ -1,5 +1,5 @@
 # Builds the image of a Quoin node from the distribution archive:
-#   mvn package -DskipTests && docker build -f deploy/Dockerfile -t quoin kv-dist
+#   mvn package -DskipTests && docker build -f deploy/Dockerfile -t quoin tools/kv-dist
 #   docker run -p 127.0.0.1:7400:7400 -v quoin:/data quoin
 FROM eclipse-temurin:21-jre
 

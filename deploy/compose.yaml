@@ -4,7 +4,7 @@ name: quoin
 
 x-node: &node
   build:
-    context: ../kv-dist
+    context: ../tools/kv-dist
     dockerfile: ../deploy/Dockerfile
   command: [server, --config, /etc/quoin/quoin.conf]
   restart: unless-stopped

@@ -104,7 +104,7 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../kv-resp/src/testFixtures/java</root>
+                <root>${project.basedir}/../protocols/kv-resp/src/testFixtures/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

@@ -1,0 +1,134 @@
+package dev.quoin.kv.bench.engines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.run.Label;
+import dev.quoin.kv.bench.run.Metric;
+import dev.quoin.kv.bench.run.Result;
+import dev.quoin.kv.bench.run.ResultJson;
+import dev.quoin.kv.bench.run.Rounds;
+import dev.quoin.kv.spi.storage.Durability;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Generates the tables and the chart of the manual from the saved results, and checks that the
+ * manual has them. With {@code -Dquoin.manual.write=true}, it updates the manual instead.
+ */
+class ManualTest {
+  private static final Path DOCS = Path.of("../../docs");
+  private static final Path PAGE = DOCS.resolve("reference/performance.md");
+  private static final boolean WRITE = Boolean.getBoolean("quoin.manual.write");
+
+  private static Summary summary() throws IOException {
+    return Summary.of(results("engines.json"), 1024, Durability.BUFFERED, false);
+  }
+
+  private static Rounds cluster() throws IOException {
+    Rounds rounds = new Rounds(step -> {});
+    results("cluster.json").forEach(rounds::add);
+    return rounds;
+  }
+
+  private static List<Result> results(String file) throws IOException {
+    String json = Files.readString(DOCS.resolve("results").resolve(file));
+    String array = json.substring(json.indexOf("\"measurements\""), json.indexOf("\"medians\""));
+    List<Result> results = new ArrayList<>();
+    for (Matcher object = Pattern.compile("\\{[^}]*}").matcher(array); object.find(); ) {
+      results.add(ResultJson.parse(object.group()));
+    }
+    return results;
+  }
+
+  private static void expect(Path file, String content) throws IOException {
+    if (WRITE) {
+      Files.writeString(file, content);
+    }
+    assertThat(Files.readString(file))
+        .as("%s; update it with -Dquoin.manual.write=true", file)
+        .isEqualTo(content);
+  }
+
+  @Test
+  void performancePageHasTheEngineTable() throws Exception {
+    expectTable("engines.json", summary().table());
+  }
+
+  @Test
+  void performancePageHasTheClusterTable() throws Exception {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(
+        List.of(
+            "load",
+            "store",
+            "ops/s",
+            "p50, ms",
+            "p95, ms",
+            "p99, ms",
+            "servers' CPU time per operation, µs"));
+    for (Result result : cluster().medians()) {
+      if (!result.get(Label.STORE).equals("floor")) {
+        rows.add(
+            List.of(
+                result.get(Label.LOAD),
+                result.get(Label.STORE),
+                Numbers.count(result.get(Metric.RATE)),
+                Numbers.digits(result.get(Metric.P50) / 1e3),
+                Numbers.digits(result.get(Metric.P95) / 1e3),
+                Numbers.digits(result.get(Metric.P99) / 1e3),
+                Numbers.digits(result.get(Metric.SERVER_CPU))));
+      }
+    }
+    expectTable("cluster.json", rows);
+  }
+
+  private static void expectTable(String source, List<List<String>> rows) throws IOException {
+    List<String> lines = new ArrayList<>();
+    rows.forEach(
+        row ->
+            lines.add(
+                ("| " + String.join(" | ", row) + " |").replaceAll(" +", " ").replace("*", "\\*")));
+    lines.add(1, "|---".repeat(rows.get(0).size()) + "|");
+    String page = Files.readString(PAGE);
+    Matcher table =
+        Pattern.compile("(?<=<!-- Generated from " + source + " -->\n\n)(\\|.*\n)+").matcher(page);
+
+    assertThat(table.find()).isTrue();
+    expect(PAGE, table.replaceFirst(Matcher.quoteReplacement(String.join("\n", lines) + "\n")));
+  }
+
+  @Test
+  void chartShowsTheSavedResults() throws Exception {
+    expect(
+        DOCS.resolve("images/engines.svg"),
+        SvgChart.render(EngineReport.title(1024, Durability.BUFFERED), summary()));
+  }
+
+  @Test
+  void readmeQuotesTheSavedResults() throws Exception {
+    Map<String, String> mmap = new HashMap<>();
+    for (Summary.Line line : summary().lines()) {
+      mmap.put(line.title(), Numbers.count(line.cells().get(0).median()));
+    }
+    assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
+        .contains(
+            "mmap engine does %s puts and %s gets per second"
+                .formatted(mmap.get("put, random order"), mmap.get("get")))
+        .contains(
+            "do %s writes per second".formatted(writes("quoin")), "etcd does " + writes("etcd"));
+  }
+
+  private static String writes(String store) throws IOException {
+    return Numbers.count(
+        cluster().median(Map.of(Label.WORKLOAD, "writes", Label.STORE, store)).get(Metric.RATE));
+  }
+}
