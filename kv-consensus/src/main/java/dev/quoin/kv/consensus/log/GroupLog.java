@@ -160,6 +160,9 @@ public final class GroupLog {
    * Saves a snapshot's metadata. If the log has no entry with the snapshot's index and term, the
    * snapshot came from another replica, and the entries up to its index are discarded because they
    * may have diverged.
+   *
+   * <p>That decision is stored with the snapshot and never made again, because the entry that it is
+   * based on may be dropped before the state record is.
    */
   public synchronized void saveSnapshotMetadata(SnapshotMetadata snapshot) {
     checkWritable();

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * A record of the physical log, belonging to one group. Replay gives the same result whether or not
- * the oldest records were dropped; {@code docs/internals/replication-log.md} explains why.
+ * the oldest records were dropped; {@code docs/internals/log.md} explains why.
  */
 sealed interface LogRecord {
   long group();

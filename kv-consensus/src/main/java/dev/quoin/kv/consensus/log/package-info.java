@@ -4,8 +4,8 @@
  *
  * <p>Start at {@link dev.quoin.kv.consensus.log.SharedLog}; {@link
  * dev.quoin.kv.consensus.log.GroupLog} is one group's view. May use {@code spi.log}, {@code
- * spi.consensus} and {@code spi.codec}. {@code docs/internals/replication-log.md} describes the
- * record format and the design.
+ * spi.consensus} and {@code spi.codec}. {@code docs/internals/log.md} describes the record format
+ * and the design.
  */
 @NullMarked
 package dev.quoin.kv.consensus.log;

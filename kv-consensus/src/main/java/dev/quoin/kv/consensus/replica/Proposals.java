@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> A command that is rejected, times out or is cancelled before it is proposed
  * is NOT_APPLIED. A proposed command cannot be withdrawn: it gets a result or is IN_DOUBT.
+ *
+ * <p>By default, one entry is in flight. More would gain nothing, because MicroRaft keeps only one
+ * request in flight to each follower.
  */
 final class Proposals {
   /**

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shard replicas on this node; the catalog replica is not among them. Opens, creates and
  * removes replicas in the background, several at a time, to match the catalog. Thread-safe.
+ *
+ * <p>MicroRaft does not notify a removed member, so the catalog decides when a replica is deleted.
+ * A catalog state that is older than the replica is ignored.
  */
 public final class HostedGroups implements AutoCloseable {
   private static final int MAX_CONCURRENT = 4;

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Reads this node's replicas in the background, one after another, so that damage is found and
  * repaired while the other copies are still intact. It also compares the replicas of the shards
  * that this node leads. Only {@link #findings} is thread-safe.
+ *
+ * <p>Damage in an eventual replica makes it recompute its digest, so that anti-entropy fetches the
+ * entries again.
  */
 final class Scrubber {
   private static final Duration FIRST_DELAY = Duration.ofSeconds(10);

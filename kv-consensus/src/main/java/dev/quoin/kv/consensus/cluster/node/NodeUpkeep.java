@@ -32,7 +32,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** The heartbeat and the periodic work of a node, and its handover when it leaves. Thread-safe. */
+/**
+ * The heartbeat and the periodic work of a node, and its handover when it leaves. Thread-safe.
+ *
+ * <p>The tick also applies the entries that no local caller is waiting for. A follower without
+ * reads or watches may thus apply an entry up to one relaxed tick late.
+ */
 final class NodeUpkeep {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(50);

@@ -39,6 +39,9 @@ import java.util.TreeMap;
  * spread later. New keyspaces go to the default pool.
  *
  * <p>The node's identity is written last and atomically; it commits the import.
+ *
+ * <p>The replica's log starts above the highest revision that the store may have assigned, so that
+ * no version is used twice. The catalog keeps the numbers of the store's keyspaces.
  */
 public final class StoreImport {
   private static final String POOL = "store";

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * internals and on its fixes, so another version may link and still lose acknowledged writes.
  */
 public final class MicroRaftVersion {
-  /** Before you change this, review docs/internals/replication-microraft.md. */
+  /** Before you change this, review docs/internals/microraft.md. */
   public static final String REQUIRED = "0.9";
 
   /** A constant that earlier versions lack. Their manifests name no version. */

@@ -6,7 +6,7 @@
  * dev.quoin.kv.consensus.raft.loop.RaftGroup} is one group on it. A loop has no thread: {@link
  * dev.quoin.kv.consensus.raft.loop.LoopThreads}, a test or a simulation drives it. May use
  * MicroRaft, {@code raft.codec}, {@code spi.runtime} and {@code kv-api}; only {@link
- * dev.quoin.kv.consensus.raft.loop.NodeState} uses MicroRaft's internals.
+ * dev.quoin.kv.consensus.raft.loop.NodeState} and {@code RaftGroup} use MicroRaft's internals.
  */
 @NullMarked
 package dev.quoin.kv.consensus.raft.loop;

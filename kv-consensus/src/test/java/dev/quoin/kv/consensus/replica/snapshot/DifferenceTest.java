@@ -106,7 +106,7 @@ class DifferenceTest {
     }
   }
 
-  /** Checks the results in docs/internals/replication-replica.md. */
+  /** Checks the transfer size that {@link DifferenceWriter} documents. */
   @Test
   void incrementalSnapshotOfAFifthOfTheKeysIsUnderAFifthOfTheFullSize() {
     int entries = 5_000;
