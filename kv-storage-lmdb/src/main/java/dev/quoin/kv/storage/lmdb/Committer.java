@@ -24,6 +24,10 @@ import org.lmdbjava.Txn;
  * does not affect the others. If LMDB fails partway through a group, each request is retried in a
  * separate transaction, so that only the faulty one fails. After a device error all later writes
  * fail, because the operating system may have dropped dirty pages.
+ *
+ * <p>Commits do not skip the flush by pinning the last synced state with a reader. That reader
+ * would prevent the reuse of all pages freed since then, so the file would grow faster than a disk
+ * can flush.
  */
 final class Committer {
   /** An invalid table name. */

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader takes the requests queued at the start of its turn, and afterwards wakes the next
  * waiter to lead. No wake-up is lost, because a waiter enqueues before it tries to lead, and the
  * leader steps down before it checks the queue.
+ *
+ * <p>An {@link Error} fails the whole group with INTERNAL and IN_DOUBT. Each batch is then either
+ * whole or absent, and later writes proceed.
  */
 final class WriteQueue {
   /** The size limit of a group. LMDB would start to spill dirty pages in a larger transaction. */

@@ -19,6 +19,9 @@ import java.util.List;
 /**
  * Writes a checkpoint by sealing all written segments and hard-linking them into the target
  * directory. Sealed segments are immutable, so both directories can share them.
+ *
+ * <p>On Windows it copies the segments, because a mapping would also hold the file's other hard
+ * links.
  */
 final class CheckpointWriter {
   private static final int COPY_BUFFER_BYTES = 128 << 10;

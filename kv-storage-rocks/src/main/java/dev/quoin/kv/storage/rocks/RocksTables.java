@@ -24,6 +24,9 @@ import org.rocksdb.RocksDBException;
  * The tables of one engine. Table {@code x} is stored as column family {@code t:x}, so that no name
  * collides with RocksDB's {@code default} column family, which stays empty. Callers must be inside
  * the engine's gate, except for {@link #closeAll}.
+ *
+ * <p>Calls on a dropped table fail with NOT_FOUND, and so do its open cursors. If a table is
+ * dropped while a batch is in flight, the batch is still written to its other tables.
  */
 final class RocksTables {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");

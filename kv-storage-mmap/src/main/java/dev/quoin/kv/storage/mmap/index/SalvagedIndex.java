@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Builds the indexes of a damaged store, from its index file if that is valid. */
+/**
+ * Builds the indexes of a damaged store, from its index file if that is valid.
+ *
+ * <p>The trees do not count against the process's memory budget. They take the room that the new
+ * store reserves for copying its own trees, which writes in key order hardly use.
+ */
 public final class SalvagedIndex {
   private SalvagedIndex() {}
 

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A file is overwritten or unmapped only when it can have no readers: every cursor and snapshot
  * that could see it is closed, and every call that was in progress at that time has returned.
+ *
+ * <p>A file is not reused if a checkpoint has a hard link to it, if it existed when the engine was
+ * opened, or if any of its pages is not in memory. All spares are deleted when writes pause, on a
+ * full compaction, and when the disk is nearly full.
  */
 public final class SpareSegments {
   /** Number of spare files kept under load: as many as one compaction round retires. */
