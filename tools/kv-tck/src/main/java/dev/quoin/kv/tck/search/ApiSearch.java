@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs random programs on a store, and compares every result with a model. A failure gives the seed
  * and the shortest program that was found to fail.
+ *
+ * <p>The search leaves out eventual pools, eviction from a keyspace with several shards, waiting
+ * for a lock, and the calls of a transaction function that follow a failing one. It accepts a
+ * missing previous value in a change, any expiration time of a leased entry, a lower version for a
+ * key that was absent from a restored backup, and a write that overtakes a cluster's transaction on
+ * other keys.
  */
 public final class ApiSearch {
   private static final Duration SHRINK_TIMEOUT = Duration.ofSeconds(30);

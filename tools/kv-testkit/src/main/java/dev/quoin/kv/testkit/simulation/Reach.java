@@ -13,7 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The combinations of command, result and delivery that replicas have executed. Thread-safe. */
+/**
+ * The combinations of command, result and delivery that replicas have executed. Thread-safe.
+ *
+ * <p>A delivery counts as repeated if the replica has executed the same submission since it was
+ * opened. This class lists the combinations to expect, so add a new command here.
+ */
 final class Reach {
   private static final String FAILED_CHECK = "FailedCheck";
   private static final String SESSION_EXPIRED = "SessionExpired";

@@ -14,6 +14,10 @@ import org.junit.jupiter.api.condition.OS;
  * The checked-in cost of each operation, by its row: deployment, operation and value size.
  *
  * <p>A cost below its budget is a violation too, or a gain would leave room for a later loss.
+ *
+ * <p>Operations run on the mmap engine. A replicated count is the mean on three simulated nodes,
+ * minus their timers and heartbeats, and includes the allocations of the simulated network. The row
+ * "idle" counts one second without requests.
  */
 record Budgets(Map<String, Cost> rows) {
   static final int LARGE_VALUE_BYTES = 16 << 10;
