@@ -4,7 +4,13 @@ import dev.quoin.kv.netty.server.Match;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** The envelope of {@link Hello} and {@link Welcome}: magic bytes, a length and the fields. */
+/**
+ * The envelope of {@link Hello} and {@link Welcome}: magic bytes, a length and the fields.
+ *
+ * <p>The magic cannot be mistaken for text or TLS, because F5 is invalid in UTF-8 and starts no TLS
+ * record. It ends with CRLF so that a line-based server that is contacted by mistake responds at
+ * once, and the client can show that response.
+ */
 public final class Handshake {
   /** The maximum size of a handshake message, excluding the magic bytes and length. */
   public static final int MAX_BYTES = 16 << 10;

@@ -3,7 +3,8 @@ package dev.quoin.kv.resp.codec;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Decodes commands in place, without copying them.
+ * Decodes commands in place, without copying them. The decoder of netty-codec-redis would allocate
+ * objects for the array, for every bulk string and for its chunks.
  *
  * <pre>
  *   *2\r\n$3\r\nGET\r\n$6\r\nuser:1\r\n      an array of bulk strings
