@@ -56,9 +56,13 @@ public interface Kv extends AutoCloseable {
    *
    * <p>Above its capacity, the keyspace <b>deletes the entries that were written longest ago</b>,
    * so use this only for data that can be recomputed. Entries that a {@link Lease} owns are neither
-   * counted nor evicted. Eviction runs in the background: a keyspace can exceed its capacity by
-   * about a fifth while it is being written. In a cluster, each shard of the keyspace gets an equal
-   * share, rounded up.
+   * counted nor evicted. In a cluster, each shard of the keyspace gets an equal share, rounded up.
+   *
+   * <p>Eviction runs in the background, so a capacity is not a hard limit. In an embedded store and
+   * on a standalone node, writes help to evict from a fifth above the capacity, for at most half of
+   * their timeout. Closing an embedded store finishes the eviction that is due, except for an
+   * excess under a tenth in a large keyspace. A Raft pool does not delay writes; its leader deletes
+   * up to about 16,000 entries per round of replication.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} for a keyspace in an eventual pool, a
    *     read-only store, or a node or cluster that has not been upgraded; {@link

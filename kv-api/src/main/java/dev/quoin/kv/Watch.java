@@ -26,6 +26,11 @@ import java.util.concurrent.Flow;
  *
  * <p>A watch supports one consumer: either one thread that calls {@link #next} or iterates, or one
  * subscriber. Any thread may call {@link #close}.
+ *
+ * <p>Changes that happen close together are delivered together, at most about 10 ms late, except to
+ * a watch of a single key. Watches of one client on the same range share their requests, which adds
+ * up to 20 ms. An embedded store and a standalone node keep no history until the first watch
+ * starts.
  */
 public interface Watch extends Iterable<Change>, Flow.Publisher<Change>, AutoCloseable {
   /**

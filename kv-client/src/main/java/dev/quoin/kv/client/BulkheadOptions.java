@@ -3,6 +3,9 @@ package dev.quoin.kv.client;
 /**
  * Limits on the number of concurrent calls of a client. Immutable.
  *
+ * <p>Before a call is rejected, calls to shards that have had no leader for 500 ms fail with {@code
+ * UNAVAILABLE}, to make room for calls to other shards.
+ *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
  * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls
  *     beyond that fail immediately with {@code OVERLOADED}; 0 by default

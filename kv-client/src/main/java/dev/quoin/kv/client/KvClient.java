@@ -60,6 +60,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Closing the client also closes its transport, unless the client was built with {@link
  * KvClientBuilder#keepTransport}.
+ *
+ * <p>Continuations of asynchronous calls may block. They run on one background thread, and threads
+ * are added when waiting continuations have made no progress for 10 ms. If the transport's thread
+ * is blocked, the client ends a call itself, at most 0.2 seconds after its deadline.
  */
 public final class KvClient implements Kv, BackupSource {
   private final Calls calls;

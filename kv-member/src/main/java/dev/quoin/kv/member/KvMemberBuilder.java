@@ -98,6 +98,11 @@ public final class KvMemberBuilder {
    * dev.quoin.kv.spi.runtime.ProcessMemory}, normally half of the heap. The member changes no limit
    * of the process.
    *
+   * <p>Indexes get 80% of the budget beyond 32 MiB, and at least a quarter of it. They also count
+   * against the budget of the process. The change history gets up to 1/16. In-flight requests get
+   * 1/8, from one {@code max-frame} up to 128 MiB. The buffers of each listener get a quarter, and
+   * at least twice {@code max-frame}. These maximums are rarely reached together.
+   *
    * @param bytes from 32 MiB to the maximum heap size
    */
   public KvMemberBuilder memoryBytes(long bytes) {
@@ -182,6 +187,11 @@ public final class KvMemberBuilder {
   /**
    * Opens the directory and starts listening. Does not wait for the other members. If a step fails,
    * everything opened so far is closed.
+   *
+   * <p>The start fails if the name is not in the list, or the list repeats a name or an address; if
+   * the directory belongs to another member or to an embedded store; if the list omits a founder of
+   * the directory's cluster that is not drained; or if at least half of the listed members do not
+   * belong to that cluster.
    *
    * @throws KvException as for {@link Node#start(NodeConfig, NodeParts)}
    */

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * in the calling process, and runs again if another process changes the key meanwhile, unless the
  * cache writes through.
  *
+ * <p>In a write-through cache, the key is locked in the store while the writer runs, so the writer
+ * is called once per change and in order, and only one process loads a missing key. If the store
+ * then rejects the entry, the cache tries to delete the old one.
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  */

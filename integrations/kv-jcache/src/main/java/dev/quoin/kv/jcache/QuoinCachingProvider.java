@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The properties of a cache manager select its store: {@code quoin.endpoints}, {@code
  * quoin.data}, or a {@link Kv} under {@link #KV}. Without any of them, the manager has a temporary
  * store of its own. {@code docs/guides/jcache.md} lists all properties.
+ *
+ * <p>Managers and Spring contexts with the same directory share the store, with the settings of the
+ * first. An unknown {@code quoin.*} name causes a warning, unless it is a system property.
  */
 public final class QuoinCachingProvider implements CachingProvider {
   /** The property whose value is a {@link Kv} to use. The caller remains its owner. */

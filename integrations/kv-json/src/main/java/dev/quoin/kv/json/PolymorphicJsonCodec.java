@@ -31,6 +31,9 @@ import java.util.function.Predicate;
  *
  * <p>Strings, numbers, dates, times, UUIDs, optionals and the common collections are always
  * trusted. An unmodifiable collection is read as a modifiable one with the same order.
+ *
+ * <p>The keys of a map must be strings, numbers, enums, records or similar values, all of one
+ * class. An {@code EnumSet} or {@code EnumMap} can be stored only as a field.
  */
 public final class PolymorphicJsonCodec implements Codec<Object> {
   /** Earlier releases find no class in such a value, so they reject it. */

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the keyspace of the caches its capacity. If that fails, the caches work without one, and
  * one warning says why. Thread-safe.
+ *
+ * <p>The keyspaces {@code default}, {@code jcache} and {@code locks}, and those of the sessions and
+ * of ShedLock, never get a capacity. The store refuses one in an eventual pool, and to a user
+ * without the admin permission on the keyspace.
  */
 final class CacheCapacity implements AutoCloseable {
   static final Capacity DEFAULT = new Capacity(100_000, 256L << 20);

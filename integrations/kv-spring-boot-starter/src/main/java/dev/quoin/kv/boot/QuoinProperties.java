@@ -16,6 +16,10 @@ import org.springframework.boot.convert.DurationUnit;
 /**
  * The {@code quoin.*} properties. An unknown one is an error, so that a typo fails at startup.
  *
+ * <p>A duration may be in Spring Boot's format or in Quoin's, such as {@code 1.5h}. The engine and
+ * the durability have no effect with {@code quoin.endpoints}, and a value other than the default
+ * then causes a warning.
+ *
  * @param endpoints Addresses of one or more nodes, as host:port. Set either this or quoin.data.
  * @param data Directory of an embedded store. Set either this or quoin.endpoints.
  * @param timeout Time limit of each call, including its retries.

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The configured endpoints (seeds) are used until a shard map lists the cluster's members. After
  * that the seeds are only a fallback.
+ *
+ * <p>Other nodes are preferred for 200 ms after a node responds with {@code OVERLOADED}, and for 2
+ * seconds after a call to it ends with {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED}, because it
+ * may be cut off from the cluster. This preference never fails a call.
  */
 public final class Nodes implements Interceptor {
   private final Function<Endpoint, Node> factory;

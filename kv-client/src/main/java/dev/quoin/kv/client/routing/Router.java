@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the map is stale, the node responds with {@code Moved} and the router follows the redirect
  * immediately. Calls wait while their group has no known leader.
+ *
+ * <p>After three redirects, a call waits for a new map. While calls wait, {@link ShardMaps} polls
+ * every 20 to 100 ms, and after 500 ms the calls go through other nodes, which may reach the
+ * leader. A standalone node is asked for a map every 10 seconds, in case it has become a cluster.
  */
 public final class Router implements Interceptor {
   /** The number of redirects that a call follows before it waits for a new shard map. */

@@ -24,6 +24,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * opening or its window is full. When the session expires, the waiting writes move to a new
  * session, as do writes that the node rejected without applying them. The waiting writes also move
  * when a stuck write keeps the window full, because they may be for other shards.
+ *
+ * <p>The window holds 1,023 writes, counted from the oldest unfinished one, and a write counts as
+ * stuck after 500 ms. A write is finished when its response arrives or its deadline passes. Later
+ * requests report the finished writes, and the node then rejects any delayed copy of them.
  */
 final class Session implements Interceptor {
   /** How long a full window may stand still. Shorter would open sessions under ordinary load. */

@@ -21,6 +21,10 @@ import java.util.function.Supplier;
  *
  * <p>In a cluster there is one session per leader node. This keeps the sequence numbers in a batch
  * consecutive, and keeps a shard without a leader from blocking the writes to other leaders.
+ *
+ * <p>Writes that span shards have a session of their own, and so do the writes to a shard that has
+ * had no reachable leader for 500 ms. A session is replaced after 10 minutes without writes,
+ * because nodes drop idle sessions, by default after an hour.
  */
 public final class Sessions implements Interceptor {
   /** The idle time after which a session is replaced. Nodes keep sessions for longer. */

@@ -18,6 +18,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>A waiting value is stale once this process has changed its key outside that transaction, so
  * the commit must not store it.
+ *
+ * <p>The rollback of a nested transaction drops its changes. Callbacks that run in {@code
+ * afterCommit} still read the old values. A scope without a transaction, as under {@code SUPPORTS},
+ * changes the cache at once.
  */
 final class Transactions {
   private final Set<Pending> open = ConcurrentHashMap.newKeySet();

@@ -29,6 +29,8 @@ import org.springframework.integration.support.locks.LockRegistry;
  * <p>The locks belong to a {@link Lease} that is renewed in the background. If it is lost, other
  * processes can acquire them. The former holder finds out on its next call: {@code tryLock} returns
  * false, and {@code lock} and {@code unlock} throw {@link IllegalStateException}.
+ *
+ * <p>Under Spring Boot 4, the locks are plain {@code Lock}s, and not {@code DistributedLock}s.
  */
 public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   private static final int MAX_NAME_BYTES = 200;
