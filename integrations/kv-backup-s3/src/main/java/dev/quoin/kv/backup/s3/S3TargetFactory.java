@@ -9,9 +9,31 @@ import java.util.Map;
 
 /**
  * Opens backup targets of the form {@code s3://bucket/prefix}. Credentials, region and endpoint
- * come from the standard {@code AWS_…} environment variables, which {@code
- * docs/guides/backup-s3.md} lists. With {@code KV_S3_CREDENTIALS=sdk}, the credentials come from
- * the AWS SDK instead, which reads the process's own environment and system properties.
+ * come from the standard {@code AWS_…} environment variables, which {@code docs/guides/backup.md}
+ * lists. With {@code KV_S3_CREDENTIALS=sdk}, the credentials come from the AWS SDK instead, which
+ * reads the process's own environment and system properties.
+ *
+ * <p>Each file is one object of at most 64 MiB. It is uploaded in a single request with its
+ * checksums, so an interrupted upload leaves nothing behind. Backups retry these failures:
+ *
+ * <ul>
+ *   <li>{@code UNAVAILABLE}: no connection, a broken connection or a server error.
+ *   <li>{@code DEADLINE_EXCEEDED}: no progress for 30 seconds, or no result after 10 minutes.
+ *   <li>{@code OVERLOADED}: the server throttles requests.
+ *   <li>{@code NO_SPACE}: the storage is full, or a quota is exceeded.
+ *   <li>{@code IO_ERROR}: a checksum mismatch, a malformed response, a credentials file that has
+ *       become unreadable, or no credentials from the SDK.
+ * </ul>
+ *
+ * <p>They do not retry these:
+ *
+ * <ul>
+ *   <li>{@code UNAUTHENTICATED}: wrong or expired credentials, or a wrong clock.
+ *   <li>{@code FORBIDDEN}: a missing permission, or an object in archive storage.
+ *   <li>{@code NOT_FOUND}: the bucket does not exist.
+ *   <li>{@code TOO_LARGE}: the server or a proxy rejects the size of a request.
+ *   <li>{@code INVALID_ARGUMENT}: a wrong region or endpoint, or an untrusted certificate.
+ * </ul>
  */
 public final class S3TargetFactory implements BackupTargetFactory {
   private static final String SOURCE = "KV_S3_CREDENTIALS";
