@@ -54,6 +54,15 @@ final class SourceTest {
   }
 
   @Test
+  void everyJarHasTheLicense() {
+    assertThat(Modules.all())
+        .allSatisfy(
+            module ->
+                assertThat(SourceTree.directory(module.name()).resolve("target/classes"))
+                    .isDirectoryRecursivelyContaining("glob:**/META-INF/LICENSE"));
+  }
+
+  @Test
   void architectureRulesCoverEveryMavenModule() {
     Set<String> declared = Modules.all().stream().map(Module::name).collect(Collectors.toSet());
     declared.addAll(List.of("kv-bom", "kv-architecture"));

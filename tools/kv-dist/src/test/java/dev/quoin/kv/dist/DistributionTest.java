@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.dist.Distribution.Answer;
 import dev.quoin.kv.dist.Licenses.Library;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -256,6 +259,37 @@ class DistributionTest {
     Pattern thirdParty = Pattern.compile("\"purl\" *: *\"(pkg:maven/(?!dev\\.quoin/)[^?\"]+)");
     assertThat(thirdParty.matcher(sbom).results().map(url -> url.group(1)))
         .hasSameElementsAs(new Licenses(kv).libraries().stream().map(Library::packageUrl).toList());
+  }
+
+  /** The libraries are those of this test's class path, from which the archives were made. */
+  @Test
+  void everyListedLibraryHasAFileInTheArchives() throws Exception {
+    Set<String> shipped = new HashSet<>();
+    for (String jar : List.of("quoin", "quoin-aws", "quoin-rocks", "quoin-tls")) {
+      List<String> files = filesOf(Path.of("target/lib", jar + ".jar"));
+      assertThat(files).as(jar).contains("META-INF/LICENSE");
+      files.stream().filter(name -> !name.equals("META-INF/LICENSE")).forEach(shipped::add);
+    }
+    shipped.remove("META-INF/MANIFEST.MF");
+    String[] classPath = System.getProperty("java.class.path").split(File.pathSeparator, -1);
+
+    for (Library library : new Licenses(kv).libraries()) {
+      List<Path> jars =
+          Stream.of(classPath)
+              .map(Path::of)
+              .filter(jar -> jar.getParent().endsWith(library.artifact() + "/" + library.version()))
+              .toList();
+      assertThat(jars)
+          .as(library.artifact())
+          .isNotEmpty()
+          .allSatisfy(jar -> assertThat(filesOf(jar)).anyMatch(shipped::contains));
+    }
+  }
+
+  private static List<String> filesOf(Path jar) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return zip.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName).toList();
+    }
   }
 
   @Test
