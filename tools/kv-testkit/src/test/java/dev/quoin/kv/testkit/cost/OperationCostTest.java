@@ -41,7 +41,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -112,13 +111,12 @@ final class OperationCostTest {
         Kv kv = steady.client()) {
 
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
-      Cost idle = timers(keyspace, steady);
-      check("replicated", kv, operation -> mean(operation, steady).minus(idle));
+      Function<Runnable, Cost> costOf =
+          work -> mean(work, keyspace, steady).minus(mean(() -> {}, keyspace, steady));
+      check("replicated", kv, costOf);
 
       Map<String, Cost> costs = new LinkedHashMap<>();
-      costs.put(
-          "replicated burst 256",
-          onNewThread(operation -> mean(operation, steady).minus(idle), () -> burst(keyspace)));
+      costs.put("replicated burst 256", onNewThread(costOf, () -> burst(keyspace)));
       steady.run(IDLE_AFTER);
       Runnable minute = () -> steady.run(Duration.ofMinutes(1));
       costs.put(
@@ -126,20 +124,6 @@ final class OperationCostTest {
           onNewThread(work -> meter.onThisThread(work, steady::peerMessages).per(60), minute));
       Budgets.read().check(costs);
     }
-  }
-
-  /** Returns the cost of a {@link #PAUSE} on nodes that have just served a request. */
-  private Cost timers(Keyspace keyspace, SteadyCluster steady) {
-    int pauses = 20;
-    Supplier<Cost> second =
-        () -> {
-          keyspace.count(KeyRange.all());
-          steady.run(PAUSE);
-          return meter
-              .onThisThread(() -> repeat(() -> {}, pauses, steady), steady::peerMessages)
-              .per(pauses);
-        };
-    return Cost.median(Stream.generate(second).limit(7).toList());
   }
 
   /** Starts {@link #BURST} puts at once, spread over all shards, and waits for them. */
@@ -234,15 +218,20 @@ final class OperationCostTest {
   }
 
   /** For the simulation: the mean includes work that only some calls do, and the heartbeats. */
-  private Cost mean(Runnable operation, SteadyCluster steady) {
-    repeat(operation, CALLS / 4, steady);
+  private Cost mean(Runnable operation, Keyspace keyspace, SteadyCluster steady) {
+    repeat(operation, CALLS / 4, keyspace, steady);
     return meter
-        .onThisThread(() -> repeat(operation, CALLS, steady), steady::peerMessages)
+        .onThisThread(() -> repeat(operation, CALLS, keyspace, steady), steady::peerMessages)
         .per(CALLS);
   }
 
-  private static void repeat(Runnable operation, int calls, SteadyCluster steady) {
+  private static void repeat(
+      Runnable operation, int calls, Keyspace keyspace, SteadyCluster steady) {
     for (int i = 0; i < calls; i++) {
+      if (i % 20 == 0) {
+        // Without reads the nodes slow their timers, which would offset the operation's cost.
+        keyspace.count(KeyRange.all());
+      }
       operation.run();
       steady.run(PAUSE);
     }
