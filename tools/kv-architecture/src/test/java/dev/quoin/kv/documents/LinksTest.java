@@ -52,7 +52,7 @@ final class LinksTest {
   @Test
   void sourceFilesMentionOnlyExistingManualPages() throws IOException {
     List<Path> roots;
-    try (Stream<Path> all = Files.list(ROOT)) {
+    try (Stream<Path> all = Files.find(ROOT, 2, (path, file) -> file.isDirectory())) {
       roots =
           Stream.concat(
                   all.map(module -> module.resolve("src/main")), Stream.of(ROOT.resolve("deploy")))
