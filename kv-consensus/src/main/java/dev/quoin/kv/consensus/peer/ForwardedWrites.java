@@ -15,18 +15,24 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the puts and deletes that one {@link Burst} forwards to a node in one call. Each keeps its
+ * Sends the puts and deletes that one {@link Burst} forwards to a node in few calls. Each keeps its
  * own deadline and result. Thread-safe and non-blocking.
+ *
+ * <p>A call ends with its slowest write, so writes share one only if they belong to the same group
+ * and have nearly the same deadline.
  *
  * <p>No write of such a call waits for a lock, which would delay the others. One that is not
  * applied for any reason, including an older release on that node, is repeated in a call of its
@@ -38,10 +44,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ForwardedWrites {
-  /** The largest submission that shares a call, and the size at which a call is full. */
+  /** The largest submission that shares a call. */
   static final int MAX_WRITE_BYTES = 4 << 10;
 
-  private static final int MAX_CALL_BYTES = 128 << 10;
+  /** Small enough to stay off the bulk link, where a call could wait behind a snapshot. */
+  private static final int MAX_CALL_BYTES = 15 << 10;
+
+  private static final long MAX_DEADLINE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final int NOT_APPLIED = 0;
   private static final int APPLIED = 1;
@@ -76,18 +85,38 @@ final class ForwardedWrites {
   }
 
   private void flush() {
-    while (!unsent.isEmpty()) {
-      List<Write> writes = new ArrayList<>();
-      int bytes = 0;
-      for (Write next; bytes < MAX_CALL_BYTES && (next = unsent.poll()) != null; ) {
-        writes.add(next);
-        bytes += next.body.length() + 2 * Long.BYTES;
+    Map<Long, Call> open = new LinkedHashMap<>();
+    for (Write next; (next = unsent.poll()) != null; ) {
+      Call call = open.get(next.group);
+      if (call == null || !call.accepts(next)) {
+        if (call != null) {
+          send(call);
+        }
+        call = new Call();
+        open.put(next.group, call);
       }
-      if (writes.size() > 1) {
-        send(writes, bytes);
-      } else {
-        writes.forEach(this::sendAlone);
-      }
+      call.add(next);
+    }
+    open.values().forEach(this::send);
+  }
+
+  /** The writes for one group that will share a call. */
+  private static final class Call {
+    final List<Write> writes = new ArrayList<>();
+    int bytes;
+
+    boolean accepts(Write write) {
+      return bytes + sizeOf(write) <= MAX_CALL_BYTES
+          && Math.abs(write.deadlineNanos - writes.get(0).deadlineNanos) <= MAX_DEADLINE_GAP_NANOS;
+    }
+
+    void add(Write write) {
+      writes.add(write);
+      bytes += sizeOf(write);
+    }
+
+    private static int sizeOf(Write write) {
+      return write.body.length() + 2 * Long.BYTES;
     }
   }
 
@@ -105,10 +134,15 @@ final class ForwardedWrites {
                 });
   }
 
-  private void send(List<Write> writes, int bytes) {
+  private void send(Call call) {
+    List<Write> writes = call.writes;
+    if (writes.size() == 1) {
+      sendAlone(writes.get(0));
+      return;
+    }
     long now = clock.nanos();
     long longestNanos = 0;
-    BinaryWriter out = new BinaryWriter().reserve(bytes);
+    BinaryWriter out = new BinaryWriter().reserve(call.bytes);
     for (Write write : writes) {
       long remainingNanos = Math.max(0, write.deadlineNanos - now);
       longestNanos = Math.max(longestNanos, remainingNanos);

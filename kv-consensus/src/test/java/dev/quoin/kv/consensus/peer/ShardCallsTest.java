@@ -199,6 +199,27 @@ class ShardCallsTest {
   }
 
   @Test
+  void stalledWriteDelaysNoWriteWithAnotherGroupOrAnEarlierDeadline() {
+    List<CompletableFuture<Applied>> results = new ArrayList<>();
+    long later = soon + Duration.ofMinutes(1).toNanos();
+    Burst.run(
+        () -> {
+          results.add(calls.submit("b", GROUP + 1, PUT, later));
+          results.add(calls.submit("b", GROUP, PUT, soon));
+          results.add(calls.submit("b", GROUP, PUT, later));
+        });
+    pair.time.run();
+    assertFailed(results.get(0), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+
+    pair.time.advance(Duration.ofMillis(1_100));
+    pair.a.tick();
+    pair.time.run();
+
+    assertFailed(results.get(1), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
+    assertThat(results.get(2)).isNotDone();
+  }
+
+  @Test
   void olderNodeGetsTheWritesOfABurstOneByOne() {
     pair.b.serve(
         Kind.SUBMIT_MANY,
