@@ -1,9 +1,11 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -35,6 +37,14 @@ final class ReplicaStorage extends ForwardingStorageEngine {
       Map<String, String> settings) {
     Observer observer = new Observer(listener, new CopyOnWriteArrayList<>());
     StorageEngine engine = factory.open(directory, platform, observer, settings);
+    if (engine.capabilities().contains(Capability.NO_SYNC)) {
+      engine.close();
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "a node of a cluster needs an engine that can sync, and %s cannot with its settings"
+                  .formatted(factory.name())
+              + "; change quoin.store.settings");
+    }
     List<StorageEngine> underneath =
         observer.engines.stream().filter(it -> !it.equals(engine)).toList();
     engine.markAsReplica();
