@@ -23,23 +23,28 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops one of three node processes with SIGSTOP while a client with default settings is busy. */
 @Tag("campaign")
 @Timeout(180)
 final class PausedNodeTest {
-  private static final int THREADS = 32;
   private static final Duration BOUND = Duration.ofSeconds(3);
 
   private final AtomicLong calls = new AtomicLong();
   private final Queue<KvException> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  @Test
-  void callsAvoidAPausedNodeAndReturnToItWithinThreeSeconds(@TempDir Path directory)
+  /**
+   * The breaker opens only if 25 calls are waiting for the node when the client gives up on its
+   * connections. With fewer, the client avoids the node because it cannot connect again.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 64})
+  void callsAvoidAPausedNodeAndReturnToItWithinThreeSeconds(int callers, @TempDir Path directory)
       throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, "mmap", "128m", List.of(), directory);
         KvClient client =
@@ -48,7 +53,7 @@ final class PausedNodeTest {
                 .endpoints(cluster.endpoints().toArray(String[]::new))
                 .build()) {
       Endpoint paused = client.admin().map().nodes().get("n1").endpoints().get("netty");
-      List<Thread> threads = startLoad(client.keyspace(Kv.DEFAULT_KEYSPACE));
+      List<Thread> threads = startLoad(client.keyspace(Kv.DEFAULT_KEYSPACE), callers);
       try {
         timeUntil(() -> calls.get() > 10_000 && load(client, paused) > 0);
 
@@ -56,7 +61,7 @@ final class PausedNodeTest {
         Duration avoidedAfter;
         try {
           avoidedAfter = lastUse(client, paused);
-          assertThat(status(client, paused).breaker()).isNotEqualTo(BreakerState.CLOSED);
+          assertThat(status(client, paused).connections()).isZero();
           long before = calls.get();
           timeUntil(() -> calls.get() > before + 1_000);
         } finally {
@@ -83,9 +88,9 @@ final class PausedNodeTest {
     }
   }
 
-  private List<Thread> startLoad(Keyspace keyspace) {
+  private List<Thread> startLoad(Keyspace keyspace, int callers) {
     List<Thread> threads = new ArrayList<>();
-    for (int i = 0; i < THREADS; i++) {
+    for (int i = 0; i < callers; i++) {
       Thread thread = new Thread(() -> callUntilStopped(keyspace));
       thread.start();
       threads.add(thread);
