@@ -75,7 +75,7 @@ record EngineComparison(
   /** Returns whether another round would end within the time limit, if there is one. */
   private boolean hasTimeForAnother(int done, long elapsedNanos) {
     Duration limit = options.timeLimit();
-    return done == 0 || limit == null || elapsedNanos + elapsedNanos / done * 1.1 < limit.toNanos();
+    return done == 0 || limit == null || elapsedNanos + 1.1 * elapsedNanos / done < limit.toNanos();
   }
 
   private void runRound(List<ChildMain.Source> sources, Path directory)

@@ -184,6 +184,16 @@ record EngineReport(
     Map<String, String> settings = new LinkedHashMap<>();
     kinds.forEach(kind -> settings.put(kind.name(), kind.settings() + "; " + kind.durabilities()));
     return JsonReport.of(
-        header, rounds, ratios(), json -> JsonReport.texts(json, "settings", settings));
+        header,
+        rounds,
+        ratios(),
+        json -> {
+          JsonReport.texts(json, "settings", settings);
+          json.writeArrayFieldStart("warnings");
+          for (String warning : warnings) {
+            json.writeString(warning);
+          }
+          json.writeEndArray();
+        });
   }
 }

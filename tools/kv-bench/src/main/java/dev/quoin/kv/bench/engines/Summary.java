@@ -29,8 +29,11 @@ record Summary(List<String> contenders, List<Line> lines) {
    */
   private static final double MARGIN = 1.15;
 
-  /** The same for a quick run, whose samples are short, and for fewer than three rounds. */
+  /** The same for a quick run, whose samples are short, and for two rounds. */
   private static final double WIDE_MARGIN = 1.5;
+
+  /** The same for a single round, which does not show how much the results vary. */
+  private static final double SINGLE_ROUND_MARGIN = 3;
 
   private record Measure(String title, Row row, Metric metric) {}
 
@@ -143,6 +146,9 @@ record Summary(List<String> contenders, List<Line> lines) {
   }
 
   static double margin(boolean quick, int rounds) {
+    if (rounds < 2) {
+      return SINGLE_ROUND_MARGIN;
+    }
     return quick || rounds < 3 ? WIDE_MARGIN : MARGIN;
   }
 

@@ -1,5 +1,7 @@
 package dev.quoin.kv.bench.workload;
 
+import java.util.stream.IntStream;
+
 /**
  * The version that each key of a store must have at least. A thread records a write after it has
  * returned, so another thread that races with it at worst expects too little.
@@ -18,6 +20,10 @@ final class Ledger {
 
   int version(long ordinal) {
     return versions[(int) ordinal];
+  }
+
+  long deleted() {
+    return IntStream.range(0, versions.length).filter(i -> versions[i] == DELETED).count();
   }
 
   void record(long ordinal, int version) {

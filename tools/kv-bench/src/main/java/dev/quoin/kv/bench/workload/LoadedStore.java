@@ -92,6 +92,12 @@ final class LoadedStore {
       trial.verify(store, ledger::version);
       trial.emit(Row.DELETE, deletes.result(1, 0));
     }
+    if (plan.has(Row.OVERWRITE) || plan.has(Row.DELETE)) {
+      trial.step("verify a scan after the changes");
+      ScanCheck check = ScanCheck.all(data, ledger, trial.kind.ordered(), false);
+      store.scan(false, check);
+      check.end();
+    }
   }
 
   private void shortScans(Permutation order) throws Exception {

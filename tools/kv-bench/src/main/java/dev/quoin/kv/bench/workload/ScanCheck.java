@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class ScanCheck implements Contender.EntrySink {
   private static final int MAX_PENDING_BYTES = 256 << 10;
 
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   private record Scanned(
       byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {}
 
   private final Dataset data;
   private final Ledger ledger;
-  private final long first;
   private final int step;
   private final long count;
 
@@ -29,6 +29,7 @@ final class ScanCheck implements Contender.EntrySink {
 
   private final List<Scanned> pending = new ArrayList<>();
   private long pendingBytes;
+  private long next;
   private long seen;
   private long checkNanos;
 
@@ -36,7 +37,7 @@ final class ScanCheck implements Contender.EntrySink {
       Dataset data, Ledger ledger, long first, int step, long count, boolean isOrdered) {
     this.data = data;
     this.ledger = ledger;
-    this.first = first;
+    this.next = first;
     this.step = step;
     this.count = count;
     this.unordered = isOrdered ? null : new BitSet();
@@ -48,7 +49,7 @@ final class ScanCheck implements Contender.EntrySink {
         ledger,
         reverse ? data.entries() - 1 : 0,
         reverse ? -1 : 1,
-        data.entries(),
+        data.entries() - ledger.deleted(),
         isOrdered);
   }
 
@@ -75,7 +76,11 @@ final class ScanCheck implements Contender.EntrySink {
   }
 
   private void check(Scanned entry) {
-    long expected = first + step * seen;
+    while (next >= 0 && next < data.entries() && ledger.version(next) == Ledger.DELETED) {
+      next += step;
+    }
+    long expected = next;
+    next += step;
     long ordinal = data.ordinal(entry.key, entry.keyOffset, entry.keyLength, expected);
     if (ordinal < 0 || (unordered == null ? ordinal != expected : unordered.get((int) ordinal))) {
       throw new IllegalStateException(
@@ -86,6 +91,9 @@ final class ScanCheck implements Contender.EntrySink {
       unordered.set((int) ordinal);
     }
     int version = ledger.version(ordinal);
+    if (version == Ledger.DELETED) {
+      throw new IllegalStateException("the scan returned a deleted key");
+    }
     data.check(ordinal, version, version, entry.value, entry.offset, entry.length);
     seen++;
   }

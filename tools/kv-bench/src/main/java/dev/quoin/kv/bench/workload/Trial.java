@@ -30,6 +30,8 @@ public final class Trial {
   /** The most data in a bulk write, or in the operations that a thread prepares at once. */
   private static final int MAX_PREPARED_BYTES = 8 << 20;
 
+  private static final int PROBED_ENTRIES = 10;
+
   /** A measurement that the store does not offer, which is not a failure. */
   static final class Skipped extends Exception {
     Skipped(String reason) {
@@ -89,8 +91,8 @@ public final class Trial {
   }
 
   /**
-   * Reopens a store with one entry. This shows whether the contender keeps data at all, and loads
-   * its classes and libraries before anything is measured.
+   * Reopens a store with a few entries. This shows whether the contender keeps data at all, and
+   * loads its classes and libraries before anything is measured.
    */
   void probe() throws Exception {
     if (kind.supports(plan.durability())) {
@@ -98,14 +100,28 @@ public final class Trial {
           Row.RUN,
           () -> {
             Path files = directory.resolve("probe");
+            long written = Math.min(PROBED_ENTRIES, data.entries());
             try (Contender store = open(files, plan.durability())) {
-              store.put(store.key(data.key(0)), store.value(data.value(0, 1)));
+              for (long i = 0; i < written; i++) {
+                store.put(store.key(data.key(i)), store.value(data.value(i, 1)));
+              }
             }
+            int kept = 0;
             try (Contender store = open(files, plan.durability())) {
-              persistent =
-                  store.get(
-                      store.key(data.key(0)),
-                      (array, offset, length) -> data.check(0, 1, 1, array, offset, length));
+              for (long i = 0; i < written; i++) {
+                long ordinal = i;
+                if (store.get(
+                    store.key(data.key(i)),
+                    (array, offset, length) -> data.check(ordinal, 1, 1, array, offset, length))) {
+                  kept++;
+                }
+              }
+            }
+            persistent = kept > 0;
+            if (persistent && kept < written) {
+              throw new IllegalStateException(
+                  "the store kept only %s of %s entries when it was closed"
+                      .formatted(kept, written));
             }
             Directories.remove(files);
           });

@@ -98,12 +98,12 @@ class EngineReportTest {
 
   @Test
   void contenderThatFailedInAnyWorkloadCannotWin() {
-    rate("mmap", Row.PUT, 2);
+    rate("mmap", Row.PUT, 4);
     rate("rocks", Row.PUT, 1);
     rate("mine", Row.PUT, 100);
     add("mine", Row.RUN, Result.failed("wrong value"));
 
-    assertThat(verdicts()).containsExactly("mmap, 2.00x");
+    assertThat(verdicts()).containsExactly("mmap, 4.00x");
     assertThat(report().report(List.of()).toString())
         .containsPattern("1.00 +failed")
         .contains("FAILED: mine: wrong value");

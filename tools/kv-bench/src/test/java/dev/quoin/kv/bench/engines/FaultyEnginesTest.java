@@ -17,6 +17,9 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +36,8 @@ class FaultyEnginesTest {
         "ignores-deletes|delete|was deleted, but has a value",
         "ignores-overwrites|overwrite|it is stale",
         "ignores-overwrites|mixed|it is stale",
+        "scans-deleted-keys|delete|the scan skipped, repeated or invented",
+        "loses-last-write|get|kept only 9 of 10 entries",
         "skips-in-scans|scan|the scan skipped",
         "skips-in-scans|short-scan|the scan skipped"
       })
@@ -75,6 +80,22 @@ class FaultyEnginesTest {
         Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
       return new ForwardingStorageEngine(
           new MmapEngineFactory().open(directory, platform, listener, settings)) {
+        private final Set<Bytes> hidden = ConcurrentHashMap.newKeySet();
+        private volatile Runnable undoLastPut = () -> {};
+
+        @Override
+        public @Nullable Bytes get(Table table, Bytes key) {
+          return hidden.contains(key) ? null : super.get(table, key);
+        }
+
+        @Override
+        public void close() {
+          if (has("loses-last-write")) {
+            undoLastPut.run();
+          }
+          super.close();
+        }
+
         @Override
         public void write(WriteBatch batch, Durability durability) {
           if (!has("drops-batches") || durability == Durability.SYNC) {
@@ -86,12 +107,15 @@ class FaultyEnginesTest {
         public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
           if (!has("ignores-overwrites") || !isData(table) || get(table, key) == null) {
             super.put(table, key, head, body, durability);
+            undoLastPut = isData(table) ? () -> delete(table, key, durability) : undoLastPut;
           }
         }
 
         @Override
         public void delete(Table table, Bytes key, Durability durability) {
-          if (!has("ignores-deletes")) {
+          if (has("scans-deleted-keys")) {
+            hidden.add(key);
+          } else if (!has("ignores-deletes")) {
             super.delete(table, key, durability);
           }
         }
