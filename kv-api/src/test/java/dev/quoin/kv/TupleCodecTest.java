@@ -120,6 +120,7 @@ final class TupleCodecTest {
   void bytesEqualThoseOfFoundationDb() {
     for (int i = 0; i < 50_000; i++) {
       All key = randomKey();
+      Instant time = key.time();
       Tuple expected =
           Tuple.from(
               key.flag(),
@@ -128,8 +129,8 @@ final class TupleCodecTest {
               key.day().name(),
               key.small(),
               key.large(),
-              key.time().getEpochSecond(),
-              key.time().getNano(),
+              time.getEpochSecond(),
+              time.getNano(),
               key.date().toEpochDay(),
               key.id());
 

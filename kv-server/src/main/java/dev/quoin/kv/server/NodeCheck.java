@@ -1,5 +1,7 @@
 package dev.quoin.kv.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
@@ -70,8 +72,8 @@ public final class NodeCheck {
           () ->
               ClusterNode.checkConsensus(
                   parts.consensus().get(), config.name(), cluster.founders().keySet()));
-      check(parts.log()::get);
-      check(parts.peers()::get);
+      check(() -> requireNonNull(parts.log().get()));
+      check(() -> requireNonNull(parts.peers().get()));
       check(() -> checkPeers(cluster));
     }
     if (config.security().enabled()) {

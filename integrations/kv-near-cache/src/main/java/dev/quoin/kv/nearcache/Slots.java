@@ -81,7 +81,9 @@ final class Slots {
   }
 
   private static long bytes(Bytes key, Slot slot) {
-    return OVERHEAD_BYTES + key.length() + (slot.entry == null ? 0 : slot.entry.value().length());
+    return (long) OVERHEAD_BYTES
+        + key.length()
+        + (slot.entry == null ? 0 : slot.entry.value().length());
   }
 
   String keyspace() {

@@ -523,16 +523,20 @@ public final class ClusterNode implements Cluster {
     try {
       upkeep.leave();
     } finally {
-      try {
-        synchronized (opened) {
-          opened.close();
-        }
-      } catch (RuntimeException | Error e) {
-        recordIfOfDisk(e);
-        throw e;
-      } finally {
-        closed.complete(true);
+      closeOpened();
+    }
+  }
+
+  private void closeOpened() {
+    try {
+      synchronized (opened) {
+        opened.close();
       }
+    } catch (RuntimeException | Error e) {
+      recordIfOfDisk(e);
+      throw e;
+    } finally {
+      closed.complete(true);
     }
   }
 
