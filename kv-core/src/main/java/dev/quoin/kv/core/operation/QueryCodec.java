@@ -50,7 +50,7 @@ public final class QueryCodec {
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
-          case READ_COPY -> copy(keyspace, in);
+          case READ_COPY -> copy(in);
           case READ_SIZE -> new Query.ReadSize(keyspace, CommandCodec.range(in));
           case LOAD -> new Query.Load(keyspace, key(in));
           case READ_KEYS ->
@@ -62,6 +62,9 @@ public final class QueryCodec {
           case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotQuery.decode(kind, in);
           default -> throw in.malformed("query type: " + kind + " (expected: 1 to 13)");
         };
+    if (query.keyspace() != keyspace) {
+      throw in.malformed("keyspace: " + keyspace + " (expected: none for this query)");
+    }
     in.end();
     return query;
   }
@@ -88,10 +91,7 @@ public final class QueryCodec {
     return scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE));
   }
 
-  private static Query copy(int keyspace, BinaryReader in) {
-    if (keyspace != Query.ReadChanges.NO_KEYSPACE) {
-      throw in.malformed("keyspace: " + keyspace + " (expected: none, as a copy covers all)");
-    }
+  private static Query copy(BinaryReader in) {
     return new Query.ReadCopy(
         CopyPage.Position.read(in), in.number("page size", 1, CopyPage.MAX_BYTES));
   }
