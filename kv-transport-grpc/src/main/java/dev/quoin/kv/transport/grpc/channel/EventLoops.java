@@ -1,5 +1,7 @@
 package dev.quoin.kv.transport.grpc.channel;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
@@ -9,10 +11,15 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.AbstractNioChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.UnixChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +30,7 @@ public final class EventLoops implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;
 
   private final EventLoopGroup group;
+  private final List<ServerChannel> serverSockets = new CopyOnWriteArrayList<>();
 
   public EventLoops(String name, int threads) {
     IoHandlerFactory io = NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -49,7 +57,9 @@ public final class EventLoops implements AutoCloseable {
   }
 
   public ServerChannel newServerChannel() {
-    return NATIVE ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    ServerChannel socket = NATIVE ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    serverSockets.add(socket);
+    return socket;
   }
 
   Class<? extends Channel> clientChannel() {
@@ -71,6 +81,22 @@ public final class EventLoops implements AutoCloseable {
     var ended = group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (!isCurrentThread()) {
       ended.awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      if (ended.isDone()) {
+        // A loop that has died of an OutOfMemoryError has left its port bound.
+        serverSockets.forEach(EventLoops::closeSocket);
+      }
+    }
+  }
+
+  private static void closeSocket(Channel channel) {
+    try {
+      if (channel instanceof UnixChannel unix) {
+        unix.fd().close();
+      } else if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+        nio.ch().close();
+      }
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot close " + channel + ": " + e, e);
     }
   }
 }

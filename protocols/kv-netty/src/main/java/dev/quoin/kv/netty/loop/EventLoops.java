@@ -1,5 +1,7 @@
 package dev.quoin.kv.netty.loop;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -8,11 +10,14 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -73,6 +78,19 @@ public final class EventLoops implements AutoCloseable {
   /** Returns the server socket channel class that matches these event loops. */
   public Class<? extends ServerChannel> serverSocket() {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /** Closes the socket of a channel whose loop has ended, unless it is closed already. */
+  public static void closeSocket(Channel channel) {
+    try {
+      if (channel instanceof UnixChannel unix) {
+        unix.fd().close();
+      } else if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+        nio.ch().close();
+      }
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot close " + channel + ": " + e, e);
+    }
   }
 
   /** Stops the threads and waits for them to exit, unless called from one of them. Idempotent. */

@@ -1,12 +1,14 @@
 package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.spi.transport.ListenOptions;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of one listener on one event loop. A single periodic timer checks the timeouts of
- * all of them. Except for {@link #forEach}, methods must be called on that loop.
+ * all of them. Unless they say otherwise, methods must be called on that loop.
  */
 final class ListenerLoop {
   private static final long MAX_CHECK_INTERVAL_NANOS = 1_000_000_000;
@@ -92,13 +94,25 @@ final class ListenerLoop {
     }
   }
 
-  /** Runs {@code task} for each connection on the event loop. May be called from any thread. */
+  /**
+   * Runs {@code task} for each connection on the event loop, unless that has ended. May be called
+   * from any thread.
+   */
   void forEach(Consumer<ConnectionGuard> task, Runnable afterwards) {
-    loop.execute(
-        () -> {
-          List.copyOf(guards).forEach(task);
-          afterwards.run();
-        });
+    try {
+      loop.execute(
+          () -> {
+            List.copyOf(guards).forEach(task);
+            afterwards.run();
+          });
+    } catch (RejectedExecutionException ended) {
+      afterwards.run();
+    }
+  }
+
+  /** Returns the connections that the loop has left open. Call it only after the loop has ended. */
+  List<Channel> leftOpen() {
+    return guards.stream().map(ConnectionGuard::channel).filter(Channel::isOpen).toList();
   }
 
   private void check() {

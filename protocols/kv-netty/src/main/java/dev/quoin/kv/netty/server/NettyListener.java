@@ -22,6 +22,9 @@ final class NettyListener implements Listener {
   /** How long to wait for connections to close during shutdown, once their responses are sent. */
   private static final long GRACE_NANOS = 500_000_000;
 
+  /** A loop that dies never runs the task that closes the socket. */
+  private static final long UNBIND_SECONDS = 2;
+
   private final Endpoint endpoint;
   private final Channel socket;
   private final EventLoops loops;
@@ -57,7 +60,7 @@ final class NettyListener implements Listener {
 
   @Override
   public boolean drain(Duration timeout) {
-    socket.close().awaitUninterruptibly();
+    socket.close().awaitUninterruptibly(UNBIND_SECONDS, TimeUnit.SECONDS);
     Queue<CompletableFuture<?>> drains = new ConcurrentLinkedQueue<>();
     Queue<CompletableFuture<?>> closes = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] started =
@@ -115,7 +118,7 @@ final class NettyListener implements Listener {
     boolean mayWait =
         listenerLoops.stream().noneMatch(listenerLoop -> listenerLoop.loop().inEventLoop());
     if (mayWait) {
-      unbound.awaitUninterruptibly();
+      unbound.awaitUninterruptibly(UNBIND_SECONDS, TimeUnit.SECONDS);
     }
     Queue<CompletableFuture<?>> abandoned = new ConcurrentLinkedQueue<>();
     for (ListenerLoop listenerLoop : listenerLoops) {
@@ -130,5 +133,17 @@ final class NettyListener implements Listener {
       await(all(abandoned), clock.nanos() + GRACE_NANOS);
     }
     loops.close();
+    if (mayWait) {
+      closeLeftovers();
+    }
+  }
+
+  /**
+   * A loop that has died of an {@link OutOfMemoryError} has closed nothing, and its port would stay
+   * bound for the life of the process.
+   */
+  private void closeLeftovers() {
+    EventLoops.closeSocket(socket);
+    listenerLoops.forEach(loop -> loop.leftOpen().forEach(EventLoops::closeSocket));
   }
 }
