@@ -104,7 +104,10 @@ class FullClusterTest {
       assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE);
       assertThat(full.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       assertThat(full).hasMessageContaining("the index memory of node n2 is full");
-      assertThat(node(cluster, "n2").warnings()).containsOnlyKeys("memory");
+      // Each start gives a simulated clock a random skew, which may add a warning of its own.
+      assertThat(node(cluster, "n2").warnings().keySet())
+          .contains("memory")
+          .isSubsetOf("memory", "clock");
       assertThat(node(cluster, "n1").fullness().get("n2").memory().isFull()).isTrue();
 
       keyspace.put(utf8("key-1"), utf8("overwritten"));
