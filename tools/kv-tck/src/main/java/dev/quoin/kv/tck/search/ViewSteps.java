@@ -122,7 +122,10 @@ final class ViewSteps {
             Set.copyOf(Stack.KEYSPACES),
             Duration.ofHours(1),
             view -> {
-              writes.forEach(write -> write.action().accept(run));
+              for (Step write : writes) {
+                write.action().accept(run);
+                CapacitySteps.awaitEvictions(run);
+              }
               TypedReadView<Bytes, Bytes> typed = View.typed(run, name).in(view);
               run.check(
                   now -> expected,
