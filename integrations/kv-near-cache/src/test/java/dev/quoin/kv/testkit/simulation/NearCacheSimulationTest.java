@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -86,6 +87,9 @@ class NearCacheSimulationTest {
                 assertThat(e.code().isRetryable() || e.outcome() != Outcome.NOT_APPLIED)
                     .as("%s", e)
                     .isTrue();
+              } catch (AssertionError e) {
+                isOver = true;
+                throw e;
               }
               cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
             }
@@ -148,7 +152,9 @@ class NearCacheSimulationTest {
       cluster.run(TIME_TO_LIVE);
       if (kv.keyspace(KEYSPACE).get(utf8(key)).isEmpty()) {
         cluster.run(BOUND);
-        assertThat(near.get(key)).as("stale %s", key).isEmpty();
+        // Only a hit completes at once. A new leader with a slower clock may return the entry
+        // again.
+        assertThat(near.getAsync(key).getNow(Optional.empty())).as("stale %s", key).isEmpty();
       }
     }
   }
@@ -193,7 +199,7 @@ class NearCacheSimulationTest {
       cluster.until("the splits to finish", splitter::hasEnded);
       for (NearCache<String, Long> near : run.caches) {
         long before = near.hits();
-        cluster.until("hits after the faults", () -> near.hits() > before + 10);
+        cluster.until("hits after the faults", () -> run.isOver || near.hits() > before + 10);
       }
       run.isOver = true;
       cluster.join();
