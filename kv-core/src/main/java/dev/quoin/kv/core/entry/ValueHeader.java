@@ -147,6 +147,13 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return (int) INT.get(array, start + at);
   }
 
+  /** Returns whether a stored value starts with the format and flags of a header. */
+  static boolean hasFormat(Bytes stored) {
+    byte[] array = UnsafeBytes.array(stored);
+    int start = UnsafeBytes.offset(stored);
+    return stored.length() > 1 && array[start] == FORMAT && (array[start + 1] & ~FLAG_EXPIRY) == 0;
+  }
+
   /** Returns this header with the given expiry, which may be {@link #NEVER}. */
   public ValueHeader expiringAt(long millis) {
     return millis == expiresAtMillis ? this : new ValueHeader(index, ordinal, timestamp, millis);

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.entry;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Capability;
@@ -24,7 +25,7 @@ public final class VerifiedLookup {
   /**
    * Returns a stored value, which the caller must verify, or null if the key is absent.
    *
-   * @throws KvException DAMAGED if the key is not found and an entry next to it is damaged
+   * @throws KvException DAMAGED if the key is not found and a damaged entry next to it may hide it
    */
   public static @Nullable Bytes get(StorageEngine engine, Table table, Bytes key) {
     return get(engine, engine, table, key);
@@ -37,8 +38,8 @@ public final class VerifiedLookup {
     if (stored == null
         && !engine.capabilities().contains(Capability.CHECKSUMS)
         && hasHeaders(table)) {
-      verifyFirst(reader, table, ScanRange.forward(new KeyRange(key, null)));
-      verifyFirst(reader, table, new ScanRange(new KeyRange(null, key), true, false));
+      verifyFirst(reader, table, key, false);
+      verifyFirst(reader, table, key, true);
     }
     return stored;
   }
@@ -48,11 +49,44 @@ public final class VerifiedLookup {
     return StoreLayout.isKeyspace(table.name()) && !table.name().equals(EXPIRY_INDEX);
   }
 
-  private static void verifyFirst(StorageReader reader, Table table, ScanRange range) {
-    try (Cursor cursor = reader.scan(table, range)) {
-      if (cursor.next()) {
-        ValueHeader.decode(table.name(), cursor.key(), cursor.value());
+  private static void verifyFirst(StorageReader reader, Table table, Bytes key, boolean reverse) {
+    KeyRange range = reverse ? new KeyRange(null, key) : new KeyRange(key, null);
+    try (Cursor cursor = reader.scan(table, new ScanRange(range, reverse, false))) {
+      KvException damage = cursor.next() ? damage(table, cursor.key(), cursor.value()) : null;
+      if (damage != null && mayHide(table, key, cursor, reverse)) {
+        throw damage;
       }
+    }
+  }
+
+  /**
+   * Returns whether the damaged entry at the cursor may be the one of {@code key}, or may have
+   * misdirected the search. Otherwise one bad value would fail the reads of all absent keys near
+   * it.
+   */
+  private static boolean mayHide(Table table, Bytes key, Cursor cursor, boolean reverse) {
+    // The header follows the key, so damage that covers both leaves no format byte.
+    if (!ValueHeader.hasFormat(cursor.value()) || damage(table, key, cursor.value()) == null) {
+      return true;
+    }
+    // If the search stopped too early, the next entry is not beyond the key.
+    if (!cursor.next()) {
+      return false;
+    }
+    int order = cursor.key().compareTo(key);
+    return (reverse ? order >= 0 : order <= 0)
+        || damage(table, cursor.key(), cursor.value()) != null;
+  }
+
+  private static @Nullable KvException damage(Table table, Bytes key, Bytes stored) {
+    try {
+      ValueHeader.decode(table.name(), key, stored);
+      return null;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      return e;
     }
   }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,9 +38,27 @@ final class DamagedLmdbKeyTest {
     return utf8("key-%02d-m".formatted(number));
   }
 
-  /** The damaged key stays in order, or sorts before or after all others. */
+  @Test
+  void damagedValueFailsOnlyTheReadsOfItsOwnKey() throws IOException {
+    try (Kv kv = open()) {
+      kv.keyspace(Kv.DEFAULT_KEYSPACE).put(key(1), utf8("good"));
+      kv.keyspace(Kv.DEFAULT_KEYSPACE).put(key(3), utf8("precious"));
+    }
+    Path file = directory.resolve("data.mdb");
+    String content = Files.readString(file, ISO_8859_1);
+    Files.writeString(file, content.replace("precious", "prXcious"), ISO_8859_1);
+
+    try (Kv kv = open()) {
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      assertFails(ErrorCode.DAMAGED, () -> keyspace.get(key(3)));
+      assertThat(keyspace.get(key(2))).isEmpty();
+      assertThat(keyspace.get(key(4))).isEmpty();
+    }
+  }
+
+  /** The damaged key stays in order, sorts before or after all others, or equals another. */
   @ParameterizedTest
-  @ValueSource(strings = {"key-14-n", "key-14-l", "aey-14-m", "zey-14-m"})
+  @ValueSource(strings = {"key-14-n", "key-14-l", "aey-14-m", "zey-14-m", "key-11-m", "key-17-m"})
   void damagedKeyMakesNoEntryAppearAbsent(String damaged) throws IOException {
     try (Kv kv = open()) {
       for (int i = 0; i < KEYS; i++) {
