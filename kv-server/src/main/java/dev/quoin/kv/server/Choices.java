@@ -32,7 +32,8 @@ final class Choices {
   private static final String CONSENSUS = "quoin.cluster.consensus";
   private static final String PEER_TRANSPORT = "quoin.cluster.peer.transport";
 
-  private static final System.Logger LOG = System.getLogger(NodeModule.class.getName());
+  /** Named by a string, because loading that class would need Guice, which a member does not. */
+  private static final System.Logger LOG = System.getLogger("dev.quoin.kv.server.NodeModule");
 
   private final NodeSettings settings;
   private final NodeBuilder code;
