@@ -2,6 +2,7 @@ package dev.quoin.kv.tck.search;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.TypedKeyspace;
@@ -46,12 +47,25 @@ final class ViewSteps {
         Step.call(name + (isTyped ? ".typed().page" : ".page"), chosen, size),
         run -> {
           Scan scan = unlimited(chosen, run);
+          Keyspace plain = run.kv().keyspace(name);
+          TypedKeyspace<Bytes, Bytes> typed = View.typed(run, name);
+          // The asynchronous calls continue from the token of a blocking one.
           run.check(
               draft -> RangeSteps.scan(draft, name, scan, isTyped),
               () ->
                   isTyped
-                      ? all(size, token -> View.typed(run, name).page(scan, size, token))
-                      : all(size, token -> run.kv().keyspace(name).page(scan, size, token)));
+                      ? all(
+                          size,
+                          token ->
+                              token == null
+                                  ? typed.page(scan, size, null)
+                                  : run.stack.await(typed.async().page(scan, size, token)))
+                      : all(
+                          size,
+                          token ->
+                              token == null
+                                  ? plain.page(scan, size, null)
+                                  : run.stack.await(plain.async().page(scan, size, token))));
         });
   }
 
