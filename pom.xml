@@ -718,6 +718,10 @@
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
             </includes>
+            <environmentVariables>
+              <!-- Without a locale, as in most containers, the JVM can open only ASCII paths. -->
+              <LANG>C.UTF-8</LANG>
+            </environmentVariables>
             <forkCount>${quoin.test.forks}</forkCount>
             <systemPropertyVariables>
               <quoin.test.output>${quoin.test.output}</quoin.test.output>
