@@ -51,7 +51,10 @@ class MemberLifecycleTest {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
     files.probe(
         (operation, file) -> {
-          if (operation == FileOperation.SYNC && (failsSyncs || failsNextSync.getAndSet(false))) {
+          // The copy of the catalog, in the node's own directory, is only a cache and is rewritten.
+          boolean holdsData = file.getNameCount() > home.getNameCount() + 2;
+          if (operation == FileOperation.SYNC
+              && (failsSyncs || (holdsData && failsNextSync.getAndSet(false)))) {
             throw new IOException("the device failed");
           }
         });
