@@ -47,6 +47,9 @@ final class NodeSupervisor {
   /** How long to wait for a broken node to stop. It may be waiting for a lost task. */
   private static final Duration BROKEN_STOP = Duration.ofSeconds(10);
 
+  /** How long that node waits for its requests, some of which may never complete. */
+  private static final Duration BROKEN_DRAIN = Duration.ofSeconds(2);
+
   private final Supplier<Node> starter;
   private final Platform platform;
 
@@ -243,8 +246,9 @@ final class NodeSupervisor {
 
   /** Closes the node on another thread, and waits for that at most {@code timeout}. */
   private void stop(Duration timeout) {
+    Node broken = node;
     CompletableFuture<Void> stopped =
-        CompletableFuture.runAsync(node::close, platform.scheduler()::execute);
+        CompletableFuture.runAsync(() -> broken.stop(BROKEN_DRAIN), platform.scheduler()::execute);
     Scheduler.Cancellable timer =
         platform
             .scheduler()
