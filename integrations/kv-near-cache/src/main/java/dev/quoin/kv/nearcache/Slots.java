@@ -93,8 +93,7 @@ final class Slots {
   /** Returns the cached result, or null. */
   @Nullable Slot find(Bytes key, long nowNanos) {
     // Recording a read costs half as much as the lookup, so until the cache is full, the hashed
-    // time
-    // picks one in 16. From then on, a sample would favor cold keys, whose loads all count.
+    // time picks one in 16. From then on, a sample would favor cold keys, whose loads all count.
     boolean isRecorded = hasEvicted || (nowNanos * 0x9E3779B97F4A7C15L) >>> 60 == 0;
     Slot slot = isRecorded ? cache.getIfPresent(key) : cache.policy().getIfPresentQuietly(key);
     return slot != null && slot.isFilled && (!slot.expires || nowNanos - slot.endNanos < 0)
