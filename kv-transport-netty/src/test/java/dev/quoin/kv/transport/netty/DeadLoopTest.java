@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** An event loop dies without closing its sockets if the heap is too full to log a failure. */
+/** An event loop dies without closing its sockets if it cannot log a failure. */
 class DeadLoopTest {
   @Test
   void listenerWhoseLoopsHaveDiedReleasesItsPort() throws Exception {
@@ -51,7 +51,7 @@ class DeadLoopTest {
 
     @Override
     public void printStackTrace(PrintWriter out) {
-      throw new OutOfMemoryError("simulated");
+      throw new InternalError("simulated");
     }
   }
 }

@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
@@ -34,7 +33,7 @@ public final class EventLoops implements AutoCloseable {
 
   public EventLoops(String name, int threads) {
     IoHandlerFactory io = NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    this.group = new MultiThreadIoEventLoopGroup(threads, isolatedThreads(name), io);
+    this.group = new SurvivingLoops(threads, isolatedThreads(name), io);
   }
 
   /**
@@ -82,7 +81,7 @@ public final class EventLoops implements AutoCloseable {
     if (!isCurrentThread()) {
       ended.awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (ended.isDone()) {
-        // A loop that has died of an OutOfMemoryError has left its port bound.
+        // A loop that has died of an error has left its port bound.
         serverSockets.forEach(EventLoops::closeSocket);
       }
     }

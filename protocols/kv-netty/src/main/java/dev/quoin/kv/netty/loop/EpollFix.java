@@ -1,16 +1,13 @@
 package dev.quoin.kv.netty.loop;
 
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
-import java.util.concurrent.ThreadFactory;
 
 /**
  * Keeps a half-closed socket registered with epoll, so that its replies can still be sent.
@@ -27,10 +24,9 @@ final class EpollFix implements IoHandler {
     this.epoll = epoll;
   }
 
-  static EventLoopGroup newGroup(int threads, ThreadFactory factory) {
+  static IoHandlerFactory newFactory() {
     IoHandlerFactory epoll = EpollIoHandler.newFactory();
-    IoHandlerFactory fixed = loop -> new EpollFix(epoll.newHandler(loop));
-    return new MultiThreadIoEventLoopGroup(threads, factory, fixed);
+    return loop -> new EpollFix(epoll.newHandler(loop));
   }
 
   @Override

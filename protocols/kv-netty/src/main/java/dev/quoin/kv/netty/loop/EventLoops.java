@@ -20,16 +20,25 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** A group of event loops, each a daemon thread that starts on first use. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
+  private final List<Thread> started = new CopyOnWriteArrayList<>();
   private final EventLoopGroup group;
   private final boolean epoll;
 
-  private EventLoops(EventLoopGroup group, boolean epoll) {
-    this.group = group;
+  private EventLoops(String name, int threads, boolean epoll) {
+    ThreadFactory named = new DefaultThreadFactory(name, true);
+    ThreadFactory recording =
+        loop -> {
+          Thread thread = named.newThread(loop);
+          started.add(thread);
+          return thread;
+        };
+    this.group = newGroup(threads, recording, epoll);
     this.epoll = epoll;
   }
 
@@ -39,23 +48,21 @@ public final class EventLoops implements AutoCloseable {
    * @param name the prefix of the thread names
    * @param epollWanted whether to use native epoll where it is available
    */
-  @SuppressWarnings(
-      "deprecation") // The replacements do not exist in Netty 4.1, which Spring Boot 3 uses.
   public static EventLoops open(String name, int threads, boolean epollWanted) {
-    boolean epoll = epollWanted && Epoll.isAvailable();
-    ThreadFactory factory = new DefaultThreadFactory(name, true);
-    return new EventLoops(
-        epoll ? epollGroup(threads, factory) : new NioEventLoopGroup(threads, factory), epoll);
+    return new EventLoops(name, threads, epollWanted && Epoll.isAvailable());
   }
 
-  @SuppressWarnings("deprecation") // Only for Netty 4.1.
-  private static EventLoopGroup epollGroup(int threads, ThreadFactory factory) {
+  // The replacements do not exist in Netty 4.1, which Spring Boot 3 uses.
+  @SuppressWarnings("deprecation")
+  private static EventLoopGroup newGroup(int threads, ThreadFactory factory, boolean epoll) {
     try {
       Class.forName("io.netty.channel.IoHandler");
     } catch (ClassNotFoundException netty41) {
-      return new EpollEventLoopGroup(threads, factory);
+      return epoll
+          ? new EpollEventLoopGroup(threads, factory)
+          : new NioEventLoopGroup(threads, factory);
     }
-    return EpollFix.newGroup(threads, factory);
+    return SurvivingLoops.newGroup(threads, factory, epoll);
   }
 
   public EventLoopGroup group() {
@@ -97,11 +104,22 @@ public final class EventLoops implements AutoCloseable {
   @Override
   public void close() {
     group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    for (EventExecutor executor : group) {
-      if (executor.inEventLoop()) {
-        return;
+    if (started.contains(Thread.currentThread())) {
+      return;
+    }
+    // The group's termination future never completes if a loop has ended while the heap was full.
+    boolean interrupted = false;
+    for (Thread thread : started) {
+      while (thread.isAlive()) {
+        try {
+          thread.join();
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
       }
     }
-    group.terminationFuture().awaitUninterruptibly();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -139,8 +139,8 @@ final class NettyListener implements Listener {
   }
 
   /**
-   * A loop that has died of an {@link OutOfMemoryError} has closed nothing, and its port would stay
-   * bound for the life of the process.
+   * A loop that has died of an error has closed nothing, and its port would stay bound for the life
+   * of the process.
    */
   private void closeLeftovers() {
     EventLoops.closeSocket(socket);

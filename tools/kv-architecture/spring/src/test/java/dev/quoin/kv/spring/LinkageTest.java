@@ -23,7 +23,7 @@ class LinkageTest {
   private static final Pattern NOT_LOADED =
       Pattern.compile(
           SpringBootVersion.getVersion().startsWith("3.")
-              ? "(Boot4Health|/EpollFix)\\S*: "
+              ? "(Boot4Health|/EpollFix|netty/loop/SurvivingLoops)\\S*: "
               : "Boot3Health\\S*: ");
 
   private final Linker linker = new Linker();
