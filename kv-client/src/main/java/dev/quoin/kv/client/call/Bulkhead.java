@@ -188,7 +188,13 @@ public final class Bulkhead implements Interceptor {
 
   private void scheduleCheck() {
     if (!checkScheduled.get() && checkScheduled.compareAndSet(false, true)) {
-      platform.scheduler().schedule(this::expireOverdue, CHECK_INTERVAL);
+      try {
+        platform.scheduler().schedule(this::expireOverdue, CHECK_INTERVAL);
+      } catch (OutOfMemoryError e) {
+        // Otherwise no call would schedule a check again.
+        checkScheduled.set(false);
+        throw e;
+      }
     }
   }
 

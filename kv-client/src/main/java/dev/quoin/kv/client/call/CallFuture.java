@@ -3,7 +3,10 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -26,6 +29,11 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
    * no dependent actions exist yet.
    */
   private @Nullable Thread startingThread = Thread.currentThread();
+
+  // For the thread that starts the call and waits for it. Null if the call has no deadline.
+  private @Nullable Clock clock;
+  private long deadlineNanos;
+  private boolean isWrite;
 
   /**
    * Creates the future of a call that has not started.
@@ -93,6 +101,28 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     } else {
       callbacks.execute(completion);
     }
+  }
+
+  /** Lets the thread that waits for this call enforce its deadline. */
+  void setDeadline(Clock source, long nanos, Request request) {
+    clock = source;
+    deadlineNanos = nanos;
+    isWrite = request.isWrite();
+  }
+
+  boolean isOverdue() {
+    return clock != null && clock.nanos() - deadlineNanos > 0;
+  }
+
+  /** Fails this future without the help of another thread, and cancels what is left of the call. */
+  void abandon() {
+    completeExceptionally(
+        new KvException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            Outcomes.ifUnknown(isWrite),
+            "the deadline passed and the client did not end the call;"
+                + " the process is overloaded, or its heap was full"));
+    call.cancel();
   }
 
   /** Cancels the call but not this future, which then reports the call's actual outcome. */

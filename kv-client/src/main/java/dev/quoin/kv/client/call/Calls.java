@@ -11,6 +11,8 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,6 +20,9 @@ import java.util.function.Function;
 public final class Calls {
   /** The executor for blocking calls, whose futures have no dependent actions to run. */
   public static final Executor DIRECT = Runnable::run;
+
+  /** How often a waiting thread checks the deadline of its call. */
+  private static final long CHECK_SECONDS = 1;
 
   private final Interceptor first;
   private final OwnWrites writes;
@@ -78,7 +83,9 @@ public final class Calls {
   public <T> CallFuture<T> call(
       Interceptor chain, long timeoutNanos, Request request, Function<Response, T> decoder) {
     RequestContext context = RequestContext.until(clock.nanos() + timeoutNanos);
-    return future(decoder).start(reply -> callTracer.call(chain, context, request, reply));
+    CallFuture<T> future = future(decoder);
+    future.setDeadline(clock, context.deadlineNanos(), request);
+    return future.start(reply -> callTracer.call(chain, context, request, reply));
   }
 
   /** Sends one request of a compound call, without a span of its own. */
@@ -111,17 +118,24 @@ public final class Calls {
   /**
    * Waits for a call to complete. An interrupt cancels the call, which then completes promptly, and
    * the interrupt status is preserved. {@link Bulkhead} guarantees completion even if the
-   * transport's threads are blocked.
+   * transport's threads are blocked. An {@link OutOfMemoryError} on another thread can still lose
+   * the result, so this thread ends a call that is overdue at two checks in a row.
    *
    * @throws KvException the call's failure; {@code CANCELLED} after an interrupt, unless the
    *     response arrived first
    */
   public static <T> T await(CallFuture<T> result) {
     boolean interrupted = false;
+    boolean wasOverdue = false;
     try {
       while (true) {
         try {
-          return result.get();
+          return result.get(CHECK_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+          if (wasOverdue) {
+            result.abandon();
+          }
+          wasOverdue = result.isOverdue();
         } catch (InterruptedException e) {
           interrupted = true;
           result.abort();
