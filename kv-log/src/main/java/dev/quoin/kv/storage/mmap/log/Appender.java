@@ -105,14 +105,26 @@ final class Appender {
       record.position(record.limit());
       return position;
     } catch (IOException e) {
-      // Appends continue after a full disk, so take back the part of this record that was copied.
-      written = Math.min(written, end);
-      buffer.position((int) (end - written));
+      discardPartialRecord();
       throw failures.latch(
           e, Outcome.IN_DOUBT, "cannot append %s bytes to %s".formatted(length, tail.path()));
+    } catch (RuntimeException | Error e) {
+      discardPartialRecord();
+      throw e;
     } finally {
       appendLock.unlock();
     }
+  }
+
+  /**
+   * Takes back what a failed append has copied or written. Appends continue after a full disk or a
+   * full heap, and the next record must start at {@link #end}. Does not allocate.
+   */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // The lock admits one writer.
+  @GuardedBy("appendLock")
+  private void discardPartialRecord() {
+    written = Math.min(written, end);
+    buffer.position((int) (end - written));
   }
 
   /** Copies bytes to the buffer, which is written whenever it is full. */
@@ -190,9 +202,10 @@ final class Appender {
         listener.stalled(clock.nanos() - began);
       }
       full.write(Frame.marker(Frame.Kind.SEAL, end, watermark.getAsLong()), end);
+      // This can run out of memory, so it precedes the changes that must happen together.
+      live.add(following);
       full.endAt(end);
       next = null;
-      live.add(following);
       tail = following;
       written = following.start();
       end = following.start();
