@@ -121,8 +121,8 @@ class ManualTest {
     }
     assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
         .contains(
-            "mmap engine does %s puts and %s gets per second"
-                .formatted(mmap.get("put, random order"), mmap.get("get")))
+            "mmap engine does %s puts, %s overwrites and %s gets per second"
+                .formatted(mmap.get("put, random order"), mmap.get("overwrite"), mmap.get("get")))
         .contains(
             "do %s writes per second".formatted(writes("quoin")), "etcd does " + writes("etcd"));
   }
