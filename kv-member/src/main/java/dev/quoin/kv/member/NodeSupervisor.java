@@ -182,7 +182,7 @@ final class NodeSupervisor {
       backoffNanos = FIRST_BACKOFF_NANOS;
     }
     try {
-      stop(BROKEN_STOP);
+      stopBroken();
     } catch (KvException e) {
       if (!isTransient(e)) {
         giveUp(e);
@@ -244,8 +244,8 @@ final class NodeSupervisor {
     }
   }
 
-  /** Closes the node on another thread, and waits for that at most {@code timeout}. */
-  private void stop(Duration timeout) {
+  /** Closes the node on another thread, and waits for that at most {@link #BROKEN_STOP}. */
+  private void stopBroken() {
     Node broken = node;
     CompletableFuture<Void> stopped =
         CompletableFuture.runAsync(() -> broken.stop(BROKEN_DRAIN), platform.scheduler()::execute);
@@ -261,7 +261,7 @@ final class NodeSupervisor {
                         node.name());
                   }
                 },
-                timeout);
+                BROKEN_STOP);
     try {
       stopped.join();
     } catch (CompletionException e) {
@@ -285,7 +285,7 @@ final class NodeSupervisor {
 
   private void stopLatest() {
     if (isSuspect() || restartingAfter() != null) {
-      stop(BROKEN_STOP);
+      stopBroken();
     } else {
       node.close();
     }
