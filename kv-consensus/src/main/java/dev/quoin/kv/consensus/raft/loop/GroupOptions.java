@@ -39,10 +39,6 @@ public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest)
     return new GroupOptions(commits, maxPending, perRequest);
   }
 
-  public GroupOptions maxPending(int entries) {
-    return new GroupOptions(snapshotEvery, entries, maxPerRequest);
-  }
-
   /**
    * Returns whether a snapshot may be taken at {@code index}. MicroRaft takes its own snapshot at
    * every multiple of the log capacity and assumes that the preceding tenth of the capacity is

@@ -166,7 +166,7 @@ class RaftLoopTest {
 
   @Test
   void groupOptionsRejectInvalidLimits() {
-    assertThatThrownBy(() -> GroupOptions.defaults().maxPending(0))
+    assertThatThrownBy(() -> new GroupOptions(10_000, 0, 250))
         .hasMessage("maxPending: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new GroupOptions(1_000, 10, 100))
         .hasMessageContaining("maxPerRequest: 100 (expected: >= 1 and < snapshotEvery / 10 = 100");
