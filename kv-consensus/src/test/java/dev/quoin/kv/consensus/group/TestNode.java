@@ -54,7 +54,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
   final Consensus consensus;
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
   final GroupReplica replica;
-  private final Platform platform;
+  private final Platform platform = Platform.system();
   private final Map<String, TestNode> nodes;
   private final MmapLog physical;
   private final PeerTransport peers;
@@ -74,25 +74,10 @@ final class TestNode implements GroupPeers, AutoCloseable {
       LoopbackTransport network,
       ConcurrentHashMap<String, TestNode> nodes,
       int snapshotEvery) {
-    this(id, directory, Platform.system(), network.peer(), nodes, snapshotEvery);
-  }
-
-  TestNode(
-      NodeId id,
-      Path directory,
-      Platform platform,
-      PeerTransport peers,
-      ConcurrentHashMap<String, TestNode> nodes,
-      int snapshotEvery) {
     this.id = id;
-    this.platform = platform;
     this.nodes = nodes;
-    this.peers = peers;
-    physical =
-        MmapLog.open(
-            MmapLogOptions.at(directory.resolve("log"))
-                .withFileBytes(1 << 20)
-                .withPlatform(platform));
+    this.peers = network.peer();
+    physical = MmapLog.open(MmapLogOptions.at(directory.resolve("log")).withFileBytes(1 << 20));
     SharedLog log = SharedLog.open(physical, 1 << 20, SharedLogListener.NONE);
     DiskSpace diskSpace = new DiskSpace(platform.files(), directory, physical, 1 << 20);
     consensus =
@@ -167,11 +152,11 @@ final class TestNode implements GroupPeers, AutoCloseable {
     if (!closed) {
       replica.tick();
       rounds.tick();
-      Platform.system().scheduler().schedule(this::tickPeriodically, Duration.ofMillis(10));
+      platform.scheduler().schedule(this::tickPeriodically, Duration.ofMillis(10));
     }
   }
 
-  /** Calls another node. Each side uses its own threads, so that a paused node blocks no other. */
+  /** Calls another node. The request and the response each run on another thread. */
   private <T> CompletableFuture<T> call(
       String node, Function<GroupReplica, CompletableFuture<T>> request) {
     TestNode other = nodes.get(node);
@@ -180,9 +165,8 @@ final class TestNode implements GroupPeers, AutoCloseable {
           KvException.notApplied(ErrorCode.UNAVAILABLE, "node is not running: " + node));
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    other.platform.scheduler().execute(() -> respond(request.apply(other.replica), answer));
-    // A node that has lost power never responds. With orTimeout, the callbacks of a paused node
-    // would block the one thread that times the calls of all nodes.
+    platform.scheduler().execute(() -> respond(request.apply(other.replica), answer));
+    // A node that is closed meanwhile may never respond.
     Scheduler.Cancellable timer =
         platform
             .scheduler()
@@ -264,27 +248,11 @@ final class TestNode implements GroupPeers, AutoCloseable {
     };
   }
 
-  /** Stops the node after a power loss, when closing its parts may fail. */
-  void kill() {
-    leave();
-    for (AutoCloseable part : List.<AutoCloseable>of(replica, consensus, peers, physical)) {
-      try {
-        part.close();
-      } catch (Exception e) {
-        failures.add(e);
-      }
-    }
-  }
-
-  private void leave() {
+  @Override
+  public void close() {
     closed = true;
     nodes.remove(id.name());
     nodes.values().forEach(other -> other.consensus.disconnect(id));
-  }
-
-  @Override
-  public void close() {
-    leave();
     replica.close();
     consensus.close();
     peers.close();
