@@ -1,7 +1,4 @@
-/**
- * Tests clusters of Raft groups in one process, either on one thread in simulated time or on real
- * threads.
- */
+/** An in-memory log and state machine for the tests of a Raft loop. */
 @NullMarked
 package dev.quoin.kv.consensus.raft.cluster;
 

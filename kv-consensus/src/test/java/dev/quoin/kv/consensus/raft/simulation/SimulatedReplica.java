@@ -1,5 +1,8 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.SharedReads;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -23,6 +26,7 @@ import io.microraft.impl.state.RaftState;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReportListener;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -32,7 +36,6 @@ final class SimulatedReplica {
   private static final long GROUP = 1;
   private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
   private static final int TIME_SCALE = 10;
-  private static final long SYNC_NANOS = 1_000_000;
 
   final NodeId id;
   final MemoryDisk disk;
@@ -42,11 +45,23 @@ final class SimulatedReplica {
   final RaftGroup raft;
   final SharedReads reads;
 
+  /** The leader changes that the member has reported, each as "leader in term". */
+  final List<String> leaderChanges = new ArrayList<>();
+
+  /** The failures that the loop has reported as the cause of a halt. */
+  final List<Throwable> halts = new ArrayList<>();
+
   /** The time until which the Raft loop gets no CPU, while the threads that serve reads do. */
   long stalledUntilNanos;
 
   /** Whether the disk has no space for new entries. */
   boolean isDiskFull;
+
+  /** Whether every sync fails. Only then may the loop halt. */
+  boolean isDiskBroken;
+
+  /** The exclusive upper bound of the random time that a sync usually takes. */
+  long syncBoundNanos = 1_000_000;
 
   /** The time that each sync takes in addition to the usual one. */
   long syncDelayNanos;
@@ -79,21 +94,24 @@ final class SimulatedReplica {
     this.fetchedIndex = log.state().snapshot().index();
     Network.Port port = group.network.connect(id);
     this.loop =
-        new RaftLoop(
-            group.time,
-            TIME_SCALE,
-            barrier(shared),
-            this::startSync,
-            port,
-            cause -> group.checks.fail(id + " halted", cause));
+        new RaftLoop(group.time, TIME_SCALE, barrier(shared), this::startSync, port, this::halted);
     loop.onWork(() -> turnIn(0));
     this.machine =
         new HashMachine(index -> group.checks.applied(this, index), this::installed, this::fetch);
-    RaftMember opened = RaftMember.of(this::open, port.router, (leader, term) -> {});
+    RaftMember opened =
+        RaftMember.of(
+            this::open, port.router, (leader, term) -> leaderChanges.add(leader + " in " + term));
     this.member = opened.member();
     this.raft = opened.raft();
     this.reads = new SharedReads(member, node -> askStanding(new NodeId(node)), group.time);
     port.router.join(raft);
+  }
+
+  private void halted(Throwable cause) {
+    halts.add(cause);
+    if (!isDiskBroken) {
+      group.checks.fail(id + " halted", cause);
+    }
   }
 
   private CompletableFuture<Standing> askStanding(NodeId other) {
@@ -154,6 +172,9 @@ final class SimulatedReplica {
 
       @Override
       public void sync() {
+        if (isDiskBroken) {
+          throw new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the disk is broken");
+        }
         shared.sync();
       }
     };
@@ -168,7 +189,7 @@ final class SimulatedReplica {
                 sync.run();
               }
             },
-            Duration.ofNanos(syncDelayNanos + group.random.nextLong(SYNC_NANOS)));
+            Duration.ofNanos(syncDelayNanos + group.random.nextLong(syncBoundNanos)));
   }
 
   private void turnIn(long nanos) {
