@@ -2,11 +2,11 @@ package dev.quoin.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,18 +47,14 @@ public final class NodeProcess implements AutoCloseable {
 
   /** Returns the command line that runs {@code kv} in a child JVM. */
   public static List<String> command(String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("(--|-X|-javaagent:).*"))
-        .forEach(command::add);
+    List<String> flags = new ArrayList<>();
+    TestJvm.inheritableFlags()
+        .filter(flag -> flag.matches("(--|-X|-javaagent:).*"))
+        .forEach(flags::add);
     // The process is too short-lived to benefit from the C2 compiler.
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
-    command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
-    command.add(Main.class.getName());
-    command.addAll(List.of(arguments));
-    return command;
+    flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
+    flags.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
+    return TestJvm.command(flags, Main.class, (Object[]) arguments);
   }
 
   private static NodeProcess listening(ProcessBuilder builder, int expected) throws IOException {

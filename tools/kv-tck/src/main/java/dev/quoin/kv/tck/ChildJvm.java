@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,29 +58,20 @@ final class ChildJvm implements AutoCloseable {
   }
 
   private static Stream<String> flagsWithoutCoverage() {
-    return flags().filter(flag -> !flag.matches("-javaagent:.*jacoco.*"));
+    return TestJvm.inheritableFlags().filter(flag -> !flag.matches("-javaagent:.*jacoco.*"));
   }
 
   /** Starts a process that exits on its own. See {@link #startToKill} for the parameters. */
   static ChildJvm start(List<String> before, Class<?> main, List<String> arguments, Path errors) {
-    return start(command(before, flags(), main, arguments), errors, TIMEOUT_SECONDS);
-  }
-
-  private static Stream<String> flags() {
-    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> !flag.startsWith("-agentlib:"));
+    return start(
+        command(before, TestJvm.inheritableFlags(), main, arguments), errors, TIMEOUT_SECONDS);
   }
 
   private static List<String> command(
       List<String> before, Stream<String> flags, Class<?> main, List<String> arguments) {
+    List<String> allFlags = Stream.concat(flags, Stream.of("-XX:TieredStopAtLevel=1")).toList();
     List<String> command = new ArrayList<>(before);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    flags.forEach(command::add);
-    command.add("-XX:TieredStopAtLevel=1");
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.add(main.getName());
-    command.addAll(arguments);
+    command.addAll(TestJvm.command(allFlags, main, arguments.toArray()));
     return command;
   }
 

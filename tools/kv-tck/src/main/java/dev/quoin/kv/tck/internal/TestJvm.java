@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,12 +25,23 @@ public final class TestJvm {
 
   /** Prepares a JVM that runs {@code main} with the string forms of the arguments. */
   public TestJvm(List<String> flags, Class<?> main, Object... arguments) {
+    builder = new ProcessBuilder(command(flags, main, arguments));
+  }
+
+  /** Returns the modifiable command line of such a JVM, for a caller that starts it itself. */
+  public static List<String> command(List<String> flags, Class<?> main, Object... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(flags);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
-    builder = new ProcessBuilder(command);
+    return command;
+  }
+
+  /** Returns the flags of this JVM that a child can inherit: all except debugger agents. */
+  public static Stream<String> inheritableFlags() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> !flag.startsWith("-agentlib:"));
   }
 
   /** Removes the entries of the class path whose file names start with {@code prefix}. */
