@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +30,16 @@ class LmdbWritersTest {
 
   @Test
   void lmdbEngineGroupsConcurrentSyncedWritesIntoFewerCommits() throws Exception {
-    try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
+    StorageListener slowDisk =
+        new StorageListener() {
+          @Override
+          public void synced(long nanos, long writes) {
+            // On tmpfs, a sync takes no time in which other writers could arrive.
+            LockSupport.parkNanos(1_000_000);
+          }
+        };
+    try (LmdbEngine engine =
+        LmdbEngine.open(LmdbOptions.builder(directory).listener(slowDisk).build())) {
       Table table = engine.table("t");
       int writers = 32;
       int each = 10;

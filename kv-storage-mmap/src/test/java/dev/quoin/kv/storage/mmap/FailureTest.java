@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -360,6 +361,8 @@ class FailureTest {
           @Override
           public void synced(long nanos, long writes) {
             syncs.incrementAndGet();
+            // On tmpfs, a sync takes no time in which other writers could arrive.
+            LockSupport.parkNanos(1_000_000);
           }
         };
     MmapOptions options = MmapOptions.builder(dir).segmentBytes(1 << 20).listener(listener).build();

@@ -171,6 +171,7 @@ abstract class DurabilityTck extends StorageSuite {
     engine.sync();
     assumeTrue(events.syncs() > before, "the engine does not report syncs to its listener");
     before = events.syncs();
+    events.slowDownSyncs();
     syncFromManyThreads(8);
     // The size of a group commit depends on the device, so only require some grouping.
     assertThat(events.syncs() - before)
