@@ -43,18 +43,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests rolling upgrades and rollbacks: nodes and clients of an earlier build and of this build
+ * Tests rolling upgrades and rollbacks: nodes and clients of the latest release and of this build
  * work together in one cluster.
  */
-@Tag("campaign")
-@ParameterizedClass
-@EnumSource(Release.class)
-final class MixedClusterTest {
+@Tag("integration")
+class MixedClusterTest {
 
   private static final int NODES = 3;
   private static final int ENTRIES = 50;
@@ -62,8 +57,8 @@ final class MixedClusterTest {
   /** How many nodes are upgraded and rolled back under load; all three take twice as long. */
   private static final int REPLACED = Integer.getInteger("quoin.upgrade.nodes", 1);
 
-  @Parameter Release release;
   @TempDir Path directory;
+  Release release = Release.LATEST;
 
   private final int port = FreePorts.next(2 * NODES);
   private final Process[] old = new Process[NODES];

@@ -13,6 +13,7 @@ import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveStructSparse;
 import org.tukaani.xz.XZInputStream;
 
 /** An earlier build: its jars, the stores that it wrote, and their {@code kv dump} output. */
@@ -33,7 +35,10 @@ public enum Release {
   SECOND("6e9beaff", 5),
   THIRD("a6c9b045", 10),
   FOURTH("f9ee20d7", 11),
-  FIFTH("63bbb00e", 13);
+  FIFTH("63bbb00e", 13),
+  SIXTH("74a8bc88", 16);
+
+  static final Release LATEST = SIXTH;
 
   final int featureLevel;
   private final String commit;
@@ -53,9 +58,29 @@ public enum Release {
         if (relative.toString().startsWith(name) && entry.isFile()) {
           Path target = into.resolve(relative);
           Files.createDirectories(target.getParent());
-          Files.copy(tar, target);
+          extract(tar, entry, target);
+        } else if (entry.isSparse()) {
+          tar.skipNBytes(entry.getRealSize());
         }
       }
+    }
+  }
+
+  /** Skips the holes of a sparse file, which the stream would otherwise produce byte by byte. */
+  private static void extract(TarArchiveInputStream tar, TarArchiveEntry entry, Path target)
+      throws IOException {
+    if (!entry.isSparse()) {
+      Files.copy(tar, target);
+      return;
+    }
+    try (RandomAccessFile file = new RandomAccessFile(target.toFile(), "rw")) {
+      file.setLength(entry.getRealSize());
+      for (TarArchiveStructSparse part : entry.getOrderedSparseHeaders()) {
+        tar.skipNBytes(part.getOffset() - file.getFilePointer());
+        file.seek(part.getOffset());
+        file.write(tar.readNBytes(Math.toIntExact(part.getNumbytes())));
+      }
+      tar.skipNBytes(entry.getRealSize() - file.getFilePointer());
     }
   }
 
@@ -73,7 +98,7 @@ public enum Release {
       configs.add(
           Files.writeString(
               config,
-              Pattern.compile(":22[678](\\d\\d)")
+              Pattern.compile(":2\\d\\d(\\d\\d)")
                   .matcher(text)
                   .replaceAll(found -> ":" + (port + Integer.parseInt(found.group(1))))));
     }
@@ -116,7 +141,7 @@ public enum Release {
 
   /**
    * Starts a main class of these tests on the jars of this release, which are built from the Git
-   * history. Only campaigns may call it.
+   * history. Everyday tests may not call it.
    *
    * @param output the file that receives its stdout and stderr
    */

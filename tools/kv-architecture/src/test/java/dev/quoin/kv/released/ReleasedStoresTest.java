@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -33,12 +34,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that stores written by earlier builds open with all their data and accept writes. */
 final class ReleasedStoresTest {
   private static final Release RELEASE = Release.FIRST;
-  private static final Release LATEST = Release.FOURTH;
+  private static final Capacity CAPACITY = Capacity.ofEntries(100_000);
 
   @TempDir Path directory;
 
@@ -75,6 +77,7 @@ final class ReleasedStoresTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterOfTheOldestReleaseStartsWithAllData() throws Exception {
     Map<Bytes, Bytes> expected = unpack("cluster-mmap");
     List<Node> nodes = new ArrayList<>();
@@ -95,39 +98,34 @@ final class ReleasedStoresTest {
   }
 
   @Test
-  void embeddedStoresOfTheLatestReleaseKeepDataAndExpiry() throws Exception {
-    embeddedStoresOfEarlierReleasesKeepDataAndExpiry(LATEST);
-  }
-
-  @Test
   void clusterAndBackupWrittenByTheLatestReleaseLoadWithDataAndExpiryIntact() throws Exception {
-    clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(LATEST);
+    clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(Release.LATEST);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
-  @Tag("campaign")
+  @EnumSource(from = "SECOND")
   void embeddedStoresOfEarlierReleasesKeepDataAndExpiry(Release release) throws Exception {
     release.unpack("embedded-", directory);
     for (String engine : List.of("mmap", "rocks", "lmdb")) {
-      checkEmbeddedStore(engine);
+      checkEmbeddedStore(release, engine);
     }
   }
 
-  private void checkEmbeddedStore(String engine) throws Exception {
+  private void checkEmbeddedStore(Release release, String engine) throws Exception {
     Path dump = directory.resolve("embedded-" + engine + ".default.jsonl");
     Map<Bytes, Bytes> expected = Release.dump(dump);
     for (int opened = 0; opened < 2; opened++) {
       try (Kv kv = embedded(engine)) {
         checkExpiries(kv.keyspace("default"), dump);
+        checkCapacity(release, kv, "default");
         check(kv, expected);
       }
     }
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
-  @Tag("campaign")
+  @MethodSource("releasesBetweenTheOldestAndTheLatest")
+  @Tag("integration")
   void clustersAndBackupsOfEarlierReleasesKeepDataAndExpiry(Release release) throws Exception {
     List<Path> configs = release.unpackCluster(directory);
     List<Node> nodes = new ArrayList<>();
@@ -142,6 +140,7 @@ final class ReleasedStoresTest {
               "the quota of orders",
               () -> Stream.of("n1", "n2", "n3").anyMatch(node -> reportsQuota(kv, node)));
         }
+        checkCapacity(release, kv, "orders");
         for (String name : List.of("default", "orders", "carts")) {
           Path dump = directory.resolve("cluster." + name + ".jsonl");
           Map<Bytes, Bytes> expected = Release.dump(dump);
@@ -159,6 +158,15 @@ final class ReleasedStoresTest {
     } finally {
       nodes.parallelStream().forEach(Node::close);
     }
+  }
+
+  static Stream<Release> releasesBetweenTheOldestAndTheLatest() {
+    return Stream.of(Release.values()).filter(one -> one != RELEASE && one != Release.LATEST);
+  }
+
+  private static void checkCapacity(Release release, Kv kv, String keyspace) {
+    boolean hasCapacities = release.compareTo(Release.FIFTH) >= 0;
+    assertThat(kv.capacity(keyspace)).isEqualTo(hasCapacities ? CAPACITY : Capacity.UNLIMITED);
   }
 
   /** The shard map has a node's old port until the node has announced its new one. */

@@ -28,7 +28,13 @@ class UpgradeIT {
   private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
 
   @ParameterizedTest
-  @CsvSource({"f9ee20d7,ttl=1h", "63bbb00e,format=java", "63bbb00e,format=json"})
+  @CsvSource({
+    "f9ee20d7,ttl=1h",
+    "63bbb00e,format=java",
+    "63bbb00e,format=json",
+    "74a8bc88,format=java",
+    "74a8bc88,format=json"
+  })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
     String settings =
