@@ -95,11 +95,12 @@
     <!-- JVM flags that only newer JDKs know; see the profiles. -->
     <quoin.jvm.native/>
     <quoin.test.heap>1g</quoin.test.heap>
-    <!-- JVMs that share a module's test classes. Each costs start-up and JIT time, so only the
-         modules that the rest of the build waits for have more than one. -->
+    <!-- JVMs that share a module's test classes. Only a module that is built alone has two. -->
     <quoin.test.forks>1</quoin.test.forks>
     <!-- Tests finish before the C2 compiler pays off; without it they need half the CPU time. -->
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
+    <!-- Replaces quoin.test.jit in modules that need C2. It enables C2 outside the everyday tests. -->
+    <quoin.test.c2>-XX:TieredStopAtLevel=1</quoin.test.c2>
     <!-- False for a module with tests tagged "second-jdk". -->
     <quoin.second-jdk.skip>true</quoin.second-jdk.skip>
     <!-- Further flags for the JVMs of tests, from the command line. -->
@@ -112,9 +113,15 @@
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
-    <!-- The everyday selection of tests; the profile "full" overrides it. -->
-    <excludedGroups>campaign</excludedGroups>
+    <!-- The everyday tests. The profiles "integration", "full" and "named-tests" select others. -->
+    <excludedGroups>integration,campaign</excludedGroups>
     <quoin.tck.scale>0.2</quoin.tck.scale>
+    <!-- If this is empty, each random test takes a fresh seed. -->
+    <quoin.tck.seed>1</quoin.tck.seed>
+    <!-- Seconds that a test waits for a condition. The kits derive their limits on real time from it. -->
+    <quoin.tck.patience>120</quoin.tck.patience>
+    <!-- For the integration tests that a POM selects instead of a tag. -->
+    <quoin.integration.skip>true</quoin.integration.skip>
 
     <!-- When jars are made; the profile "launcher" overrides it. -->
     <quoin.jar.phase>package</quoin.jar.phase>
@@ -167,6 +174,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <lincheck.version>3.7</lincheck.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -713,7 +721,7 @@
           <configuration>
             <!-- Tests run on the class path, also where the module has a module-info. -->
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} -ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} ${quoin.jvm.native}</argLine>
+            <argLine>@{argLine} -ea -Dquoin.tck.patience=${quoin.tck.patience} -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} ${quoin.jvm.native}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
@@ -726,6 +734,7 @@
             <systemPropertyVariables>
               <quoin.test.output>${quoin.test.output}</quoin.test.output>
               <quoin.tck.scale>${quoin.tck.scale}</quoin.tck.scale>
+              <quoin.tck.seed>${quoin.tck.seed}</quoin.tck.seed>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- A test that hangs prints its stack and fails the build. A failure names its seeds. -->
@@ -818,6 +827,32 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
+          <configuration>
+            <skipAssembly>${quoin.archives.skip}</skipAssembly>
+          </configuration>
+        </plugin>
+        <plugin>
+          <!-- Sets quoin.archives.skip, unless a profile has. "mvn verify" neither tests nor packs the
+               archives; every other goal, such as package or install, packs them. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <id>archives</id>
+              <phase>initialize</phase>
+              <goals>
+                <goal>regex-property</goal>
+              </goals>
+              <configuration>
+                <name>quoin.archives.skip</name>
+                <value>goals ${session.goals}</value>
+                <regex>goals \[(clean, )?verify]</regex>
+                <replacement>true</replacement>
+                <failIfNoMatch>false</failIfNoMatch>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <!-- Lists the libraries of an archive, with the licenses that their POMs declare. -->
@@ -833,6 +868,7 @@
                 <goal>add-third-party</goal>
               </goals>
               <configuration>
+                <skipAddThirdParty>${quoin.archives.skip}</skipAddThirdParty>
                 <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                 <thirdPartyFilename>dependencies.txt</thirdPartyFilename>
                 <includedScopes>compile,runtime</includedScopes>
@@ -857,6 +893,7 @@
                 <goal>makeBom</goal>
               </goals>
               <configuration>
+                <skip>${quoin.archives.skip}</skip>
                 <projectType>application</projectType>
                 <includeProvidedScope>false</includeProvidedScope>
                 <outputDirectory>${project.build.directory}/sbom</outputDirectory>
@@ -951,7 +988,7 @@
 
   <profiles>
     <profile>
-      <!-- The format, javac's lint and the dependency rules. On unless -DskipTests is given. -->
+      <!-- Javac's lint and the dependency rules. On unless -DskipTests is given. -->
       <id>checks</id>
       <activation>
         <property>
@@ -990,19 +1027,6 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -1020,12 +1044,25 @@
       </properties>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway. They run only while compiling, so they get a directory in
-           which no other build leaves up-to-date classes. -->
+      <!-- The format, Error Prone and NullAway. The last two run only while compiling, so they get a
+           directory in which no other build leaves up-to-date classes. -->
       <id>analysis</id>
       <build>
         <directory>${project.basedir}/target/analysis</directory>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -1068,7 +1105,19 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests tagged "campaign", all rounds of random tests and the coverage floors. -->
+      <!-- The tests tagged "integration" and those of the archives, instead of the everyday tests. -->
+      <id>integration</id>
+      <properties>
+        <groups>integration</groups>
+        <excludedGroups>campaign</excludedGroups>
+        <quoin.test.c2/>
+        <quoin.tck.patience>30</quoin.tck.patience>
+        <quoin.archives.skip>false</quoin.archives.skip>
+        <quoin.integration.skip>false</quoin.integration.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All three tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
       <id>full</id>
       <modules>
         <module>tools/kv-architecture/spring/boot3</module>
@@ -1077,8 +1126,14 @@
         <module>kv-examples/spring-boot</module>
       </modules>
       <properties>
+        <groups/>
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>
+        <quoin.tck.seed/>
+        <quoin.test.c2/>
+        <quoin.tck.patience>30</quoin.tck.patience>
+        <quoin.archives.skip>false</quoin.archives.skip>
+        <quoin.integration.skip>false</quoin.integration.skip>
       </properties>
       <build>
         <plugins>
@@ -1128,7 +1183,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests that are named by -Dtest run in full, and print to the console. -->
+      <!-- Tests that are named by -Dtest run in full with fresh seeds, and print to the console. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -1138,8 +1193,14 @@
       <properties>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <quoin.test.output/>
+        <groups/>
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>
+        <quoin.tck.seed/>
+        <quoin.test.c2/>
+        <quoin.tck.patience>30</quoin.tck.patience>
+        <quoin.archives.skip>false</quoin.archives.skip>
+        <quoin.integration.skip>false</quoin.integration.skip>
       </properties>
     </profile>
     <profile>

@@ -17,7 +17,6 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.consensus</quoin.module.name>
-    <quoin.test.forks>3</quoin.test.forks>
   </properties>
 
   <dependencies>

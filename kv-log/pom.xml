@@ -18,7 +18,7 @@
   <properties>
     <quoin.module.name>dev.quoin.kv.log</quoin.module.name>
     <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
-    <quoin.test.jit/>
+    <quoin.test.jit>${quoin.test.c2}</quoin.test.jit>
     <quoin.jvm.opens>-Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</quoin.jvm.opens>
   </properties>
 

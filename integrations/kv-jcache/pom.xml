@@ -18,6 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.jcache</quoin.module.name>
+    <!-- These classes of the JCache TCK wait in real time. They are integration tests, but cannot be tagged. -->
+    <quoin.jcache.sleeping>org/jsr107/**/CacheExpiryTest,org/jsr107/**/CacheWriterTest,org/jsr107/**/CacheListenerTest</quoin.jcache.sleeping>
   </properties>
 
   <dependencies>
@@ -127,6 +129,29 @@
             </configurationParameters>
           </properties>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>${quoin.jcache.sleeping}</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>sleeping</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skipTests>${quoin.integration.skip}</skipTests>
+              <test>${quoin.jcache.sleeping}</test>
+              <groups>none() | any()</groups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

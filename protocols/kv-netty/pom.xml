@@ -19,7 +19,7 @@
   <properties>
     <quoin.module.name>dev.quoin.kv.netty</quoin.module.name>
     <!-- Tests of lock-free code need the reorderings of the optimizing compiler. -->
-    <quoin.test.jit/>
+    <quoin.test.jit>${quoin.test.c2}</quoin.test.jit>
     <!-- Netty's write and close futures are ignored: a failure closes the channel, which is handled. -->
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.* -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
   </properties>

@@ -18,7 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.architecture</quoin.module.name>
-    <quoin.test.forks>2</quoin.test.forks>
+    <!-- ArchUnit keeps a model of all classes, which a growing heap would collect again and again. -->
+    <quoin.jvm.opens>-Xms${quoin.test.heap}</quoin.jvm.opens>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
@@ -166,6 +167,19 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Reads the compiled tests of all modules. -->
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-tree</artifactId>
+      <version>${asm.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -104,6 +104,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skipTests>${quoin.integration.skip}</skipTests>
               <test>ArchiveIT</test>
               <systemPropertyVariables>
                 <quoin.bench.archive>${project.build.directory}/quoin-bench-${project.version}.tar.gz</quoin.bench.archive>
@@ -111,6 +112,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -18,10 +18,9 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.cli</quoin.module.name>
-    <quoin.test.forks>2</quoin.test.forks>
     <surefire.timeout>3600</surefire.timeout>
     <!-- Password hashing is several times slower without the C2 compiler. -->
-    <quoin.test.jit/>
+    <quoin.test.jit>${quoin.test.c2}</quoin.test.jit>
     <quoin.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</quoin.jvm.opens>
   </properties>
 

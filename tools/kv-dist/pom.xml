@@ -200,6 +200,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
+          <skip>${quoin.archives.skip}</skip>
           <createDependencyReducedPom>false</createDependencyReducedPom>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
@@ -432,6 +433,7 @@
               <goal>java</goal>
             </goals>
             <configuration>
+              <skip>${quoin.archives.skip}</skip>
               <mainClass>dev.quoin.kv.dist.CommandPages</mainClass>
               <arguments>
                 <argument>${project.build.directory}/share</argument>
@@ -439,6 +441,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -481,7 +487,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The tests run the packaged distribution. -->
+        <!-- The tests run the packaged distribution, so they are integration tests even without the tag. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
@@ -489,6 +495,8 @@
             <id>default-test</id>
             <phase>integration-test</phase>
             <configuration>
+              <skipTests>${quoin.integration.skip}</skipTests>
+              <groups>none() | any()</groups>
               <systemPropertyVariables>
                 <quoin.dist.archives>${project.build.directory}</quoin.dist.archives>
                 <quoin.dist.build>offline=${session.offline}</quoin.dist.build>

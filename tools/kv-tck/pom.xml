@@ -18,7 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.tck</quoin.module.name>
-    <quoin.test.forks>3</quoin.test.forks>
+    <!-- Almost all modules wait for this one. -->
+    <quoin.test.forks>2</quoin.test.forks>
   </properties>
 
   <dependencies>

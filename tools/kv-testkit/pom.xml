@@ -18,7 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.testkit</quoin.module.name>
-    <quoin.test.forks>3</quoin.test.forks>
+    <!-- Almost all remaining modules wait for this one. -->
+    <quoin.test.forks>2</quoin.test.forks>
     <!-- The long tests run every limit on every engine. -->
     <surefire.timeout>3600</surefire.timeout>
   </properties>

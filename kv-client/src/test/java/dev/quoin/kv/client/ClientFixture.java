@@ -12,12 +12,12 @@ import dev.quoin.kv.client.keyspace.BlockingCalls;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +80,11 @@ public final class ClientFixture {
     return request.isWrite() ? WRITTEN : Response.Found.NOTHING;
   }
 
-  /** Runs a round for each of {@code rounds} random seeds, or once for {@code -Dquoin.tck.seed}. */
+  /** Runs a round for each of {@code rounds} consecutive seeds. */
   public static void forRandomSeeds(int rounds, LongConsumer round) {
-    Long fixedSeed = Long.getLong("quoin.tck.seed");
-    for (int i = 0; i < (fixedSeed == null ? rounds : 1); i++) {
-      long seed = fixedSeed == null ? ThreadLocalRandom.current().nextLong() : fixedSeed;
+    long first = Seeds.next("a client under faults");
+    for (int i = 0; i < rounds; i++) {
+      long seed = first + i;
       try {
         round.accept(seed);
       } catch (AssertionError | RuntimeException e) {

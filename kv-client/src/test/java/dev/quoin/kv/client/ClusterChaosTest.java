@@ -36,7 +36,7 @@ class ClusterChaosTest {
   private static final int INCREMENTS = 25;
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
 
-  private SplittableRandom random = new SplittableRandom();
+  private SplittableRandom random = new SplittableRandom(0);
   private ClusterFixture cluster = new ClusterFixture();
   private Map<Long, FakeGroup> groups = new TreeMap<>();
   private boolean faultsStopped;

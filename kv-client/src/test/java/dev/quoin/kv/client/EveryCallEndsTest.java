@@ -359,6 +359,7 @@ class EveryCallEndsTest {
   }
 
   @Test
+  @Tag("integration")
   void blockedIoThreadMakesReadsFailAndWritesTimeOutWithAnUnknownOutcome() throws Exception {
     Keyspace keyspace = open(node, onEveryEvent(() -> {}));
     keyspace.put(KEY, VALUE);

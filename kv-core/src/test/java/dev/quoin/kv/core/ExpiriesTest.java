@@ -206,6 +206,7 @@ class ExpiriesTest {
   }
 
   @Test
+  @Tag("integration")
   void expiryIndexStaysBoundedEvenIfTheBackgroundCleanupNeverRuns() {
     Keyspace users = kv.keyspace("users");
     PutOptions past = PutOptions.ALWAYS.expiresAt(Instant.ofEpochSecond(1));

@@ -65,8 +65,9 @@ class SessionModelTest {
 
   @Test
   void writesRetriedAtRandomAcrossStoreRestartsReturnTheirOriginalResponses() {
+    long first = Seeds.next("sessions");
     for (int round = 0; round < 4; round++) {
-      long seed = Seeds.next("sessions");
+      long seed = first + round;
       try {
         run(seed);
       } catch (AssertionError | RuntimeException e) {

@@ -23,6 +23,7 @@ class GuiceExampleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  @Tag("integration")
   void embeddedStoreUsesTheGivenEngine(String engine) throws IOException {
     assertThat(GuiceExample.run("embedded", engine, "netty", directory, ""))
         .isEqualTo("Hello, Alice");
@@ -31,11 +32,13 @@ class GuiceExampleTest {
 
   @ParameterizedTest
   @CsvSource({"mmap,netty", "mmap,grpc", "rocks,netty", "rocks,grpc", "lmdb,netty", "lmdb,grpc"})
+  @Tag("integration")
   void serverUsesTheGivenEngineAndTransport(String engine, String transport) throws IOException {
     assertRuns("server", engine, transport);
   }
 
   @Test
+  @Tag("integration")
   void membersUseAnEngineAndTransportOtherThanTheDefaults() throws IOException {
     assertRuns("replicated", "rocks", "grpc");
   }

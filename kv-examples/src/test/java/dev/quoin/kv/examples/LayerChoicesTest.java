@@ -57,6 +57,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Chooses each layer and listener in each stack, by a module, a binding, an override or a setting.
  * The stack must use the choice, or refuse it with the names of both sides.
  */
+@Tag("integration")
 class LayerChoicesTest {
   enum Stack {
     EMBEDDED,

@@ -16,6 +16,7 @@ import dev.quoin.kv.testkit.TestClusterOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class OrderServiceTest {
   }
 
   @Test
+  @Tag("integration")
   void runsOnAClusterWithSpreadKeyspaces() {
     TestClusterOptions options =
         TestClusterOptions.of(new MmapEngineFactory(), new MmapLogFactory())

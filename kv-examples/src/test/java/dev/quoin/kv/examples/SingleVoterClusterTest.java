@@ -72,6 +72,7 @@ class SingleVoterClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void directoryOfAnotherConsensusIsRefusedWithBothNames() throws Exception {
     ready(node("a", port, SINGLE)).close();
     ready(node("b", port, "")).close();
@@ -86,6 +87,7 @@ class SingleVoterClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void nodeThatJoinsAClusterOfAnotherConsensusStopsWithBothNames() throws Exception {
     String founder = "quoin.cluster.founders.a = \"127.0.0.1:%s\"".formatted(port + 1);
     try (Node running = ready(node("a", port, SINGLE));
@@ -98,6 +100,7 @@ class SingleVoterClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void importedStoreRunsOnEitherConsensus() throws Exception {
     Path store = directory.resolve("store");
     try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)))) {
@@ -118,6 +121,7 @@ class SingleVoterClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void otherNodesAreRefusedBeforeTheDirectoryIsCreated() {
     NodeBuilder builder = node("a", port, SINGLE + "\nquoin.cluster.founders.b = \"127.0.0.1:1\"");
 

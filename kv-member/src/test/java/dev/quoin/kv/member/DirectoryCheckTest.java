@@ -3,12 +3,14 @@ package dev.quoin.kv.member;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("integration")
 final class DirectoryCheckTest {
   @TempDir Path home;
   @RegisterExtension final Members members = new Members();

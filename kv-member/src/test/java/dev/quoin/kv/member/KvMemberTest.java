@@ -42,6 +42,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Isolated, because the memory budget belongs to the process. */
 @Isolated
+@Tag("integration")
 final class KvMemberTest {
   @TempDir Path home;
   @RegisterExtension final Members members = new Members();

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +139,7 @@ class DeviceFailureTest {
   }
 
   @Test
+  @Tag("integration")
   void failedSyncStopsAClusterNode() throws Exception {
     try (ClientTransport client = nodes.network.client()) {
       Node node =

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,7 @@ class NodeCertificatesTest {
   }
 
   @Test
+  @Tag("integration")
   void filesThatCannotBeReloadedPreventARestartUntilTheyAreRepaired() throws Exception {
     useChain(90, 90, 90);
     Path key = directory.resolve("node.key");
@@ -166,6 +168,7 @@ class NodeCertificatesTest {
   }
 
   @Test
+  @Tag("integration")
   void nodeExportsTheExpiryOfItsCurrentCertificatesOnly() throws Exception {
     X509Bundle first = root("first", 5);
     String security =

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +141,7 @@ class NodeModuleTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterNodeUsesTheApplicationsOwnImplementationOfEveryLayer() throws Exception {
     OwnLayers own = new OwnLayers();
     try (Node node = Node.start(config(CLUSTER), own);

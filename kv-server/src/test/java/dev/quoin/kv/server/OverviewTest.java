@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class OverviewTest {
   }
 
   @Test
+  @Tag("integration")
   void overviewOfAStandaloneNodeReportsItsTrafficAndSlowCalls() throws Exception {
     try (Node node = nodes.start("one", directory, "");
         ClientTransport client = nodes.nodes.network.client();
@@ -67,6 +69,7 @@ class OverviewTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterOverviewListsEveryNodeAndMarksUnreachableOnes() throws Exception {
     try (Node first = nodes.start("n1", directory, CLUSTER);
         Node second = nodes.start("n2", directory, CLUSTER);

@@ -187,6 +187,7 @@ class PrometheusTest {
   }
 
   @Test
+  @Tag("integration")
   void nodeExportsTheMetricsThatAlertRulesAndDashboardUse(@TempDir Path backups) throws Exception {
     try (Node node = nodes.start("one", directory, "quoin.backup.to = \"" + backups + "\"");
         ClientTransport client = nodes.nodes.network.client();
@@ -224,6 +225,7 @@ class PrometheusTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterNodeIsReadyWhileItsClusterHasAQuorum() throws Exception {
     try (Node first = nodes.start("n1", directory, CLUSTER)) {
       assertThat(nodes.probe("n1").isReady()).isFalse();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ArchiveTest extends BackupFixture {
@@ -42,6 +43,7 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
+  @Tag("integration")
   void everyPointInTimeIsRestorableWhenTwoArchiversRecordTheSameChanges() {
     List<Archiver> archivers = List.of(archiver(), archiver());
     archivers.forEach(each -> each.step(false));

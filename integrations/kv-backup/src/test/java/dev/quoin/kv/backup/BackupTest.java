@@ -32,12 +32,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class BackupTest extends BackupFixture {
   @Test
+  @Tag("integration")
   void everyBackupInALongIncrementalChainRestoresItsOwnState() {
     Random random = new Random(1);
     Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
@@ -61,6 +63,7 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
+  @Tag("integration")
   void incrementalBackupTransfersUnder3PercentOfTheDataWhen1PercentOfKeysChange() {
     fill(users, 40_000);
     BackupInfo first = backUp();

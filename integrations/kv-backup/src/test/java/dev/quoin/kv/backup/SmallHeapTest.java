@@ -19,10 +19,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills a store to its memory limit in a JVM with a heap of 32 MiB, and recovers it there. */
+@Tag("integration")
 class SmallHeapTest {
   @TempDir Path directory;
 

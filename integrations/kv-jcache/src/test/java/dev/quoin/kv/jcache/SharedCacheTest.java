@@ -54,6 +54,7 @@ import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.integration.CacheWriter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -168,6 +169,7 @@ final class SharedCacheTest {
   }
 
   @Test
+  @Tag("integration")
   void entryProcessorsAreAtomicAndWriteThroughOnceAndInOrder(@TestKv(cluster = true) Kv kv) {
     List<Long> written = new CopyOnWriteArrayList<>();
     CacheWriter<String, Long> writer =
@@ -258,6 +260,7 @@ final class SharedCacheTest {
   }
 
   @Test
+  @Tag("integration")
   void cacheListenersOfEveryManagerAreNotifiedOfChangesButNotOfGetOrClear(
       @TestKv Kv embedded, @TestKv(cluster = true) Kv cluster) throws Exception {
     for (Kv kv : List.of(embedded, cluster)) {
@@ -560,6 +563,7 @@ final class SharedCacheTest {
   }
 
   @Test
+  @Tag("integration")
   void boundedCachesGetTheirCapacityBackAfterTheirKeyspaceIsDropped(@TempDir Path directory)
       throws Exception {
     String settings =
@@ -612,6 +616,7 @@ final class SharedCacheTest {
   }
 
   @Test
+  @Tag("integration")
   void afterOneTimeoutTheCachesOfAManagerFailAtOnce(@TempDir Path directory) {
     String settings =
         "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }"

@@ -32,12 +32,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Near caches on clients of a real node. */
+@Tag("integration")
 class NearCacheTest {
   private static final Duration BOUND = Duration.ofMillis(600);
   private static final Duration LONG_BOUND = Duration.ofHours(1);

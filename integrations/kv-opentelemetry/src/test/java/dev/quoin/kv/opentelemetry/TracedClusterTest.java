@@ -21,9 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the trace of a write in a three-node cluster. */
+@Tag("integration")
 final class TracedClusterTest {
   private static final int FILE_BYTES = 1 << 20;
 

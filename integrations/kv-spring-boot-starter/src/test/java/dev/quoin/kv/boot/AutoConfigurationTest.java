@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -235,6 +236,7 @@ final class AutoConfigurationTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterHealthIsUpOnlyWhileAMajorityIsReachable(
       @TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster) throws Exception {
     cluster.kill("n1");

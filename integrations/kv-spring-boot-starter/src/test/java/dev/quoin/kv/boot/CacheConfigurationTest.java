@@ -29,6 +29,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -569,6 +570,7 @@ final class CacheConfigurationTest {
   }
 
   @Test
+  @Tag("integration")
   void capacityReturnsAfterTheKeyspaceIsDropped() {
     with()
         .run(

@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 
+@Tag("integration")
 final class MemberConfigurationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ class CallsTest {
   /** A thread that runs out of memory while it delivers a result drops that result. */
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("integration")
   void blockingCallEndsEvenIfItsResultIsLost() {
     AtomicBoolean cancelled = new AtomicBoolean();
     Interceptor silent = (context, request, reply) -> () -> cancelled.set(true);

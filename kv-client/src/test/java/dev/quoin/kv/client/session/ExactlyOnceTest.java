@@ -35,7 +35,7 @@ class ExactlyOnceTest {
   private static final int WORKERS = 30;
   private static final int INCREMENTS = 25;
 
-  private SplittableRandom random = new SplittableRandom();
+  private SplittableRandom random = new SplittableRandom(0);
   private ClientFixture fixture = new ClientFixture();
   private MemoryNode node = MemoryNode.withStoppedClock();
 

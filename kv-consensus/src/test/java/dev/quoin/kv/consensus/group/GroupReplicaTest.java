@@ -30,10 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three replicas of one group with production parts, on a loopback network. */
+@Tag("integration")
 class GroupReplicaTest {
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
 

@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs read rounds on real group members. The test supplies the responses of their peers. */
+@Tag("integration")
 class ReadRoundsTest implements GroupPeers {
   private record Call(String node, int groups, CompletableFuture<List<Standing>> response) {
     void respond(Standing standing) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests log compaction, which copies live records to the end of the log and drops its start. */
@@ -80,6 +81,7 @@ class CarryForwardTest extends SharedLogFixture {
   }
 
   @Test
+  @Tag("integration")
   void entriesStayReadableDuringCompaction() throws Exception {
     append(group(1), 1, 1, 5);
     AtomicBoolean done = new AtomicBoolean();
@@ -119,6 +121,7 @@ class CarryForwardTest extends SharedLogFixture {
   }
 
   @Test
+  @Tag("integration")
   void writesDuringCompactionAreNotLost() throws Exception {
     SplittableRandom random = new SplittableRandom(Seeds.next("writesDuringCompactionAreNotLost"));
     LogModel model = new LogModel(Map.of());

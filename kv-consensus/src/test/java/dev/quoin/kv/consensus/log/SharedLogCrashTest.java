@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,6 +70,7 @@ class SharedLogCrashTest {
   }
 
   @Test
+  @Tag("integration")
   void powerLossAtAnyFileOperationKeepsAllSyncedState() {
     long seed = Seeds.next("SharedLogCrashTest.powerLossAtAnyFileOperationKeepsAllSyncedState");
     for (int round = 0; round < Seeds.rounds(1); round++) {

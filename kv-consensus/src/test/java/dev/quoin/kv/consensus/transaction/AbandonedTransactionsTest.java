@@ -16,10 +16,12 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The coordinator of a transaction over two groups dies before or after the decision. */
+@Tag("integration")
 final class AbandonedTransactionsTest {
   private static final long HOLDER = 1;
   private static final long DECIDER = 2;

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class AccessControlTest {
   private static final SecurityConfig CONFIG =
       new SecurityConfig(true, "boss", "secret", new SecurityConfig.Audit(null, false, 1, 1));

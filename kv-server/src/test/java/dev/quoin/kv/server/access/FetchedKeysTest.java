@@ -28,6 +28,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logins with keys from a URL. The clock moves only when a test moves it. */
@@ -143,6 +144,7 @@ class FetchedKeysTest {
   }
 
   @Test
+  @Tag("integration")
   void periodicJwksFetchRevokesConnectionsWhoseKeyWasRemoved() throws Exception {
     start();
     Identity identity = identify(one).join();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CloseGateTest {
@@ -63,6 +64,7 @@ class CloseGateTest {
    * The closing thread frees native memory, so a call still in progress would be a use after free.
    */
   @Test
+  @Tag("integration")
   void shutdownGuardHasNoCallInProgressAfterCloseReturns() throws InterruptedException {
     for (int round = 0; round < 200; round++) {
       CloseGate gate = new CloseGate("it");

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -208,6 +209,7 @@ class SystemFileStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void fileLockIsExclusiveAcrossProcessesAndFreedByAKill() throws Exception {
     Path file = directory.resolve("lock");
     Process child = startChild(file);
@@ -226,6 +228,7 @@ class SystemFileStoreTest {
 
   /** POSIX drops all of a process's locks on a file when any descriptor of it is closed. */
   @Test
+  @Tag("integration")
   void failedSecondLockAttemptDoesNotReleaseTheFileLock() throws Exception {
     Path file = directory.resolve("lock");
     try (AutoCloseable hold = files.lock(file)) {
@@ -272,6 +275,7 @@ class SystemFileStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void copyingALockFileKeepsTheOriginalLockedAndTheCopyFree() throws Exception {
     Path file = directory.resolve("lock");
     try (AutoCloseable hold = files.lock(file)) {
@@ -284,6 +288,7 @@ class SystemFileStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void lockingALockedFileFromAnotherClassLoaderFailsAndKeepsThePosixLock() throws Exception {
     Path file = directory.resolve("lock");
     URL[] classes = {

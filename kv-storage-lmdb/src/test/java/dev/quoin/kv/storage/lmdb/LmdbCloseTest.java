@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closes an engine that is in use. Every call must succeed or fail with CLOSED. */
+@Tag("integration")
 class LmdbCloseTest {
   private static final int ROUNDS = 50;
 

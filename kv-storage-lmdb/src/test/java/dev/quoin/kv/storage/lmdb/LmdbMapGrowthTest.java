@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class LmdbMapGrowthTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void memoryMapGrowsDuringConcurrentReadsWritesAndOpenCursors(boolean writeMap) throws Exception {
     LmdbOptions options =
         LmdbOptions.builder(directory)

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class LmdbReadersTest {
 
   /** Each leaked reader would hold 10 KB of native memory. */
   @Test
+  @Tag("integration")
   void openingAndClosingAnLmdbEngineRepeatedlyLeaksNoNativeMemory() throws IOException {
     assumeTrue(Files.isReadable(MEMORY), "no " + MEMORY);
     openAndClose(10);

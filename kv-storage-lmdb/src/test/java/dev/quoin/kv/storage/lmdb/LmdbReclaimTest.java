@@ -7,8 +7,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.internal.ReclaimSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class LmdbReclaimTest extends ReclaimSuite {
   @Override
   protected StorageEngineFactory factory() {

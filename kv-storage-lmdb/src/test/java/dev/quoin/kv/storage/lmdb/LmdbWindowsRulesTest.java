@@ -3,7 +3,9 @@ package dev.quoin.kv.storage.lmdb;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.StorageEngineTck;
 import dev.quoin.kv.tck.internal.WindowsRulesFactory;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 public class LmdbWindowsRulesTest extends StorageEngineTck {
   public static final class Factory extends WindowsRulesFactory {
     public Factory() {

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,6 +145,7 @@ class CompactionTest {
   }
 
   @Test
+  @Tag("integration")
   void tablesCanBeDroppedDuringCompaction() {
     MmapOptions options = MmapOptions.builder(dir).segmentBytes(16 << 10).build();
     Workers workers = new Workers();
@@ -184,6 +186,7 @@ class CompactionTest {
   }
 
   @Test
+  @Tag("integration")
   void snapshotsStayConsistentDuringConcurrentWritesAndCompaction() {
     MmapOptions options =
         MmapOptions.builder(dir).segmentBytes(64 << 10).garbageRatio(0.05).build();

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * return the latest value or fail with DAMAGED. It may return an older value only if recovery
  * truncated an unsynced tail.
  */
+@Tag("integration")
 class DamageTest {
   private static final int LENGTH = 16;
 

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on garbage during writes and after they stop. */
@@ -138,6 +139,7 @@ class GarbageTest {
   }
 
   @Test
+  @Tag("integration")
   void diskUsageStaysBoundedUnderContinuousOverwrites() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
@@ -150,6 +152,7 @@ class GarbageTest {
 
   /** Virtual time does not advance here, so no background task runs. */
   @Test
+  @Tag("integration")
   void diskUsageStaysBoundedEvenIfBackgroundCompactionNeverRuns() {
     try (MmapEngine engine = open(options -> options)) {
       Table table = engine.table("t");
@@ -190,6 +193,7 @@ class GarbageTest {
   }
 
   @Test
+  @Tag("integration")
   void writeSucceedsEvenIfTheCompactionThatItTriggersFails() {
     FaultyFiles faulty = new FaultyFiles(files);
     AtomicInteger failures = new AtomicInteger();

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashIndexTest {
@@ -57,6 +58,7 @@ class HashIndexTest {
   }
 
   @Test
+  @Tag("integration")
   void hashIndexLookupsNeverMissAPresentKeyDuringConcurrentWrites() throws Exception {
     RecordFixture records = new RecordFixture(32 << 20);
     List<Bytes> permanent = new ArrayList<>();

@@ -3,8 +3,10 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.PowerLossTck;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the kit with small segments, in which 1 KiB without a sync starts the mapped appends. */
+@Tag("integration")
 class MappedWritesPowerLossTest extends PowerLossTck {
   @Override
   protected StorageEngineFactory factory() {

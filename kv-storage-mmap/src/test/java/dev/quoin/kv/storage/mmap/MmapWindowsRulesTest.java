@@ -6,7 +6,9 @@ import dev.quoin.kv.tck.StorageEngineTck;
 import dev.quoin.kv.tck.internal.WindowsRulesFactory;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 public class MmapWindowsRulesTest extends StorageEngineTck {
   /** Small segments are sealed, and so unmapped, during most tests. */
   private static final Map<String, String> SETTINGS = Map.of("segment-bytes", "1048576");

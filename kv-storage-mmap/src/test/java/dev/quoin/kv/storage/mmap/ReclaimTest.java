@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The engine fills a disk that is smaller than one segment. No background task runs. */
+@Tag("integration")
 class ReclaimTest {
   @TempDir Path directory;
   private final SmallDisk disk = new SmallDisk();

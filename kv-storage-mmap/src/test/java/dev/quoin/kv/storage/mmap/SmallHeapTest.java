@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs engines in a JVM with a heap of 32 MiB, little direct memory and no explicit collections.
  */
+@Tag("integration")
 class SmallHeapTest {
   private static final int DELETED_KEYS = 2_000_000;
 

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closes the engine or drops a table while other threads use every kind of operation. */
+@Tag("integration")
 class RocksCloseTest {
   private static final Bytes VALUE = UnsafeBytes.wrap(new byte[1000]);
   private static final int CLOSINGS = Seeds.rounds(50);

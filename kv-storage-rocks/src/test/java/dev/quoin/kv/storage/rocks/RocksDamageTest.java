@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class RocksDamageTest {
   }
 
   @Test
+  @Tag("integration")
   void openReportsAFlippedBitInTheSyncedWriteAheadLog() throws Exception {
     killedWriter();
     Path log = only(".log");
@@ -83,6 +85,7 @@ class RocksDamageTest {
   }
 
   @Test
+  @Tag("integration")
   void recoveryDiscardsATornWriteAheadLogTail() throws Exception {
     int acknowledged = killedWriter();
     Path log = only(".log");

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class RocksDeletesTest {
   private final Random random = new Random(1);
 
   @Test
+  @Tag("integration")
   void scansBecomeFastAgainAfterAMassDelete() throws Exception {
     try (RocksEngine engine = RocksEngine.open(RocksOptions.at(dir));
         WriteBatch batch = engine.newBatch()) {

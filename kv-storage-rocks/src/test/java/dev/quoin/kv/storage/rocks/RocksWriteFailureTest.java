@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes a write fail in a child JVM by limiting its file size with {@code prlimit}. */
+@Tag("integration")
 class RocksWriteFailureTest {
   private static final Bytes VALUE = value();
 

@@ -32,6 +32,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the health and reflection services, which load balancers and grpcurl use. */
@@ -72,6 +73,7 @@ final class ToolsTest {
   }
 
   @Test
+  @Tag("integration")
   void grpcConnectionUsedOnlyForHealthChecksStaysOpenPastTheHandshakeTimeout() throws Exception {
     ListenOptions shortTimeouts = ANY_PORT.timeouts(Duration.ofMillis(500), Duration.ofMillis(500));
     try (Listener listener = GrpcTransport.server().listen(shortTimeouts, new StoreNode());

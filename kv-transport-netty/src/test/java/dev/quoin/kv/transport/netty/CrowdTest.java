@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the listener's limits on connections, memory and the time to send a request. */
+@Tag("integration")
 final class CrowdTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int HELD_BYTES = 4 << 20;

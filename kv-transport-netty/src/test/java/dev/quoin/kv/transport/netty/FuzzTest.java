@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Malformed input must close only its own connection, and must leak no buffer. */
+@Tag("integration")
 final class FuzzTest {
   private static final List<byte[]> FRAMES = GoldenFile.messages(".*");
 

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class KeepAliveTest {
@@ -52,6 +53,7 @@ final class KeepAliveTest {
   }
 
   @Test
+  @Tag("integration")
   void slowCallSurvivesWhileTheNodeAnswersKeepAlivePings() throws Exception {
     CompletableFuture<Runnable> pendingAnswer = new CompletableFuture<>();
     try (Listener listener =

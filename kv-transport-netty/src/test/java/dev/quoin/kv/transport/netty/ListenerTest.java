@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -163,6 +164,7 @@ final class ListenerTest {
   }
 
   @Test
+  @Tag("integration")
   void clientThatNeverReadsUsesBoundedMemoryAndIsDisconnected() throws Exception {
     Listener listener =
         listen(options().timeouts(TIMEOUT, Duration.ofSeconds(1)), new StoreHandler());

@@ -7,10 +7,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP requests to a node with authentication enabled. */
+@Tag("integration")
 final class AuthenticationStepTest {
   private static final String ENTRY = "/v1/keyspaces/default/entries/a";
 

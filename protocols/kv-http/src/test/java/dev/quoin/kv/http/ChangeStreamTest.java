@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An event stream polls the node only as fast and as long as its client reads. */
@@ -43,6 +44,7 @@ final class ChangeStreamTest {
   }
 
   @Test
+  @Tag("integration")
   void eventStreamAppliesBackpressureForASlowReader() throws Exception {
     RequestHandler handler =
         (context, request, responder) -> responder.answer(change(VALUE_BYTES), true);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ final class ChangesTest {
   }
 
   @Test
+  @Tag("integration")
   void droppingTheKeyspaceEndsTheStreamWithAnErrorEvent() throws Exception {
     try (WebNode node = WebNode.start(directory, "");
         EventReader reader = new EventReader(node.port(), USERS + "/changes")) {

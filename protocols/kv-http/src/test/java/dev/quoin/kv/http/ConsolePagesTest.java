@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class ConsolePagesTest {
   }
 
   @Test
+  @Tag("integration")
   void clusterEndpointReportsTrafficLagAndUnreachableNodes() throws Exception {
     String cluster =
         "}, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {"

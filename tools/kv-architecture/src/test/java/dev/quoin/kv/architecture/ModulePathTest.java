@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A modular application needs to require only the modules that it calls. */
+@Tag("integration")
 final class ModulePathTest {
   /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =

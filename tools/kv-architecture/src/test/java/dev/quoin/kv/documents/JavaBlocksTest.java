@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * <p>The variable {@code directory} and the paths passed to {@code Path.of} point into a temporary
  * directory, and a node in this process replaces {@code localhost:7400}.
  */
+@Tag("integration")
 final class JavaBlocksTest {
   private static final String NODE = "localhost:7400";
   private static final Pattern IMPORT = Pattern.compile("(?m)^import .*;$");

@@ -23,6 +23,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ final class ShellLinesTest {
 
   /** Runs the README's first block, on free ports. */
   @Test
+  @Tag("integration")
   void readmeQuickStartCommandsSucceed() throws Exception {
     int port = FreePorts.next(PORTS_OF_DEV);
     script("kv", KV.formatted(port, port));

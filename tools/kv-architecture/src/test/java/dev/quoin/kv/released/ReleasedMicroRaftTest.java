@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an application that upgrades Quoin but keeps the MicroRaft of an earlier release. */
+@Tag("integration")
 final class ReleasedMicroRaftTest {
   /** The build copies this jar. */
   private static final String MICRORAFT = "target/released/microraft-0.7.jar";

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the launcher of the distribution with the benchmarks' archive, once that is packaged. */
+@Tag("integration")
 class ArchiveIT {
   private static final Pattern LIBRARY = Pattern.compile("\\((([\\w.-]+):([\\w.-]+)):(\\S+) - ");
   private static final Pattern ROW = Pattern.compile("(?m)^(\\S+:\\S+) +(\\S.*\\.txt)$");

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rocks", "lmdb", "mmap"})
+  @Tag("integration")
   void loadThenDumpReproducesTheSortedFileByteForByte(String engine) throws IOException {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class ProcessArgumentsTest {
   /** Uses child processes, because a JVM fixes its locale at startup. */
   @ParameterizedTest
   @ValueSource(strings = {"C", "C.UTF-8"})
+  @Tag("integration")
   void nonAsciiKeyArgumentsKeepTheirBytesInAnyLocale(String locale) throws Exception {
     String data = directory.resolve("store").toString();
     run(locale, "put $'\\xc3\\xbc' one --data " + data);

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ class ReadingCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  @Tag("integration")
   void readingAfterAKillSeesAcknowledgedWritesAndChangesNoFile(String engine) throws Exception {
     succeed("put", "a", "old", "--engine", engine);
     succeed("put", "deleted", "3");

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares commands on a node, over each transport, with the same commands on a local store. */
+@Tag("integration")
 class RemoteCommandsTest {
   @TempDir Path directory;
 

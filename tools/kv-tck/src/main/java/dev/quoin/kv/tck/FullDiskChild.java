@@ -43,7 +43,10 @@ final class FullDiskChild {
 
   private static final List<Durability> DURABILITIES = List.of(Durability.values());
   private static final int VALUE_BYTES = 16_000;
-  private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Five seconds, or more if the build has raised the timeout of {@link Awaits}. */
+  private static final long SOON_NANOS =
+      TimeUnit.SECONDS.toNanos(Math.max(5, Awaits.patienceSeconds() / 6));
 
   private final Path disk;
   private final EngineUnderTest subject;
@@ -203,7 +206,9 @@ final class FullDiskChild {
         refused = false;
       } catch (KvException e) {
         assertThat(e.code()).as("%s", e).isEqualTo(ErrorCode.NO_SPACE);
-        assertThat(System.nanoTime()).as("failing 5 s after freeing space: %s", e).isLessThan(end);
+        assertThat(System.nanoTime())
+            .as("still failing after freeing space: %s", e)
+            .isLessThan(end);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }

@@ -62,7 +62,7 @@ class CutOffNodeTest {
   @ValueSource(strings = {"n1", "n2", "n3"})
   void sequentialReadNeverReturnsTheStaleValueOfAPartitionedReplica(String node) {
     try (VirtualCluster cluster =
-            VirtualCluster.start(SimulationOptions.defaults(), ScriptSeeds.next());
+            VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"));
         Kv client = cluster.client()) {
       Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(KEY, Bytes.utf8("before"));

@@ -13,6 +13,7 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NewClientTest {
@@ -53,6 +54,7 @@ class NewClientTest {
   }
 
   @Test
+  @Tag("integration")
   void clientSeesWritesOfAnotherClientInAnImplicitlyCreatedKeyspace() {
     try (TestCluster cluster = TestCluster.start(Clusters.inMemory());
         Kv kv = cluster.client();

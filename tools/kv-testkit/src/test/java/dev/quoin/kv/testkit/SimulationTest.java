@@ -37,11 +37,20 @@ class SimulationTest {
   }
 
   @Test
+  void clientHistoriesStayConsistentInAFewSeeds() {
+    runRandomFaults(3);
+  }
+
+  @Test
   @Tag("campaign")
   void clientHistoriesStayConsistentUnderRandomFaults() {
-    long seed = ScriptSeeds.next();
+    runRandomFaults(Seeds.rounds(30));
+  }
+
+  private static void runRandomFaults(int seeds) {
+    long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH).shards(1, 4);
-    LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
+    LongStream.range(0, seeds).parallel().forEach(i -> simulation.run(seed + i));
   }
 
   @Test
@@ -58,7 +67,8 @@ class SimulationTest {
                   }
                   return original.call(arguments);
                 }));
-    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       isBroken.set(true);
 
@@ -74,7 +84,8 @@ class SimulationTest {
     SimulationOptions options =
         SimulationMutants.log(
             SimulationOptions.defaults(), Map.of("maxRecordBytes", (original, none) -> limit));
-    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
 
       assertThatThrownBy(() -> keyspace.put(utf8("key"), utf8("v".repeat(limit))))
@@ -86,7 +97,7 @@ class SimulationTest {
 
   @Test
   void rangeDeletionAccuratelyReportsWhatItDeletedWhileSomeShardsAreDown() {
-    long seed = ScriptSeeds.next();
+    long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(WIDE, LENGTH).clients(0, 0);
     LongStream.range(0, Seeds.rounds(3)).parallel().forEach(i -> simulation.run(seed + i));
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class TestKvTest {
@@ -34,6 +35,7 @@ final class TestKvTest {
   }
 
   @Test
+  @Tag("integration")
   void junitExtensionInjectsAClientConnectedToTheInjectedTestCluster(
       @TestKv(cluster = true) Kv kv, @TestKv TestCluster cluster) {
     assertThat(cluster.nodes()).hasSize(3);

@@ -29,11 +29,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions that span shards, on simulated clusters with crashes and partitions. */
 class TransactionsTest {
   @Test
+  @Tag("integration")
   void transactionsStayStrictlySerializableUnderNodeFaults() {
     long seed = Seeds.next("transactions");
     Simulation simulation =
@@ -72,7 +74,7 @@ class TransactionsTest {
                             request instanceof Request.Transact && !meanwhile.isEmpty()
                                 ? droppingResponse(responder, meanwhile.remove())
                                 : responder));
-    Kv kv = VirtualCluster.start(options, ScriptSeeds.next()).client();
+    Kv kv = VirtualCluster.start(options, Seeds.next("a simulated cluster")).client();
     Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < 10; i++) {
       Bytes free = utf8("free" + i);

@@ -41,11 +41,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Typed transactions and watches, and the writes that set or keep an expiry. */
+@Tag("integration")
 final class TypedApiTest {
   private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
   private static final Duration WAIT = Duration.ofSeconds(30);

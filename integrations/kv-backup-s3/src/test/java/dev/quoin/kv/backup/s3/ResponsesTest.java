@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,6 +119,7 @@ class ResponsesTest {
   }
 
   @Test
+  @Tag("integration")
   void s3DownloadOfAnEndlessResponseTimesOutAndClosesTheConnection() throws Exception {
     CompletableFuture<IOException> disconnected = new CompletableFuture<>();
     server.createContext(

@@ -21,10 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cache.Cache;
 
+@Tag("integration")
 final class CacheOutageTest {
   private static final CacheOptions PATIENT = CacheOptions.defaults();
   private static final CacheOptions BRIEF = PATIENT.timeout(Duration.ofMillis(500));

@@ -17,9 +17,11 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs ShedLock's conformance tests on a cluster. */
+@Tag("integration")
 final class QuoinLockProviderTest extends AbstractExtensibleLockProviderIntegrationTest {
   @TestKv(cluster = true)
   static Kv kv;

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
@@ -74,6 +75,7 @@ final class QuoinLockRegistryTest {
   }
 
   @Test
+  @Tag("integration")
   void unlockReportsALostLeaseAndTheLockCanBeReacquired() throws Exception {
     // Only a renewal detects the loss, so this lease must be short.
     here.close();

@@ -7,9 +7,11 @@ import dev.quoin.kv.consensus.cluster.ComparisonProgress;
 import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class BusyComparisonTest {
   @TempDir Path directory;
 

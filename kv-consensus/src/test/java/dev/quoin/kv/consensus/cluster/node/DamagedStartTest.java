@@ -23,10 +23,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that start with an engine that was damaged while they were stopped. */
+@Tag("integration")
 class DamagedStartTest {
   @TempDir Path directory;
 

@@ -34,10 +34,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with real threads, whose disks or engines block those threads. */
+@Tag("integration")
 class HungDiskTest {
   @TempDir Path directory;
   private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();

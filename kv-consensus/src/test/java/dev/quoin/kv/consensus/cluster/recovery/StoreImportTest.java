@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class StoreImportTest {
   }
 
   @Test
+  @Tag("integration")
   void importKeepsTheEntriesAndVersionsOfTheStore() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
       assertThat(ClusterNode.create(cluster.options("n1"), cluster.parts(), store))
@@ -110,6 +112,7 @@ class StoreImportTest {
 
   /** The store's only keyspace has the number that other clusters give to their default one. */
   @Test
+  @Tag("integration")
   void keyspaceImportedIntoAClusterCanBeDroppedButTheDefaultKeyspaceCannot() throws Exception {
     store = directory.resolve("small");
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
@@ -136,6 +139,7 @@ class StoreImportTest {
   }
 
   @Test
+  @Tag("integration")
   void interruptedImportBlocksStartupAndCanBeRetried() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
       int failures = 0;

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cuts the power at successive file operations of a snapshot install. */
+@Tag("integration")
 class InstallCrashTest {
   private static final Path ROOT = Path.of("/replica");
 

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -140,6 +141,7 @@ class LogDamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("integration")
   void flippedBitInALogFileNeverYieldsAWrongRecord(boolean clean) throws IOException {
     Map<Path, byte[]> contents = smallLog(clean);
     int reported = 0;

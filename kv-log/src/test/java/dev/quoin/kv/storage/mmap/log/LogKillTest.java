@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a child process while it appends, and checks the log that remains. */
+@Tag("integration")
 class LogKillTest {
   private static final int KILLS = Seeds.rounds("quoin.log.kills", 12);
 

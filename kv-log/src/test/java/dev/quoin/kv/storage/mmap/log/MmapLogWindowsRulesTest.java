@@ -4,7 +4,9 @@ import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.internal.WindowsRules;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class MmapLogWindowsRulesTest extends MmapLogTest {
   @Override
   protected PhysicalLog open(Path directory, Platform platform, int fileBytes) {

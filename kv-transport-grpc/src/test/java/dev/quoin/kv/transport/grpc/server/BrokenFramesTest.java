@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,12 +27,14 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Sends malformed HTTP/2 frames while a healthy client keeps calling. {@code -Dquoin.grpc.frames}
  * sets the number of frames.
  */
+@Tag("integration")
 final class BrokenFramesTest {
   private static final long FRAMES = Long.getLong("quoin.grpc.frames", 20_000);
   private static final int MAX_DOUBLINGS = 10;
@@ -140,12 +143,14 @@ final class BrokenFramesTest {
   private void connect(long connectionSeed) {
     BrokenFrames broken = new BrokenFrames(connectionSeed);
     int frames = 1 << Math.floorMod(connectionSeed, MAX_DOUBLINGS);
-    byte[] pingPayload = new Http2Bytes().number(connectionSeed, 8).toByteArray();
+    // A small seed is mostly zeros, which other frames contain too.
+    long ping = new SplittableRandom(connectionSeed).nextLong();
+    byte[] pingPayload = new Http2Bytes().number(ping, 8).toByteArray();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port())) {
       socket.setSoTimeout(60_000);
       // Avoids TIME_WAIT, which would exhaust the ephemeral ports.
       socket.setSoLinger(true, 0);
-      socket.getOutputStream().write(broken.calls(frames, connectionSeed));
+      socket.getOutputStream().write(broken.calls(frames, ping));
       // The PING acknowledgement proves that the server has processed all earlier frames.
       assertThat(readTo(socket.getInputStream(), pingPayload))
           .as("seed %d", connectionSeed)

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Memory is reserved before it is allocated, and one connection cannot starve the others. */
@@ -162,6 +163,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
+  @Tag("integration")
   void incompleteRequestsUseBoundedMemoryAndReleaseItOnTimeout() throws Exception {
     List<Socket> sockets = new ArrayList<>();
     try (ForeignClient modest = new ForeignClient(listener.endpoint())) {

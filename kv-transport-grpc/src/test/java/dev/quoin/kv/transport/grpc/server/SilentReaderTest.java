@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The listener closes a connection whose client stops reading. gRPC alone would take at least 11
  * seconds to do so, or wait forever.
  */
+@Tag("integration")
 final class SilentReaderTest {
   private static final Duration STALL = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofSeconds(8);

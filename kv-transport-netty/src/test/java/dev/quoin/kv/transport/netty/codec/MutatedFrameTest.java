@@ -10,9 +10,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A corrupt frame must either decode or fail with INVALID_ARGUMENT. */
+@Tag("integration")
 final class MutatedFrameTest {
   private static final int FIRST_OF_BODY = Frame.LENGTH_BYTES + Frame.HEAD_BYTES;
 

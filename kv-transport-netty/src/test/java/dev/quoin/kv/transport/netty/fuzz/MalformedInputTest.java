@@ -24,6 +24,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Sends malformed messages through the real pipeline of each protocol, and checks that nothing is
  * thrown or leaked. {@code -Dquoin.tck.rounds} sets the number of messages.
  */
+@Tag("integration")
 final class MalformedInputTest {
   private static final int ROUNDS = 4_000;
 

@@ -16,11 +16,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** On malformed input, a connection either continues or closes with an error, and leaks nothing. */
+@Tag("integration")
 final class TextFuzzTest {
   private static final int ROUNDS = 3_000;
 

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests RESP and JSON lines on one port over real sockets. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("integration")
 final class TextSocketsTest {
   private final ExecutorService pool = Executors.newFixedThreadPool(4);
   private final BufferLeaks leaks = new BufferLeaks();

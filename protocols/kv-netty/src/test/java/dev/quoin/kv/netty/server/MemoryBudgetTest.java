@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.internal.TestJvm;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +83,7 @@ final class MemoryBudgetTest {
     "256,  64, 20, 40",
     "256,  30, 20, 20"
   })
+  @Tag("integration")
   void defaultLimitFitsBothTheHeapAndTheDirectMemory(int heap, int direct, int request, int limit)
       throws Exception {
     List<String> flags = new ArrayList<>(List.of("-XX:+UseG1GC", "-Xmx" + heap + "m"));

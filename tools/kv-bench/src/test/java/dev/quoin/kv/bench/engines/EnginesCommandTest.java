@@ -121,6 +121,7 @@ class EnginesCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void engineInMemoryIsNotMeasuredWithSyncAndKeepsItsOtherCaveat() {
     int code =
         run(
@@ -180,6 +181,7 @@ class EnginesCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void engineThatReturnsOneWrongValueDuringWarmUpFailsTheRun() {
     int code =
         run(
@@ -211,12 +213,14 @@ class EnginesCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void jvmOptionsReachTheChildProcesses() {
     assertThat(run("--contenders=mmap", "--jvm-option=-XX:+NoSuchFlag")).isEqualTo(3);
     assertThat(bench.err()).contains("the process exited with code 1");
   }
 
   @Test
+  @Tag("integration")
   void enginesBenchmarkReportsAChildProcessThatRunsOutOfMemory() {
     int code =
         bench.execute(

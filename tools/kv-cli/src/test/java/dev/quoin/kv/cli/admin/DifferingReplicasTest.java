@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes, from whose engines entries are removed without a trace. */
 @Timeout(240)
+@Tag("integration")
 final class DifferingReplicasTest {
   private static final int NODES = 3;
 

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ final class VisibleEvictionTest {
 
   @ParameterizedTest
   @CsvSource({"no, 100", "yes, 4"})
+  @Tag("integration")
   void terminalIsAskedFirst(String answer, int left) throws Exception {
     load(local());
     List<String> command =
@@ -83,6 +85,7 @@ final class VisibleEvictionTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void infoAndMetricsShowTheCapacityAndTheEvictions(boolean isCluster) throws Exception {
     String config =
         """

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups, restores and recoveries of real clusters. */
+@Tag("integration")
 final class ClusterBackupTest {
   private static final int ACCOUNTS = 20;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of copy keeps the definition of a keyspace, or warns of what it cannot keep. */
+@Tag("integration")
 final class CopiedDefinitionsTest {
   private static final String LIMITS = "750\t1048576";
 

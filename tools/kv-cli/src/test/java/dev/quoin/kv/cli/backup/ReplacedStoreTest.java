@@ -23,6 +23,7 @@ import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client whose store is replaced by another one at the same address. */
 @Timeout(120)
+@Tag("integration")
 class ReplacedStoreTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);

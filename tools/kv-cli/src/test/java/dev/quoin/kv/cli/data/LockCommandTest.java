@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code kv lock}, which runs a command while it holds a lock. */
+@Tag("integration")
 class LockCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -45,7 +45,6 @@ class DevCommandTest {
   }
 
   @Test
-  @Tag("campaign")
   void devClusterKeepsServingAfterOneNodeIsKilled() throws Exception {
     Path err = directory.resolve("err");
     Process dev =
@@ -96,6 +95,7 @@ class DevCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--in-process", "--nodes=1"})
+  @Tag("integration")
   void singleProcessDevClusterServesDataAndAdminCommands(String option) throws Exception {
     Process dev =
         new ProcessBuilder(

@@ -19,12 +19,14 @@ import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the credentials of {@code kv dev --secure} and the tokens of {@code kv token}. */
+@Tag("integration")
 class SecureDevTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 

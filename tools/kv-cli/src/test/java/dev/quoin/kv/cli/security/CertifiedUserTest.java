@@ -23,6 +23,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client certificate authenticates a user without a password. */
 @Timeout(120)
+@Tag("integration")
 class CertifiedUserTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 

@@ -30,12 +30,14 @@ import javax.net.ssl.SSLContext;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that distrusts a node's certificate at first, and is then given the right CA. */
 @Timeout(60)
+@Tag("integration")
 class FailedHandshakeTest {
   @TempDir private static Path certs;
   @TempDir private Path directory;

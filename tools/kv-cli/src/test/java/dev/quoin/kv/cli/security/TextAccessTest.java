@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks RESP, JSON and HTTP requests for users with different permissions. */
+@Tag("integration")
 class TextAccessTest {
   /** The permissions that each RESP command requires. Read-modify-write commands need two. */
   private static final Map<String, String> COMMANDS =

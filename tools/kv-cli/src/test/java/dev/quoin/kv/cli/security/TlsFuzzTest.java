@@ -21,10 +21,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends corrupted TLS handshakes to a node while a healthy client keeps working. */
+@Tag("integration")
 class TlsFuzzTest {
   /** Returns a valid ClientHello record. */
   private static byte[] hello(Tls tls) throws IOException {

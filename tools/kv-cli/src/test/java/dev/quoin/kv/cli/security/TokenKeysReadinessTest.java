@@ -16,9 +16,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class TokenKeysReadinessTest {
   private static HttpResponse<String> get(Node node, String path) throws Exception {
     URI uri = URI.create("http://" + node.endpoints().get("web") + path);

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class ConfigCommandsTest {
   }
 
   @Test
+  @Tag("integration")
   void configCheckRejectsAClientCertificateForPeerTls() throws IOException {
     Path certs = directory.resolve("certs");
     assertThat(kv.run("certs", "create", "--dir", certs).code()).isZero();

@@ -20,10 +20,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every protocol that supports batches transmits the expiry of their entries. */
+@Tag("integration")
 final class ExpiringBatchTest {
   private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
 

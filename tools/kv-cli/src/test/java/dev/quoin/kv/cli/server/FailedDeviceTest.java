@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed sync stops the node and its process, with one error message and a nonzero exit code. */
 @Timeout(180)
+@Tag("integration")
 class FailedDeviceTest {
   @TempDir Path directory;
 

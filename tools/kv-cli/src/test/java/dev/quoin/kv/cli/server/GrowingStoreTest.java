@@ -29,10 +29,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the data of an embedded store to a standalone node and then to a cluster. */
+@Tag("integration")
 class GrowingStoreTest {
   @TempDir Path directory;
 

@@ -46,6 +46,7 @@ import redis.clients.jedis.params.SetParams;
  * use the longest heartbeat interval, so that a pause on a busy machine does not start an election.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("integration")
 final class RedisClientsTest {
   private static final int NODES = 3;
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();

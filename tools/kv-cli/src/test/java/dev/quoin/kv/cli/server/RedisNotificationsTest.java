@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Keyspace notifications through Redis client libraries. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Tag("integration")
 final class RedisNotificationsTest {
   @TempDir Path directory;
 

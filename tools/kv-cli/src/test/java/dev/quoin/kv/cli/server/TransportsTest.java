@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client guarantees on the real transports, which have few event loop threads. */
 @Timeout(120)
+@Tag("integration")
 class TransportsTest {
   private static final int CALLS = 20;
 

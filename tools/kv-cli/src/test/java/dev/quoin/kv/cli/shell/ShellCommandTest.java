@@ -26,6 +26,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.Parser.ParseContext;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.impl.DumbTerminal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,6 +121,7 @@ class ShellCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void interactiveShellSavesHistoryInAnOwnerOnlyFile() throws IOException {
     Path history = directory.resolve("history");
     ByteArrayInputStream keys = new ByteArrayInputStream("put a 'b\nc'\n\nget a\n".getBytes(UTF_8));

@@ -9,6 +9,8 @@ import dev.quoin.kv.tck.history.Operation.Delete;
 import dev.quoin.kv.tck.history.Operation.Fate;
 import dev.quoin.kv.tck.history.Operation.Put;
 import dev.quoin.kv.tck.history.Operation.Read;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -63,14 +65,17 @@ class LinearizationTest {
   }
 
   @Test
-  void linearizabilityCheckerAcceptsLongHistoriesWithInDoubtWritesWithin20Seconds() {
+  void linearizabilityCheckerAcceptsLongHistoriesWithInDoubtWritesWithin20CpuSeconds() {
     SplittableRandom random = new SplittableRandom(Seeds.next("long histories"));
-    long began = System.nanoTime();
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long began = threads.getCurrentThreadCpuTime();
     for (int percentInDoubt : new int[] {0, 5, 50}) {
       List<Operation> operations = SimulatedRegister.history(random, 16, 20_000, percentInDoubt);
       assertThat(violations(operations)).isEmpty();
     }
-    assertThat(System.nanoTime() - began).as("nanoseconds").isLessThan(20_000_000_000L);
+    assertThat(threads.getCurrentThreadCpuTime() - began)
+        .as("CPU nanoseconds")
+        .isBetween(1L, 20_000_000_000L);
   }
 
   @Test

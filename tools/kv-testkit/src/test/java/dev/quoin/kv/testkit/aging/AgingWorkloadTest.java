@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -97,6 +98,7 @@ final class AgingWorkloadTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("integration")
   void resourceMonitorReportsDiskUsageAndMemoryMappingsOfAnOpenStore() throws Exception {
     ProcessProbe probe = new ProcessProbe(ProcessHandle.current().pid(), directory);
     Footprint open = probe.footprint();

@@ -27,12 +27,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Setting expiries is a way to make room in a store that has filled its disk. */
+@Tag("integration")
 class FullDiskExpiryTest {
   @TempDir Path directory;
   private final VirtualTime time = new VirtualTime(1);

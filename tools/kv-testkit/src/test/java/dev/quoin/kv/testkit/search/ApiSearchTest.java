@@ -15,7 +15,6 @@ import dev.quoin.kv.tck.reference.ReferenceEngine;
 import dev.quoin.kv.tck.search.ApiSearch;
 import dev.quoin.kv.tck.search.Capability;
 import dev.quoin.kv.tck.search.Stack;
-import dev.quoin.kv.testkit.ScriptSeeds;
 import dev.quoin.kv.testkit.simulation.ClusterStack;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
@@ -59,7 +58,7 @@ class ApiSearchTest {
 
   @BeforeAll
   static void chooseSeed() {
-    seed = ScriptSeeds.next();
+    seed = Seeds.next("random programs");
   }
 
   private Stack open(Subject subject, long programSeed) {

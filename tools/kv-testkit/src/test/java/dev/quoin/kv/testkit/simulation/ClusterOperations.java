@@ -12,8 +12,8 @@ import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.RandomCalls;
-import dev.quoin.kv.testkit.ScriptSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class ClusterOperations {
             NodeLimits.TIGHT,
             node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
             nodes,
-            ScriptSeeds.next());
+            Seeds.next("a simulated cluster"));
     cluster.run(Duration.ofSeconds(1));
     cluster.until("placement to settle", cluster::isSettled);
     return cluster;

@@ -33,7 +33,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,7 +60,7 @@ class EventualPoolTest {
   }
 
   private static VirtualCluster start(SimulationOptions options) {
-    VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next());
+    VirtualCluster cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     return cluster;
@@ -205,7 +206,7 @@ class EventualPoolTest {
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(
-            SimulationOptions.defaults(), NodeLimits.TIGHT, ScriptSeeds.next());
+            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster).begin();
     MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
@@ -230,10 +231,11 @@ class EventualPoolTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20, 40, 60})
+  @Tag("integration")
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
     VirtualCluster cluster =
         MembershipChange.EXCHANGE.start(
-            SimulationOptions.defaults(), NodeLimits.TIGHT, ScriptSeeds.next());
+            SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     Map<String, AsyncKeyspace> through = new TreeMap<>();
@@ -267,7 +269,7 @@ class EventualPoolTest {
 
   @Test
   void deletedKeysStayDeletedAfterReplicasAreReplaced() {
-    long first = ScriptSeeds.next();
+    long first = Seeds.next("a simulated cluster");
     assertThat(LongStream.range(0, 20).anyMatch(i -> checksDeletesAfterReplacingN1(first + i)))
         .isTrue();
   }

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -92,6 +93,7 @@ class ForwardedRequestsTest {
   }
 
   @Test
+  @Tag("integration")
   void forwardedRequestsDoNotFailWhenAnotherNodeIsKilled() {
     long seed = Seeds.next("plain callers");
     for (int run = 0; run < Seeds.rounds(3); run++) {

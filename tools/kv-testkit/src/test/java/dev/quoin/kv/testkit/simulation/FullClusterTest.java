@@ -28,12 +28,13 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,8 +88,9 @@ class FullClusterTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("integration")
   void loadStopsAtTheSmallestNodeAndResumesAfterDeletes(Overfill.Resource resource) {
-    try (VirtualCluster cluster = Overfill.start(ScriptSeeds.next())) {
+    try (VirtualCluster cluster = Overfill.start(Seeds.next("a simulated cluster"))) {
       assertThat(new Overfill(cluster, resource).run()).as("batches").isGreaterThan(100);
     }
   }
@@ -126,7 +128,8 @@ class FullClusterTest {
     SimulationOptions options =
         SimulationOptions.defaults()
             .settings(Map.of("segment-bytes", "65536", "index-memory-bytes", "200000"));
-    try (VirtualCluster cluster = VirtualCluster.start(options, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace("events");
       load(keyspace, 0, 9_000);
@@ -250,7 +253,7 @@ class FullClusterTest {
             SimulationOptions.defaults().nodes(4).shards(1),
             NodeLimits.TIGHT,
             3,
-            ScriptSeeds.next())) {
+            Seeds.next("a simulated cluster"))) {
       load(cluster.client().keyspace("events"), 0, 3_000);
       cluster.run(Duration.ofSeconds(1));
       long group = groups(cluster, POOL).get(0);

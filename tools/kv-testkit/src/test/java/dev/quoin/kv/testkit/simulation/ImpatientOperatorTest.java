@@ -7,7 +7,6 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.testkit.ScriptSeeds;
 import dev.quoin.kv.testkit.simulation.ImpatientOperator.Signal;
 import java.util.HashSet;
 import java.util.List;
@@ -28,10 +27,11 @@ class ImpatientOperatorTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("integration")
   void noCallFailsIfTheOperatorWaitsOnlyForOneSignal(Signal signal) {
     int calls =
         run(
-            ScriptSeeds.next(),
+            Seeds.next("a simulated cluster"),
             cluster -> new ImpatientOperator(cluster, signal, SimulatedNode::isReady));
 
     assertThat(calls).isGreaterThan(50);
@@ -40,7 +40,7 @@ class ImpatientOperatorTest {
   @Test
   @Tag("campaign")
   void noCallFailsInManySeeds() {
-    long first = ScriptSeeds.next();
+    long first = Seeds.next("a simulated cluster");
     LongStream.range(first, first + Seeds.rounds(100))
         .parallel()
         .forEach(seed -> run(seed, ImpatientOperator::of));
@@ -49,7 +49,7 @@ class ImpatientOperatorTest {
   @Test
   @Tag("campaign")
   void operatorFindsAReadinessRuleThatIgnoresReplacedDisks() {
-    long first = ScriptSeeds.next();
+    long first = Seeds.next("a simulated cluster");
 
     assertThatThrownBy(
             () -> {

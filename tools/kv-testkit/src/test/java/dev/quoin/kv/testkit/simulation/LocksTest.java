@@ -12,6 +12,7 @@ import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks on simulated clusters with node faults and up to four seconds of clock skew. */
@@ -86,6 +87,7 @@ class LocksTest {
   }
 
   @Test
+  @Tag("integration")
   void fencingTokensIncreaseAcrossLockHoldersUnderNodeFaults() {
     long seed = Seeds.next("locks");
     int refused = 0;

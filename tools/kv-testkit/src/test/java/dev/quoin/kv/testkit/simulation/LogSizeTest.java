@@ -7,7 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +17,7 @@ class LogSizeTest {
   @Test
   void raftLogIsTruncatedAfterAFewLargeWrites() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), ScriptSeeds.next())) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = write(cluster, 60);
       assertThat(cluster.nodes()).allMatch(node -> logBytes(cluster, node) < 100_000);
       cluster.nodes().forEach(cluster::losePower);
@@ -29,7 +29,7 @@ class LogSizeTest {
   @Test
   void raftLogRetainsEntriesForAStoppedNodeUpToASizeLimit() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), ScriptSeeds.next())) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));
       write(cluster, 18);

@@ -9,7 +9,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -54,7 +54,8 @@ class PartialFailuresTest {
   @ParameterizedTest
   @CsvSource({"n1, n2", "n2, n3", "n3, n1"})
   void transactionsDoNotStallWhenALinkBetweenTwoNodesFails(String one, String other) {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = new SimulatedKv(cluster.connect(Set.of(one)), cluster);
       transfer(kv);
@@ -67,7 +68,8 @@ class PartialFailuresTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
   void existingAndNewClientsAvoidAnUnreachableNode(String node) {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       transfer(kv);
@@ -80,7 +82,8 @@ class PartialFailuresTest {
   @ParameterizedTest
   @CsvSource({"n1, 1", "n2, 1", "n3, 1", "n1, -1"})
   void wrongClockOnOneNodeIsIgnoredAndReported(String node, int days) {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
@@ -100,7 +103,8 @@ class PartialFailuresTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n3"})
   void nodeStartedWithItsClockADayAheadWarnsAndDoesNotAdvanceClusterTime(String node) {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       transfer(kv);
       cluster.kill(node);
@@ -114,7 +118,8 @@ class PartialFailuresTest {
 
   @Test
   void clusterServesRequestsAndExpiresEntriesAfterItsClocksAreSetBackADay() {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       cluster.nodes().forEach(node -> cluster.node(node).setClock(DAY));
@@ -138,7 +143,8 @@ class PartialFailuresTest {
 
   @Test
   void lockStaysHeldWhenAllClocksJumpForward() {
-    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, ScriptSeeds.next())) {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);

@@ -13,7 +13,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -25,7 +25,8 @@ class PartialSessionsTest {
   @Test
   void rangeDeletionCountsEveryEntryAfterAnEarlierOneFailedDuringAShardOutage() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(5).shards(6), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(5).shards(6), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       for (int i = 0; i < KEYS; i++) {
         keyspace.put(utf8("k" + i), Bytes.EMPTY);
@@ -48,7 +49,8 @@ class PartialSessionsTest {
   @Test
   void writeIsRejectedAfterItsSessionIsIdleForOverAnHour() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(1).shards(1), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(1).shards(1), Seeds.next("a simulated cluster"))) {
       cluster.await(cluster.call(new Request.OpenSession(7), UnaryOperator.identity()));
 
       cluster.run(Duration.ofMinutes(67));
@@ -65,7 +67,8 @@ class PartialSessionsTest {
   @Test
   void openSessionRequestToAPausedLeaderFailsInsteadOfBeingResentToTheNextLeader() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().shards(1), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(1), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(3));
       String leader = cluster.shardMap().pools().get("default").shards().get(0).leader();
       cluster.pause(leader);

@@ -9,7 +9,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,8 @@ class QuietWatchTest {
   @Test
   void idleWatchPromptlyReceivesChangesFromRemoteShards() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(5).shards(5), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(5).shards(5), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("first"), utf8("v"));
       try (Watch watch = keyspace.watch(KeyRange.all(), WatchOptions.DEFAULT)) {

@@ -28,7 +28,7 @@ import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -126,7 +126,7 @@ class RepairTest {
             SimulationOptions.defaults().nodes(4).shards(6),
             NodeLimits.TIGHT,
             3,
-            ScriptSeeds.next())) {
+            Seeds.next("a simulated cluster"))) {
       cluster.restart("n4");
       cluster.until("n4 to register", () -> cluster.catalog().nodes().containsKey("n4"));
       cluster.kill("n3");

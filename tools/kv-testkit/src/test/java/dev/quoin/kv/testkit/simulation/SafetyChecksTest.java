@@ -13,7 +13,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class SafetyChecksTest {
   private static VirtualCluster start(int nodes) {
     VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(nodes), ScriptSeeds.next());
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(nodes), Seeds.next("a simulated cluster"));
     cluster.nodes().forEach(name -> awaitReady(cluster, name));
     cluster.run(Duration.ofSeconds(1));
     return cluster;

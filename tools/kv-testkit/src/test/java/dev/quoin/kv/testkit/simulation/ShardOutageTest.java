@@ -29,6 +29,7 @@ class ShardOutageTest {
   }
 
   @Test
+  @Tag("integration")
   void callsToHealthyShardsSucceedWhileAnotherShardHasNoMajority() {
     assertThat(run(Seeds.next("a lost shard"), UnaryOperator.identity())).isPositive();
   }

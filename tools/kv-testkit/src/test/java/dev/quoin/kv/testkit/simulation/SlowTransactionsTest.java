@@ -15,7 +15,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
-import dev.quoin.kv.testkit.ScriptSeeds;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,8 @@ class SlowTransactionsTest {
   @Test
   void largeTransactionCommitsEvenWhenDiskSyncsAreSlow() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().shards(16), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(16), Seeds.next("a simulated cluster"))) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
       for (int i = 0; i < 100; i++) {
@@ -50,7 +51,7 @@ class SlowTransactionsTest {
   void abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator(
       boolean isCoordinated, long minMillis, long maxMillis) {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), ScriptSeeds.next())) {
+        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
       if (isCoordinated) {
@@ -67,7 +68,8 @@ class SlowTransactionsTest {
   @Test
   void lockOfAnAbandonedTransactionIsReleasedOnANodeThatRecoveredFromAFullDisk() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(1), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().nodes(1), Seeds.next("a simulated cluster"))) {
       cluster.node("n1").fillDisk(0);
       Command large =
           new PutOperation(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
@@ -97,7 +99,8 @@ class SlowTransactionsTest {
   @Test
   void backToBackTransactionsDoNotStarveReads() {
     try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().shards(3), ScriptSeeds.next())) {
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(3), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(5));
       List<Bytes> keys = IntStream.range(0, 8).mapToObj(i -> utf8("k" + i)).toList();
       TransactionRequest.Builder all = TransactionRequest.builder();

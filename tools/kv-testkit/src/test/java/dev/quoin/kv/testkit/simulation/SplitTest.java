@@ -40,7 +40,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.testkit.ScriptSeeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -110,6 +109,7 @@ class SplitTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  @Tag("integration")
   void splitResumesAfterACrashInAnyPhase(int entries) {
     for (boolean crashesAll : List.of(false, true)) {
       try (VirtualCluster cluster = start(3, 1)) {
@@ -342,7 +342,7 @@ class SplitTest {
             options,
             new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
             3,
-            ScriptSeeds.next())) {
+            Seeds.next("a simulated cluster"))) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster);
       for (String node : List.of("n4", "n5", "n6")) {
@@ -363,13 +363,14 @@ class SplitTest {
   /** Each writer overwrites one key or, if {@code appends}, writes ever higher keys. */
   @ParameterizedTest
   @CsvSource({"1, 300000, false", "200, 4096, false", "300, 4096, true"})
+  @Tag("integration")
   void splitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
     try (VirtualCluster cluster =
         VirtualCluster.start(
             SimulationOptions.defaults().shards(1),
             new NodeLimits(16 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
             3,
-            ScriptSeeds.next())) {
+            Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(1));
       cluster
           .nodes()
