@@ -23,12 +23,13 @@ shorten() {
   done
 }
 
-# verify ARGUMENT...: runs "mvn verify". After a failure, it repeats the failed tests at the end of
-# the output, because the modules that were built in parallel print theirs in between.
+# verify ARGUMENT...: runs "mvn verify", without the test reports of earlier runs.
 verify() {
   find . -type d -path '*/target/*-reports' -prune -exec rm -r {} +
-  if ! mvn -B verify "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten; then
-    java .ci/ShowFailures.java . | shorten
-    return 1
-  fi
+  mvn -B verify "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten
+}
+
+# Repeats the failed tests, because modules that are built in parallel interleave their output.
+show_failures() {
+  java .ci/ShowFailures.java . | shorten
 }
