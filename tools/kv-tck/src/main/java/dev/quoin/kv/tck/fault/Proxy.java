@@ -198,7 +198,8 @@ public final class Proxy implements AutoCloseable {
     }
   }
 
-  private static void reset(Socket socket) throws IOException {
+  /** Synchronized, because a forwarding thread resets a socket as soon as its other side is cut. */
+  private static synchronized void reset(Socket socket) throws IOException {
     if (!socket.isClosed()) {
       socket.setSoLinger(true, 0);
       socket.close();
