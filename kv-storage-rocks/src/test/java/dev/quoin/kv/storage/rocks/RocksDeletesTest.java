@@ -59,6 +59,7 @@ class RocksDeletesTest {
   }
 
   @Test
+  @Tag("integration")
   void idleEngineFreesTheSpaceOfAFewLargeValuesAmongManySmallOnes() throws Exception {
     try (RocksEngine engine = open()) {
       Table table = engine.table("t");
@@ -160,10 +161,17 @@ class RocksDeletesTest {
     }
   }
 
-  /** RocksDB deletes obsolete files on a thread of its own. */
+  /**
+   * Lets time pass until the files shrink. RocksDB compacts and deletes files on threads of its
+   * own, so the number of checks that the engine needs varies.
+   */
   private void awaitShrinking() throws Exception {
-    time.advance(Duration.ofSeconds(3));
-    Awaits.until("smaller files", () -> dataBytes() < DOCUMENTS * DOCUMENT_BYTES / 5);
+    Awaits.until(
+        "smaller files",
+        () -> {
+          time.advance(Duration.ofSeconds(1));
+          return dataBytes() < DOCUMENTS * DOCUMENT_BYTES / 5;
+        });
   }
 
   private long dataBytes() throws IOException {
