@@ -62,30 +62,39 @@ final class EverydayTests {
     Map<String, String> violations = new TreeMap<>();
     List<ClassNode> hierarchy = code.hierarchy(type);
     if ((hierarchy.get(0).access & Opcodes.ACC_ABSTRACT) == 0) {
-      check(hierarchy, List.of(), violations);
+      check(hierarchy, List.of(), false, violations);
     }
     return violations;
   }
 
   private void check(
-      List<ClassNode> hierarchy, List<MethodNode> outerSetup, Map<String, String> violations) {
+      List<ClassNode> hierarchy,
+      List<MethodNode> outerSetup,
+      boolean outerHasCluster,
+      Map<String, String> violations) {
     if (hierarchy.stream().anyMatch(type -> isInAnotherTier(type.visibleAnnotations))) {
       return;
     }
     List<MethodNode> methods = hierarchy.stream().flatMap(type -> type.methods.stream()).toList();
     List<MethodNode> setup = new ArrayList<>(outerSetup);
     methods.stream().filter(method -> isSetup(method, methods)).forEach(setup::add);
-    boolean hasClusterField =
-        hierarchy.stream()
-            .flatMap(type -> type.fields.stream())
-            .anyMatch(field -> injectsCluster(field.visibleAnnotations));
+    boolean hasCluster =
+        outerHasCluster
+            || setup.stream().anyMatch(EverydayTests::hasClusterParameter)
+            || hierarchy.stream()
+                .flatMap(type -> type.fields.stream())
+                .anyMatch(field -> injectsCluster(field.visibleAnnotations));
 
     for (MethodNode test : methods) {
       if (has(test.visibleAnnotations, TEST) && !isInAnotherTier(test.visibleAnnotations)) {
-        Uses uses = code.reachableFrom(Stream.concat(setup.stream(), Stream.of(test)).toList());
+        List<MethodNode> roots = new ArrayList<>(setup);
+        methods.stream()
+            .filter(method -> method == test || isSourceOf(test, method))
+            .forEach(roots::add);
+        Uses uses = code.reachableFrom(roots);
         if (calls(uses, STARTS_PROCESS) || mentions(uses, CERTS_COMMAND)) {
           violations.put(test.name, "a child process");
-        } else if (startsCluster(uses) || hasClusterField || hasClusterParameter(test)) {
+        } else if (startsCluster(uses) || hasCluster || hasClusterParameter(test)) {
           violations.put(test.name, "a cluster in real time");
         }
       }
@@ -93,7 +102,7 @@ final class EverydayTests {
     for (ClassNode type : hierarchy) {
       for (InnerClassNode inner : type.innerClasses) {
         if (type.name.equals(inner.outerName) && (inner.access & Opcodes.ACC_STATIC) == 0) {
-          check(code.hierarchy(inner.name), setup, violations);
+          check(code.hierarchy(inner.name), setup, hasCluster, violations);
         }
       }
     }
@@ -117,6 +126,15 @@ final class EverydayTests {
                             && other.desc.equals(method.desc)));
   }
 
+  private static boolean isSourceOf(MethodNode test, MethodNode method) {
+    return stream(test.visibleAnnotations)
+        .filter(annotation -> annotation.desc.endsWith("/MethodSource;"))
+        .map(
+            source ->
+                values(source).isEmpty() ? List.of(test.name) : (List<?>) values(source).get(1))
+        .anyMatch(names -> names.contains(method.name));
+  }
+
   private static boolean startsCluster(Uses uses) {
     boolean describesCluster =
         calls(uses, WRITES_CLUSTER_SETTINGS) || mentions(uses, CLUSTER_SETTING);
@@ -131,9 +149,9 @@ final class EverydayTests {
     return uses.strings().stream().anyMatch(text.asPredicate());
   }
 
-  private static boolean hasClusterParameter(MethodNode test) {
-    return test.visibleParameterAnnotations != null
-        && Stream.of(test.visibleParameterAnnotations).anyMatch(EverydayTests::injectsCluster);
+  private static boolean hasClusterParameter(MethodNode method) {
+    return method.visibleParameterAnnotations != null
+        && Stream.of(method.visibleParameterAnnotations).anyMatch(EverydayTests::injectsCluster);
   }
 
   private static boolean injectsCluster(@Nullable List<AnnotationNode> annotations) {

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
+import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
@@ -53,7 +54,7 @@ final class TestCode {
     return hierarchy;
   }
 
-  /** Follows the calls, lambdas and anonymous classes of these methods. */
+  /** Follows the calls, lambdas and callback objects of these methods. */
   Uses reachableFrom(List<MethodNode> methods) {
     Uses uses = new Uses(new HashSet<>(), new HashSet<>());
     Set<MethodNode> visited = new HashSet<>();
@@ -91,11 +92,17 @@ final class TestCode {
   private List<MethodNode> targets(Handle call) {
     List<MethodNode> targets = new ArrayList<>();
     for (ClassNode type : hierarchy(call.getOwner())) {
-      // The methods of an anonymous class are called through its supertype.
-      boolean isAnonymous = type.outerClass != null;
+      // Others may call the methods of a new object through its supertypes.
+      boolean escapes =
+          call.getName().equals("<init>")
+              && (type.outerClass != null
+                  || !List.of("java/lang/AutoCloseable").containsAll(type.interfaces));
       for (MethodNode method : type.methods) {
         boolean isCalled = method.name.equals(call.getName()) && method.desc.equals(call.getDesc());
-        if (isCalled || isAnonymous || method.name.equals("<clinit>")) {
+        boolean mayOverride =
+            (method.access & (Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED)) != 0
+                && (method.access & Opcodes.ACC_STATIC) == 0;
+        if (isCalled || (escapes && mayOverride) || method.name.equals("<clinit>")) {
           targets.add(method);
         }
       }

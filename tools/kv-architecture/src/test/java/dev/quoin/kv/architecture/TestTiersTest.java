@@ -17,12 +17,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.objectweb.asm.Type;
 
 /** Keeps child processes and real-time clusters out of {@code mvn verify}. */
@@ -52,7 +55,8 @@ final class TestTiersTest {
           "ClusterReplicationTest",
           // The cluster directory of the latest release.
           "ReleasedStoresTest.clusterAndBackupWrittenByTheLatestReleaseLoadWithDataAndExpiryIntact",
-          // These are refused before a node runs.
+          // These are refused before anything starts.
+          "AgingCommandTest.soakTestCommandRejectsInvalidOptions",
           "KvMemberBuilderTest.incompleteOrInvalidOptionsFailBeforeTheDirectoryIsCreated",
           "NodeModuleTest.standaloneNodeRejectsTheComponentsOfACluster",
           "NodeModuleTest.startFailsIfTheConfigurationNamesAnotherComponentEvenTheDefault");
@@ -131,6 +135,9 @@ final class TestTiersTest {
             entry("processInALambda", process),
             entry("processInAFixture", process),
             entry("processInTheSetup", process),
+            entry("processInACallback", process),
+            entry("processInASource", process),
+            entry("clientInjectedIntoTheSetup", cluster),
             entry("clusterFromSettings", cluster),
             entry("injectedCluster", cluster),
             entry("injectedClient", cluster));
@@ -152,6 +159,28 @@ final class TestTiersTest {
     @Test
     void processInAFixture() throws Exception {
       new TestJvm(List.of(), Samples.class).run(0);
+    }
+
+    private static final class Starter implements Callable<Process> {
+      @Override
+      public Process call() throws IOException {
+        return new ProcessBuilder("true").start();
+      }
+    }
+
+    @Test
+    void processInACallback() {
+      new FutureTask<>(new Starter()).run();
+    }
+
+    static List<Process> processes() throws IOException {
+      return List.of(new Starter().call());
+    }
+
+    @ParameterizedTest
+    @MethodSource("processes")
+    void processInASource(Process process) {
+      process.destroy();
     }
 
     @Test
@@ -189,6 +218,17 @@ final class TestTiersTest {
 
       @Test
       void processInTheSetup() {}
+    }
+
+    @Nested
+    class WithInjectedSetup {
+      @BeforeEach
+      void start(@TestKv(cluster = true) Kv kv) {
+        kv.close();
+      }
+
+      @Test
+      void clientInjectedIntoTheSetup() {}
     }
   }
 }
