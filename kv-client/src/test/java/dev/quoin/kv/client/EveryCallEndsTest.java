@@ -336,6 +336,7 @@ class EveryCallEndsTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void clientCallsTimeOutAtTheirDeadlineWhileTheIoThreadIsBlocked(boolean async) throws Exception {
     Keyspace keyspace = open(node, ClientListener.NONE);
     keyspace.put(KEY, VALUE);

@@ -33,6 +33,7 @@ final class KeepAliveTest {
 
   /** After a power failure, the remote socket sends nothing and is never closed. */
   @Test
+  @Tag("integration")
   void keepAliveClosesTheConnectionToASilentNode() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ClientTransport client = NettyTransport.client(SHORT_KEEP_ALIVE)) {

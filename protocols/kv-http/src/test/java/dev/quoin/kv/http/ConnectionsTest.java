@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +22,7 @@ final class ConnectionsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    node = WebNode.start(directory, "max-frame = 64 KiB, handshake-timeout = 500 ms");
+    node = WebNode.start(directory, "max-frame = 64 KiB");
   }
 
   @AfterAll
@@ -152,8 +153,10 @@ final class ConnectionsTest {
   }
 
   @Test
-  void incompleteRequestTimesOutWith408() throws Exception {
-    try (Socket socket = node.connect()) {
+  @Tag("integration")
+  void incompleteRequestTimesOutWith408(@TempDir Path directory) throws Exception {
+    try (WebNode impatient = WebNode.start(directory, "handshake-timeout = 500 ms");
+        Socket socket = impatient.connect()) {
       socket.getOutputStream().write(("PUT " + TARGET_AND_HOST).getBytes(ISO_8859_1));
       assertThat(readUntil(socket.getInputStream(), "}\n"))
           .startsWith("HTTP/1.1 408 ")

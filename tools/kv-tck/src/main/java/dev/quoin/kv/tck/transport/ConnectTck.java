@@ -91,7 +91,7 @@ abstract class ConnectTck extends TransportSuite {
     assertThat(refusal.getMessage()).contains(silent.endpoint().toString());
     assertThat(System.nanoTime() - began)
         .as("nanoseconds until connect() failed")
-        .isLessThan(Duration.ofSeconds(Math.max(10, Awaits.patienceSeconds() / 3)).toNanos());
+        .isLessThan(stretched(Duration.ofSeconds(10)).toNanos());
   }
 
   @Test

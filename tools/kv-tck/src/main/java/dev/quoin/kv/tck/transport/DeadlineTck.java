@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the deadlines of calls. */
 abstract class DeadlineTck extends TransportSuite {
-  private static final Duration SHORT = Duration.ofMillis(400);
+  private static final Duration SHORT = stretched(Duration.ofMillis(400));
 
   /** How early a call may time out, to allow for coarse clocks and protocol time units. */
   private static final long TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
@@ -51,7 +51,7 @@ abstract class DeadlineTck extends TransportSuite {
     assertThat(kit.clock().nanos() - began)
         .as("nanoseconds until the failure")
         .isGreaterThanOrEqualTo(SHORT.toNanos() - TOLERANCE_NANOS)
-        .isLessThan(Duration.ofSeconds(10).toNanos());
+        .isLessThan(stretched(Duration.ofSeconds(10)).toNanos());
     Awaits.until("the server to see the call as cancelled", arrival.responder()::isCancelled);
     assertThat(connection.callsUnderWay()).isZero();
 
@@ -101,9 +101,11 @@ abstract class DeadlineTck extends TransportSuite {
       assertFailed(call.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
     Awaits.until("the timed-out calls to be released", () -> connection.callsUnderWay() == 300);
-    for (int i = 0; i < 600; i++) {
+    // A read that expired before it was sent never arrives.
+    for (int writes = 0; writes < 300; ) {
       TestNode.Arrival arrival = node.next();
       arrival.answer(TestNode.echoOf(arrival.request()));
+      writes += arrival.request().isWrite() ? 1 : 0;
     }
     for (int i = 0; i < 300; i++) {
       assertThat(longTimeout.get(i).answer()).isEqualTo(TestNode.echoOf(write(i)));
@@ -113,10 +115,10 @@ abstract class DeadlineTck extends TransportSuite {
   @Test
   void aCompletedCallGetsNoCallbackAtItsDeadline() throws Exception {
     node.echoes();
-    CallProbe answered = call(connection, within(Duration.ofMillis(500)), read(1));
+    CallProbe answered = call(connection, within(stretched(Duration.ofMillis(500))), read(1));
     assertThat(answered.answer()).isEqualTo(TestNode.echoOf(read(1)));
     node.queueRequests();
-    CallProbe later = call(connection, within(Duration.ofMillis(700)), read(2));
+    CallProbe later = call(connection, within(stretched(Duration.ofMillis(700))), read(2));
     later.failure();
     assertThat(answered.faults()).isEmpty();
   }

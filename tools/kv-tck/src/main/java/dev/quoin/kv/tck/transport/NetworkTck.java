@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests connections through a proxy that fragments, stalls or cuts them. */
 abstract class NetworkTck extends TransportSuite {
   private static final Duration STALL = Duration.ofSeconds(2);
-  private static final Duration SHORT = Duration.ofMillis(500);
+  private static final Duration SHORT = stretched(Duration.ofMillis(500));
   private static final int PAGE_BYTES = 64 << 10;
 
   /** How much the transport and the OS may buffer for a client that reads nothing. */

@@ -190,4 +190,12 @@ abstract class TransportSuite {
           .isEqualTo(Response.Done.INSTANCE);
     }
   }
+
+  /**
+   * Lengthens a limit on real time if the build has raised the timeout of {@link Awaits}. Two
+   * minutes double it.
+   */
+  static Duration stretched(Duration limit) {
+    return limit.multipliedBy(Math.max(1, Awaits.patienceSeconds() / 60));
+  }
 }

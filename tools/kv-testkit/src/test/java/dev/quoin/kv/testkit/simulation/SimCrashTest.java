@@ -27,8 +27,9 @@ class SimCrashTest {
 
   @Test
   void acknowledgedWritesSurviveCrashesAndPartitions() {
-    for (int i = Seeds.rounds(8); i > 0; i--) {
-      long seed = Seeds.next("crashing cluster");
+    long first = Seeds.next("crashing cluster");
+    for (int i = 0; i < Seeds.rounds(8); i++) {
+      long seed = first + i;
       try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, LIMITS, OPTIONS.nodes(), seed)) {
         run(cluster, seed);
       }
