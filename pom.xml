@@ -1134,6 +1134,7 @@
         <quoin.tck.patience>30</quoin.tck.patience>
         <quoin.archives.skip>false</quoin.archives.skip>
         <quoin.integration.skip>false</quoin.integration.skip>
+        <surefire.timeout>3600</surefire.timeout>
       </properties>
       <build>
         <plugins>
@@ -1238,7 +1239,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For work on one module: -Pquick skips the format and dependency checks. -->
+      <!-- For work on one module: -Pquick skips the dependency checks, and the format in the analysis. -->
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>

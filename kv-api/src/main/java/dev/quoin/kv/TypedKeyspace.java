@@ -75,8 +75,8 @@ public final class TypedKeyspace<K, V> {
    * }</pre>
    *
    * @throws KvException INVALID_ARGUMENT if the transaction runs on another store. This cannot be
-   *     detected for a keyspace that is decorated or closed, or between standalone nodes of a
-   *     preview
+   *     detected for a keyspace that is decorated or closed, or between standalone nodes of
+   *     previews 1 to 5
    */
   public TypedTransaction<K, V> in(Transaction transaction) {
     Objects.requireNonNull(transaction, "transaction").checkSameStore(keyspace);

@@ -38,7 +38,7 @@ public enum Release {
   FIFTH("63bbb00e", 13),
   SIXTH("74a8bc88", 16);
 
-  static final Release LATEST = SIXTH;
+  static final Release LATEST = values()[values().length - 1];
 
   final int featureLevel;
   private final String commit;
