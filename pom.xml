@@ -107,6 +107,8 @@
     <quoin.test.flags/>
     <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
     <surefire.timeout>1200</surefire.timeout>
+    <!-- The default, the order of the file system, differs between machines. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- What tests print goes to a file per class; the profile "named-tests" overrides it. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <quoin.test.output>${project.artifactId}/target/surefire-reports</quoin.test.output>
