@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -213,13 +214,19 @@ class DistributionTest {
             Collectors.toMap(flag -> flag.group(1), flag -> flag.group(2), (first, last) -> last));
   }
 
+  /** Does not enter the directory "new", in which the launcher is still creating and deleting. */
   private static boolean hasClassArchive(Path cache) throws IOException {
-    if (!Files.exists(cache)) {
-      return false;
+    if (!Files.isDirectory(cache) || cache.endsWith("new")) {
+      return cache.endsWith("made-of");
     }
-    try (Stream<Path> files = Files.find(cache, 99, (file, any) -> file.endsWith("made-of"))) {
-      return files.anyMatch(file -> !file.getParent().endsWith("new"));
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(cache)) {
+      for (Path entry : entries) {
+        if (hasClassArchive(entry)) {
+          return true;
+        }
+      }
     }
+    return false;
   }
 
   @Test
