@@ -20,7 +20,7 @@ public final class PendingEntry {
   private final List<PendingCommand> commands;
   private final List<Submission> submissions;
   private final Runnable onDecided;
-  private final Consumer<List<PendingCommand>> onEnded;
+  private final Consumer<PendingEntry> onEnded;
   private final AtomicBoolean decided = new AtomicBoolean();
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile long index;
@@ -33,7 +33,7 @@ public final class PendingEntry {
       List<PendingCommand> commands,
       List<Submission> submissions,
       Runnable onDecided,
-      Consumer<List<PendingCommand>> onEnded) {
+      Consumer<PendingEntry> onEnded) {
     this.commands = commands;
     this.submissions = submissions;
     this.onDecided = onDecided;
@@ -109,8 +109,8 @@ public final class PendingEntry {
     return true;
   }
 
-  boolean isEnded() {
-    return ended.get();
+  List<PendingCommand> commands() {
+    return commands;
   }
 
   /** Fails the commands whose deadline has passed as IN_DOUBT. The entry stays in flight. */
@@ -130,7 +130,7 @@ public final class PendingEntry {
       return;
     }
     decided();
-    onEnded.accept(commands);
+    onEnded.accept(this);
     Burst.run(() -> complete(results, failure));
   }
 

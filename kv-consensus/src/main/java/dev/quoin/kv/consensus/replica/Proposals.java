@@ -83,10 +83,11 @@ final class Proposals {
 
   private volatile @Nullable KvException stopped;
 
-  /** This queue and {@link #proposed} are confined to the Raft loop. */
+  /** Confined to the Raft loop. */
   private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
 
-  private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
+  /** An entry leaves as soon as it ends, because it holds its commands' values. */
+  private final ConcurrentLinkedQueue<PendingEntry> proposed = new ConcurrentLinkedQueue<>();
 
   /** {@code state} returns null while the state machine is being replaced. */
   Proposals(
@@ -226,9 +227,6 @@ final class Proposals {
     for (PendingCommand next = inbox.poll(); next != null; next = inbox.poll()) {
       waiting.add(next);
     }
-    while (!proposed.isEmpty() && proposed.element().isEnded()) {
-      proposed.remove();
-    }
     KvException why = stopped;
     if (why != null) {
       dropAll(why);
@@ -289,7 +287,7 @@ final class Proposals {
       submissions.add(command.submission);
     }
     Bytes payload = EntryCodec.encode(hybridClock.next(), submissions, size, combine);
-    PendingEntry entry = new PendingEntry(commands, submissions, this::decided, this::release);
+    PendingEntry entry = new PendingEntry(commands, submissions, this::decided, this::ended);
     inFlight.incrementAndGet();
     proposed.add(entry);
     listener.proposed(commands.size(), payload.length());
@@ -316,6 +314,11 @@ final class Proposals {
   private void decided() {
     inFlight.decrementAndGet();
     turns.run();
+  }
+
+  private void ended(PendingEntry entry) {
+    proposed.remove(entry);
+    release(entry.commands());
   }
 
   /** Releases a command that has expired or was cancelled, and returns whether it did. */
@@ -353,7 +356,6 @@ final class Proposals {
     for (PendingEntry entry : proposed) {
       entry.inDoubt(why);
     }
-    proposed.clear();
   }
 
   private void release(List<PendingCommand> commands) {
