@@ -83,9 +83,11 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
       return EmptyKeyspace.respond(read);
     }
     Deadline deadline = new Deadline(store.clock, context.deadlineNanos());
-    return store.snapshots.read(
-        new SnapshotQuery.Read(
-            SnapshotQuery.Id.of(token, context), token.time(), Query.of(keyspace, read)),
-        () -> deadline.check(Outcome.NOT_APPLIED));
+    try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
+      Query query = Query.of(keyspace, read).metered((entries, bytes) -> memory.growTo(bytes));
+      return store.snapshots.read(
+          new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
+          () -> deadline.check(Outcome.NOT_APPLIED));
+    }
   }
 }

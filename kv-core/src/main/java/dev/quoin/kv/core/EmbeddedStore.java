@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
@@ -16,6 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The state that all keyspaces of one embedded store share. */
 final class EmbeddedStore {
+  /** Shared by all stores of the process. Calls hold it only while they run on their own thread. */
+  static final WorkingMemory WORKING_MEMORY = WorkingMemory.of(HeapShare.WHOLE);
+
   final StorageEngine engine;
   final EmbeddedOptions options;
   final Durability durability;

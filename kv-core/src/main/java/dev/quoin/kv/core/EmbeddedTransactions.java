@@ -8,6 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
@@ -15,8 +16,11 @@ import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.operation.WorkingMemory;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.core.session.Receipt;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -39,6 +43,13 @@ import org.jspecify.annotations.Nullable;
  * if it checks a range, and commits as one engine write.
  */
 final class EmbeddedTransactions implements TransactionalStore {
+  /**
+   * The maximum size of the stored values that a transaction rewrites, such as by an append. The
+   * engine's batch and the history for watches may each need as much again.
+   */
+  private static final long MAX_REWRITTEN_BYTES =
+      Math.max(CommandCodec.MAX_VALUE_BYTES, HeapShare.WHOLE.heapBytes() / 6);
+
   private final EmbeddedStore store;
 
   EmbeddedTransactions(EmbeddedStore store) {
@@ -137,8 +148,8 @@ final class EmbeddedTransactions implements TransactionalStore {
       IndexView index = new IndexView(store, batch, store.revisions::stamp);
       store.locks.lock(plan.stripes, deadline);
       boolean written = false;
-      try {
-        Result result = command.execute(new TransactionView(plan.byNumber, index));
+      try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
+        Result result = command.execute(new TransactionView(plan.byNumber, index, memory));
         boolean isRecorded = receipt == null || record(receipt, command, result, batch);
         if (batch.count() > 0) {
           store.engine.write(batch, durability);
@@ -194,7 +205,8 @@ final class EmbeddedTransactions implements TransactionalStore {
   }
 
   /** A transaction's view of its keyspaces, by number, and the expiry index. Uses one batch. */
-  private record TransactionView(Map<Integer, LockedView> keyspaces, IndexView index)
+  private record TransactionView(
+      Map<Integer, LockedView> keyspaces, IndexView index, WorkingMemory.Reservation memory)
       implements WriteView {
     private WriteView of(int keyspace) {
       return keyspace == ExpiryIndex.KEYSPACE
@@ -215,6 +227,12 @@ final class EmbeddedTransactions implements TransactionalStore {
     @Override
     public boolean has(int keyspace, Bytes key) {
       return of(keyspace).has(keyspace, key);
+    }
+
+    @Override
+    public void hold(long bytes) {
+      WriteCost.check("rewriting the stored values, with this heap,", bytes, MAX_REWRITTEN_BYTES);
+      memory.growTo(bytes);
     }
 
     @Override

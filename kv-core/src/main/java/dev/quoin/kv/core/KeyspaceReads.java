@@ -9,7 +9,9 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.state.EmptyKeyspace;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The read operations on one keyspace of an embedded store. They take no lock. */
 final class KeyspaceReads {
+  /** The limit of a {@link #getAll} whose result stays in this process. */
+  private static final long MAX_RESULT_BYTES = HeapShare.WHOLE.heapBytes() / 2;
+
   private final EmbeddedStore store;
   private final String name;
   private volatile @Nullable KeyspaceTable table;
@@ -78,7 +83,8 @@ final class KeyspaceReads {
     }
     return keyspace
         .reader()
-        .getAll(keys, Long.MAX_VALUE, store.expiries.now(), deadlineCheck(deadline));
+        .getAll(
+            keys, MAX_RESULT_BYTES, ReadMeter.NONE, store.expiries.now(), deadlineCheck(deadline));
   }
 
   Page scan(Scan scan, Deadline deadline) {
@@ -98,10 +104,14 @@ final class KeyspaceReads {
   /** Executes a read request. For a scan, returns the first page. */
   Response execute(Request request, Deadline deadline) {
     KeyspaceTable keyspace = find();
-    return keyspace == null
-        ? EmptyKeyspace.respond(request)
-        : Query.of(keyspace.route(), request)
-            .execute(keyspace.reader(), store.expiries.now(), deadlineCheck(deadline));
+    if (keyspace == null) {
+      return EmptyKeyspace.respond(request);
+    }
+    try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
+      return Query.of(keyspace.route(), request)
+          .metered((entries, bytes) -> memory.growTo(bytes))
+          .execute(keyspace.reader(), store.expiries.now(), deadlineCheck(deadline));
+    }
   }
 
   private static Runnable deadlineCheck(Deadline deadline) {

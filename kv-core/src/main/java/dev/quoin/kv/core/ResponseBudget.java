@@ -5,16 +5,18 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits the total size of the responses that are sent in one message. Not thread-safe. */
+/** Limits the total size of the responses that are sent in one message. Thread-safe. */
 @Internal
-public final class ResponseBudget {
+public final class ResponseBudget implements AutoCloseable {
   /** The maximum size of the keys and values in one message. */
   public static final long MAX_BYTES = KeyspaceReader.MAX_RESPONSE_BYTES;
 
@@ -24,23 +26,34 @@ public final class ResponseBudget {
       new Response.Failed(
           ErrorCode.OVERLOADED,
           Outcome.NOT_APPLIED,
-          "the responses to this group of requests exceed "
-              + MAX_BYTES
-              + " bytes; retry the request separately");
+          "the responses to this group of requests need too much memory; retry the request separately");
 
-  private long bytes;
+  private final WorkingMemory.Reservation memory;
+  private final AtomicLong bytes = new AtomicLong();
 
-  public ResponseBudget() {}
+  /** Creates a budget that holds its responses in {@code memory} until it is closed. */
+  public ResponseBudget(WorkingMemory memory) {
+    this.memory = memory.reserve();
+  }
 
   /** Returns the response, or OVERLOADED if it exceeds the budget. The first always fits. */
   public Response take(Response response) {
     Entry entry = response instanceof Response.Found found ? found.entry() : null;
     long size = entry == null ? 0 : (long) entry.key().length() + entry.value().length();
-    if (bytes > 0 && bytes + size > MAX_BYTES) {
+    if (size == 0) {
+      return response;
+    }
+    long total = bytes.addAndGet(size);
+    if (total > size && (total > MAX_BYTES || !memory.tryGrowTo(total))) {
+      bytes.addAndGet(-size);
       return OVER_BUDGET;
     }
-    bytes += size;
     return response;
+  }
+
+  @Override
+  public void close() {
+    memory.close();
   }
 
   /**

@@ -272,11 +272,10 @@ public final class StoreService implements AutoCloseable {
     List<Response> responses = new ArrayList<>(requests.size());
     SharedSync sync =
         store.durability == Durability.SYNC ? new SharedSync(store.engine, responses) : null;
-    ResponseBudget budget = new ResponseBudget();
     if (sync != null) {
       sharedSyncs.incrementAndGet();
     }
-    try {
+    try (ResponseBudget budget = new ResponseBudget(EmbeddedStore.WORKING_MEMORY)) {
       while (responses.size() < requests.size()) {
         int next = responses.size();
         WriteGroup group = newGroup(requests, next);

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.List;
@@ -25,6 +26,9 @@ public interface ClusterData {
 
   /** Returns the cluster's current time and this node's clock skew. */
   ClusterTime time();
+
+  /** Returns the memory for the stored data that this node's calls collect. */
+  WorkingMemory workingMemory();
 
   /**
    * Returns the shard with the given group number.

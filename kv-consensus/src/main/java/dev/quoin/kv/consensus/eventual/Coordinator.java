@@ -10,12 +10,14 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.Futures;
@@ -150,7 +152,7 @@ public final class Coordinator {
   private CompletableFuture<Applied> writeStrongly(
       EventualReplica own, Change change, EventualWrite write, long deadlineNanos) {
     Configuration config = own.configuration();
-    return find(own, config, change.keyspace(), change.keys(), deadlineNanos)
+    return find(own, config, change.keyspace(), change.keys(), ReadMeter.NONE, deadlineNanos)
         .thenCompose(
             found -> {
               found.values().forEach(this::observe);
@@ -210,16 +212,13 @@ public final class Coordinator {
       Configuration config,
       int keyspace,
       List<Bytes> keys,
+      ReadMeter meter,
       long deadlineNanos) {
     return callQuorum(
         own,
         config,
         CompletableFuture.supplyAsync(
-            () -> {
-              List<@Nullable Cell> found = new ArrayList<>(keys.size());
-              keys.forEach(key -> found.add(own.store().find(keyspace, key)));
-              return found;
-            },
+            () -> own.store().findAll(keyspace, keys, ResponseBudget.MAX_BYTES, meter),
             diskExecutors.apply(own.group())),
         node -> calls.find(node, own.group(), config.epoch(), keyspace, keys, deadlineNanos));
   }
@@ -285,7 +284,7 @@ public final class Coordinator {
                   .formatted(consistency, keys == null ? " for a scan or a count" : " or QUORUM")));
     }
     Configuration config = own.configuration();
-    return find(own, config, query.keyspace(), keys, deadlineNanos)
+    return find(own, config, query.keyspace(), keys, query.meter(), deadlineNanos)
         .thenCompose(
             found -> readRepair(own, config, newest(found, keys.size()), found, deadlineNanos))
         .thenApply(newest -> new ReadResult(0, toResponse(query, newest)));
@@ -317,7 +316,7 @@ public final class Coordinator {
   /** Answers a query from a quorum read, and repairs the damaged local entries with its result. */
   private CompletableFuture<ReadResult> repairDamaged(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
-    return find(own, own.configuration(), query.keyspace(), keys, deadlineNanos)
+    return find(own, own.configuration(), query.keyspace(), keys, query.meter(), deadlineNanos)
         .thenApply(found -> newest(found, keys.size()))
         .thenCompose(
             newest -> {

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages.Page;
@@ -207,12 +208,8 @@ public final class EventualCalls {
         Kind.FIND,
         (replica, in, from) -> {
           int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
-          BinaryWriter out = new BinaryWriter().octet(FORMAT);
-          for (int left = in.number("keys", 0, in.remaining()); left > 0; left--) {
-            Cell found = replica.store().find(keyspace, in.bytes("key", MAX_KEY_BYTES));
-            out.optional(found == null ? null : found.stored());
-          }
-          return CompletableFuture.completedFuture(out.finish());
+          List<Bytes> keys = in.list("keys", each -> each.bytes("key", MAX_KEY_BYTES));
+          return CompletableFuture.completedFuture(found(replica, keyspace, keys));
         });
     serve(
         Kind.COMPARE,
@@ -234,6 +231,19 @@ public final class EventualCalls {
         });
     serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, stamps.wall()));
     calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, stamps));
+  }
+
+  private Bytes found(EventualReplica replica, int keyspace, List<Bytes> keys) {
+    try (var memory = calls.workingMemory().reserve()) {
+      List<@Nullable Cell> cells =
+          replica
+              .store()
+              .findAll(
+                  keyspace, keys, ResponseBudget.MAX_BYTES, (count, bytes) -> memory.growTo(bytes));
+      BinaryWriter out = new BinaryWriter().octet(FORMAT);
+      cells.forEach(cell -> out.optional(cell == null ? null : cell.stored()));
+      return out.finish();
+    }
   }
 
   private static CompletableFuture<Bytes> missing(

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.Futures;
@@ -114,6 +115,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private final Map<Integer, PeerService> services = new ConcurrentHashMap<>();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private final UnsentReplies unsent;
+  private final WorkingMemory workingMemory;
   private final AtomicLong ids;
   private final AtomicInteger serving = new AtomicInteger();
   private volatile boolean closed;
@@ -130,6 +132,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   /** Like the other constructor, for calls whose responses may take much of {@code heap}. */
   public PeerCalls(String self, long channel, Platform platform, HeapShare heap) {
     this.unsent = new UnsentReplies(heap);
+    this.workingMemory = WorkingMemory.of(heap);
     this.self = self;
     this.channel = channel;
     this.clock = platform.clock();
@@ -137,6 +140,11 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     this.ids = new AtomicLong(platform.random().nextLong() >>> 8);
     this.processId = platform.random().nextLong() >>> 8 | 1;
     services.put(Kind.RELAY, (from, request) -> relay(request));
+  }
+
+  /** Returns the memory for what this node reads, for its own clients and for other nodes. */
+  public WorkingMemory workingMemory() {
+    return workingMemory;
   }
 
   /** Sets the links to a node for small and for large messages. The caller must close them. */

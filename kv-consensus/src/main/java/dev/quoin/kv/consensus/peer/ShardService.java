@@ -7,10 +7,13 @@ import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.DifferenceCodec;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotCodec;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.QueryCodec;
+import dev.quoin.kv.core.operation.ReadMeter;
+import dev.quoin.kv.core.operation.ReadTally;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +64,9 @@ public final class ShardService {
         (from, input) -> CompletableFuture.completedFuture(service.standings(input)));
     calls.serve(
         Kind.SUBMIT_MANY, (from, input) -> ForwardedWrites.serve(input, clock.nanos(), shards));
-    calls.serve(Kind.READ_MANY, (from, input) -> service.readMany(input, clock.nanos()));
+    calls.serve(
+        Kind.READ_MANY,
+        (from, input) -> service.counted(tally -> service.readMany(input, tally, clock.nanos())));
   }
 
   private void serveCommands(Clock clock) {
@@ -88,7 +94,9 @@ public final class ShardService {
           shard.traced(TracedEntry.decode(request.body()));
           return CompletableFuture.completedFuture(Bytes.EMPTY);
         });
-    serve(Kind.READ, (shard, request) -> read(shard, request, clock.nanos()));
+    serve(
+        Kind.READ,
+        (shard, request) -> counted(tally -> read(shard, request, tally, clock.nanos())));
     serve(
         Kind.HISTORY,
         (shard, request) ->
@@ -96,14 +104,31 @@ public final class ShardService {
     serve(Kind.READ_INDEX, (shard, request) -> shard.readIndex().thenApply(ShardCalls::number));
   }
 
-  private static CompletableFuture<Bytes> read(LocalShard shard, ShardRequest request, long now) {
+  /** Runs reads whose entries count against this node's memory until the response is encoded. */
+  private CompletableFuture<Bytes> counted(Function<ReadTally, CompletableFuture<Bytes>> reads) {
+    ReadTally tally = new ReadTally(calls.workingMemory().reserve(), ResponseBudget.MAX_BYTES);
+    try {
+      return reads.apply(tally).whenComplete((response, failure) -> tally.close());
+    } catch (RuntimeException | Error e) {
+      tally.close();
+      throw e;
+    }
+  }
+
+  private static CompletableFuture<Bytes> read(
+      LocalShard shard, ShardRequest request, ReadTally tally, long now) {
+    ReadMeter meter = tally.newMeter();
     return shard
         .read(
-            QueryCodec.decode(request.body()),
+            QueryCodec.decode(request.body()).metered(meter),
             request.consistency(),
             request.seen(),
             request.deadline(now))
-        .thenApply(ReadResultCodec::encode);
+        .thenApply(
+            result -> {
+              meter.collected(result.response());
+              return ReadResultCodec.encode(result);
+            });
   }
 
   private Bytes standings(Bytes input) {
@@ -116,7 +141,7 @@ public final class ShardService {
   }
 
   /** Omits the result of a read that fails. The caller repeats it alone and then gets the error. */
-  private CompletableFuture<Bytes> readMany(Bytes input, long now) {
+  private CompletableFuture<Bytes> readMany(Bytes input, ReadTally tally, long now) {
     List<ShardRequest> requests =
         new BinaryReader(input, "reads")
             .list("reads", in -> ShardRequest.decode(in.bytes("read", PeerCalls.MAX_BYTES)));
@@ -128,7 +153,7 @@ public final class ShardService {
             results.add(
                 shard == null
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : read(shard, request, now)
+                    : read(shard, request, tally, now)
                         .handle((result, failure) -> Optional.ofNullable(result)));
           }
         });

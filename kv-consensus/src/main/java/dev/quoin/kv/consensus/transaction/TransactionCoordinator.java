@@ -18,6 +18,8 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WorkingMemory;
+import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -132,6 +134,11 @@ public final class TransactionCoordinator {
     private final List<Result> results;
     private ReadToken seen = ReadToken.NOTHING;
     private long preparedAt;
+
+    /** Holds the values in {@link #results}, of which each participant may add 256 KiB. */
+    private final WorkingMemory.Reservation memory = cluster.workingMemory().reserve();
+
+    private long valueBytes;
     private final Runnable stopCoordinating;
 
     /**
@@ -189,7 +196,8 @@ public final class TransactionCoordinator {
               failure -> {
                 recoverOutcome();
                 return CompletableFuture.failedFuture(failure);
-              });
+              })
+          .whenComplete((answer, failure) -> memory.close());
     }
 
     private CompletableFuture<Answer> prepareNext(List<Long> groups) {
@@ -225,8 +233,12 @@ public final class TransactionCoordinator {
                   if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
                     return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
-                  collectResults(part, done);
-                  return prepareNext(groups);
+                  Result.Refused noRoom = hold(done.valueBytes());
+                  if (noRoom == null) {
+                    collectResults(part, done);
+                    return prepareNext(groups);
+                  }
+                  result = noRoom;
                 }
                 if (result instanceof Result.Refused refused) {
                   resolve(0);
@@ -236,6 +248,18 @@ public final class TransactionCoordinator {
                 }
                 return finishOrRetry(applied.result());
               });
+    }
+
+    /** Counts the values that a participant has read. Returns why they do not fit, or null. */
+    private Result.@Nullable Refused hold(long bytes) {
+      valueBytes += bytes;
+      try {
+        WriteCost.check("the result of the transaction", valueBytes, WriteCost.MAX_RESULT_BYTES);
+        memory.growTo(valueBytes);
+        return null;
+      } catch (KvException e) {
+        return new Result.Refused(e.code(), e.outcome(), String.valueOf(e.getMessage()));
+      }
     }
 
     /** Returns whether a step has rejected its entry, before the other groups' checks were made. */
@@ -483,6 +507,9 @@ public final class TransactionCoordinator {
     /** Sends the commit time, or 0 to abort. A participant that misses it asks the decider. */
     private void resolve(long time) {
       stopCoordinating.run();
+      // Another attempt may follow, and should not have to share the memory with this one.
+      results.clear();
+      memory.close();
       long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
       CompletableFuture<?>[] resolutions =
           prepared.stream()

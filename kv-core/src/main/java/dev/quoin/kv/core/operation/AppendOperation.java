@@ -62,6 +62,7 @@ public record AppendOperation(int keyspace, Bytes key, Bytes suffix, int limitBy
           "key %s: value of %s bytes (expected: <= %s)".formatted(key, length, limitBytes));
     }
     Bytes value = before == null ? suffix : before.value().concat(suffix);
-    return Result.updated(view.write(keyspace, key, value, Lifespan.KEPT, before), length);
+    return Result.updated(
+        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.header(before)), length);
   }
 }

@@ -127,13 +127,13 @@ public record BatchOperation(int keyspace, List<Batch.Write> writes) implements 
     int records = writes.size();
     long bytes = 0;
     // Entries are read before any write, because only some views show a command its own changes.
-    Map<Bytes, @Nullable StoredEntry> before = new HashMap<>();
+    Map<Bytes, @Nullable ValueHeader> before = new HashMap<>();
     for (Batch.Write write : writes) {
       bytes += write.key().length();
       bytes += write instanceof Batch.Put put ? put.value().length() : 0;
       long lifespan = lifespan(write);
       if (lifespan == Lifespan.KEPT) {
-        before.put(write.key(), view.find(keyspace, write.key()));
+        before.put(write.key(), view.header(keyspace, write.key()));
       } else if (Lifespan.isIndexed(lifespan)) {
         records++;
         bytes += write.key().length();

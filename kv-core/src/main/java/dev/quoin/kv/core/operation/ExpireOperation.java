@@ -69,7 +69,7 @@ public record ExpireOperation(
     long current = before.header().expiresAtMillis();
     long wanted = view.stamp().withLifespan(lifespan, current).expiresAtMillis();
     return holds(current, wanted)
-        ? Result.updated(view.write(keyspace, key, before.value(), lifespan, before), 0)
+        ? Result.updated(view.write(keyspace, key, before.value(), lifespan, before.header()), 0)
         : new Result.Updated(null, 0);
   }
 

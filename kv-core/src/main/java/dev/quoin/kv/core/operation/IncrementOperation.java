@@ -56,6 +56,7 @@ public record IncrementOperation(int keyspace, Bytes key, long delta) implements
       return new Result.Refused(e.code(), Outcome.NOT_APPLIED, String.valueOf(e.getMessage()));
     }
     Bytes value = Bytes.utf8(Long.toString(sum));
-    return Result.updated(view.write(keyspace, key, value, Lifespan.KEPT, before), sum);
+    return Result.updated(
+        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.header(before)), sum);
   }
 }

@@ -2,7 +2,6 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
@@ -122,11 +121,12 @@ public record KeyspaceReader(
    * Returns the entries that exist, in the order of {@code keys}.
    *
    * @throws KvException TOO_LARGE if there are several and their total size exceeds {@code
-   *     maxBytes}
+   *     maxBytes}; or the failure of {@code meter}
    */
   public List<Entry> getAll(
-      Collection<Bytes> keys, long maxBytes, long now, Runnable checkDeadline) {
+      Collection<Bytes> keys, long maxBytes, ReadMeter meter, long now, Runnable checkDeadline) {
     List<Entry> found = new ArrayList<>();
+    long storedBytes = 0;
     long bytes = 0;
     int examined = 0;
     try (Snapshot own = source instanceof StorageEngine ? engine.snapshot() : null) {
@@ -138,14 +138,11 @@ public record KeyspaceReader(
         if (stored == null || entry == null) {
           continue;
         }
-        bytes += key.length() + stored.length();
-        if (bytes > maxBytes && !found.isEmpty()) {
-          throw KvException.notApplied(
-              ErrorCode.TOO_LARGE,
-              "the requested entries exceed %s bytes in total; request fewer keys at a time"
-                  .formatted(maxBytes));
-        }
         found.add(entry);
+        storedBytes += key.length() + stored.length();
+        bytes += key.length() + entry.value().length();
+        ReadTally.checkSize(found.size(), storedBytes, maxBytes);
+        meter.collected(found.size(), bytes);
       }
     }
     return found;

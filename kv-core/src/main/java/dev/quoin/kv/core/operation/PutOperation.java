@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.Lifespan;
+import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Request;
@@ -60,10 +61,10 @@ public record PutOperation(int keyspace, Bytes key, Bytes value, Condition condi
   @Override
   public Result execute(WriteView view) {
     // An unconditional put does not read the old entry, so it can overwrite a damaged one.
-    StoredEntry before = null;
+    ValueHeader before = null;
     if (!(condition instanceof Condition.Always) || lifespan == Lifespan.KEPT) {
-      before = view.find(keyspace, key);
-      Version found = StoredEntry.version(before);
+      before = view.header(keyspace, key);
+      Version found = before == null ? null : before.version();
       if (!condition.holds(found)) {
         return new Result.ConditionFailed(found);
       }

@@ -81,6 +81,19 @@ public sealed interface Query
     return KeyRange.all();
   }
 
+  /**
+   * Returns this query with a meter for the entries that it collects. The meter is not encoded. A
+   * query that collects no more than a page ignores it.
+   */
+  default Query metered(ReadMeter meter) {
+    return this;
+  }
+
+  /** Returns the meter to which the query reports. */
+  default ReadMeter meter() {
+    return ReadMeter.NONE;
+  }
+
   /** Writes the query's type number and fields. */
   void encode(BinaryWriter out);
 
@@ -204,9 +217,18 @@ public sealed interface Query
   }
 
   /** Reads several entries from one snapshot, in the order of {@code keys}. */
-  record GetAll(int keyspace, List<Bytes> keys) implements Query {
+  record GetAll(int keyspace, List<Bytes> keys, ReadMeter meter) implements Query {
     public GetAll {
       keys = List.copyOf(keys);
+    }
+
+    public GetAll(int keyspace, List<Bytes> keys) {
+      this(keyspace, keys, ReadMeter.NONE);
+    }
+
+    @Override
+    public Query metered(ReadMeter other) {
+      return new GetAll(keyspace, keys, other);
     }
 
     @Override
@@ -224,7 +246,7 @@ public sealed interface Query
       return new Response.Entries(
           reader == null
               ? List.of()
-              : reader.getAll(keys, KeyspaceReader.MAX_RESPONSE_BYTES, now, checkDeadline));
+              : reader.getAll(keys, KeyspaceReader.MAX_RESPONSE_BYTES, meter, now, checkDeadline));
     }
   }
 

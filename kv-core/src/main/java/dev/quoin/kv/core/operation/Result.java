@@ -19,6 +19,11 @@ public sealed interface Result {
     return Response.Done.INSTANCE;
   }
 
+  /** Returns the size of the stored values that this result holds. */
+  default long valueBytes() {
+    return 0;
+  }
+
   /** Returns the result of an edit, given the version that {@link WriteView#write} returned. */
   static Result updated(@Nullable Version written, long number) {
     return written == null ? Refused.entryTooLarge() : new Updated(written, number);
@@ -106,6 +111,11 @@ public sealed interface Result {
   /** A step of a transaction read an entry, which is null if it is absent. */
   record Found(@Nullable Entry entry) implements Result {
     @Override
+    public long valueBytes() {
+      return entry == null ? 0 : entry.value().length();
+    }
+
+    @Override
     public Response toResponse(Request request) {
       return entry == null ? Response.Found.NOTHING : new Response.Found(entry);
     }
@@ -129,6 +139,15 @@ public sealed interface Result {
     }
 
     @Override
+    public long valueBytes() {
+      long bytes = 0;
+      for (Result result : results) {
+        bytes += result.valueBytes();
+      }
+      return bytes;
+    }
+
+    @Override
     public Response toResponse(Request request) {
       return RequestType.of(request) == RequestType.TRANSACT
           ? toTransactResponse((Request.Transact) request)
@@ -147,10 +166,20 @@ public sealed interface Result {
   }
 
   /** The attempt {@code id} of a transaction over several groups committed at a hybrid time. */
-  record Decided(TransactionId id, long time, Transacted done) implements Result {}
+  record Decided(TransactionId id, long time, Transacted done) implements Result {
+    @Override
+    public long valueBytes() {
+      return done.valueBytes();
+    }
+  }
 
   /** A group's part was prepared at a hybrid time, and has the result {@code done} on commit. */
-  record Prepared(long time, Transacted done) implements Result {}
+  record Prepared(long time, Transacted done) implements Result {
+    @Override
+    public long valueBytes() {
+      return done.valueBytes();
+    }
+  }
 
   /** The transaction was aborted. It had no effect, and can no longer commit. */
   record Aborted() implements Result {}

@@ -115,6 +115,11 @@ public sealed interface SnapshotQuery extends Query {
     }
 
     @Override
+    public Query metered(ReadMeter meter) {
+      return new Read(id, now, read.metered(meter));
+    }
+
+    @Override
     public void encode(BinaryWriter out) {
       head(this, QueryCodec.READ_SNAPSHOT, out).number(now).bytes(QueryCodec.encode(read));
     }

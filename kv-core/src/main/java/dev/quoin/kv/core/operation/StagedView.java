@@ -21,10 +21,17 @@ final class StagedView implements WriteView {
   private @Nullable ValueHeader stamp;
   private long bytes;
 
+  /** The size of the staged values, less those that the request itself has brought. */
+  private long heldBytes;
+
   /**
-   * {@code asOf} is the hybrid time at which staged entries expire, by default that of the stamp.
+   * Creates a view without changes.
+   *
+   * @param asOf the hybrid time at which staged entries expire, by default that of the stamp
+   * @param suppliedBytes the size of the values that the steps put
    */
-  StagedView(WriteView delegate, OptionalLong asOf) {
+  StagedView(WriteView delegate, OptionalLong asOf, long suppliedBytes) {
+    this.heldBytes = -suppliedBytes;
     this.asOf = asOf;
     this.delegate = delegate;
   }
@@ -81,14 +88,25 @@ final class StagedView implements WriteView {
 
   @Override
   public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
-    changes.put(new Key(keyspace, key), new StoredEntry(header, value));
+    stage(new Key(keyspace, key), new StoredEntry(header, value));
     bytes += (long) key.length() + value.length();
   }
 
   @Override
   public void remove(int keyspace, Bytes key) {
-    changes.put(new Key(keyspace, key), null);
+    stage(new Key(keyspace, key), null);
     bytes += key.length();
+  }
+
+  private void stage(Key target, @Nullable StoredEntry entry) {
+    heldBytes += valueBytes(entry) - valueBytes(changes.put(target, entry));
+    if (heldBytes > 0) {
+      delegate.hold(heldBytes);
+    }
+  }
+
+  private static int valueBytes(@Nullable StoredEntry entry) {
+    return entry == null ? 0 : entry.value().length();
   }
 
   /** Ignores staged changes, because only checks read ranges and they run before the steps. */

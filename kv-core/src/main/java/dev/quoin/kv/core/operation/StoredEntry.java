@@ -20,4 +20,8 @@ public record StoredEntry(ValueHeader header, Bytes value) {
   static @Nullable Version version(@Nullable StoredEntry entry) {
     return entry == null ? null : entry.header.version();
   }
+
+  static @Nullable ValueHeader header(@Nullable StoredEntry entry) {
+    return entry == null ? null : entry.header;
+  }
 }

@@ -52,19 +52,19 @@ public final class TransactionSteps {
 
   /** Executes the steps atomically. If one is rejected, returns its result and applies nothing. */
   static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean apply) {
-    return runStaged(failedCheck, steps, new StagedView(view, OptionalLong.empty()), apply);
+    return run(failedCheck, steps, view, OptionalLong.empty(), apply);
   }
 
   /** Executes the steps of a transaction that was prepared at a hybrid time. */
   public static Result runPrepared(
       Command.Prepare prepare, long time, WriteView view, boolean apply) {
-    StagedView staged =
-        new StagedView(view, prepare.isExact() ? OptionalLong.of(time) : OptionalLong.empty());
-    return runStaged(Result.Transacted.ALL_HOLD, prepare.steps(), staged, apply);
+    OptionalLong asOf = prepare.isExact() ? OptionalLong.of(time) : OptionalLong.empty();
+    return run(Result.Transacted.ALL_HOLD, prepare.steps(), view, asOf, apply);
   }
 
-  private static Result runStaged(
-      int failedCheck, List<Operation> steps, StagedView staged, boolean apply) {
+  private static Result run(
+      int failedCheck, List<Operation> steps, WriteView view, OptionalLong asOf, boolean apply) {
+    StagedView staged = new StagedView(view, asOf, suppliedBytes(steps));
     List<Result> results = new ArrayList<>(steps.size());
     long read = 0;
     for (Operation step : steps) {
@@ -72,10 +72,12 @@ public final class TransactionSteps {
       if (result instanceof Result.Refused) {
         return result;
       }
-      if (result instanceof Result.Found found && found.entry() != null) {
-        read += found.entry().value().length();
+      read += result.valueBytes();
+      // Beyond the limit the steps only count. They cannot stop, because a later step's rejection
+      // and the total are part of the result, on which replicas of all releases must agree.
+      if (read <= MAX_READ_BYTES) {
+        results.add(result instanceof Result.Written ? new Result.Done() : result);
       }
-      results.add(result instanceof Result.Written ? new Result.Done() : result);
     }
     if (read > MAX_READ_BYTES) {
       return new Result.Refused(
@@ -87,6 +89,14 @@ public final class TransactionSteps {
       staged.writeThrough();
     }
     return new Result.Transacted(failedCheck, results);
+  }
+
+  private static long suppliedBytes(List<Operation> steps) {
+    long bytes = 0;
+    for (Operation step : steps) {
+      bytes += step instanceof PutOperation put ? put.value().length() : 0;
+    }
+    return bytes;
   }
 
   /** Returns the index of the first check that fails, or {@link Result.Transacted#ALL_HOLD}. */

@@ -26,6 +26,17 @@ public interface WriteView {
   /** Returns an entry, or null if it is absent or has expired. */
   @Nullable StoredEntry find(int keyspace, Bytes key);
 
+  /** Like {@link #find}, for a caller that does not need the value. */
+  default @Nullable ValueHeader header(int keyspace, Bytes key) {
+    return StoredEntry.header(find(keyspace, key));
+  }
+
+  /**
+   * Reports that the command holds this many bytes of stored values that it has not written yet.
+   * May wait for memory. Only an embedded store may reject them, by throwing a KvException.
+   */
+  default void hold(long bytes) {}
+
   /** Returns whether an entry exists. A view may count a damaged entry as existing. */
   default boolean has(int keyspace, Bytes key) {
     return find(keyspace, key) != null;
@@ -42,11 +53,12 @@ public interface WriteView {
   /**
    * Writes an entry with the command's stamp, and records its expiry in the expiry index.
    *
-   * @param before the current entry; needed only if {@code lifespan} is {@link Lifespan#KEPT}
+   * @param before the current entry's header; needed only if {@code lifespan} is {@link
+   *     Lifespan#KEPT}
    * @return the new version, or null if the changes do not fit
    */
   default @Nullable Version write(
-      int keyspace, Bytes key, Bytes value, long lifespan, @Nullable StoredEntry before) {
+      int keyspace, Bytes key, Bytes value, long lifespan, @Nullable ValueHeader before) {
     boolean isIndexed = Lifespan.isIndexed(lifespan);
     long bytes = (long) key.length() + value.length();
     if (!(isIndexed ? hasRoom(2, bytes + key.length()) : hasRoom(1, bytes))) {
@@ -63,9 +75,9 @@ public interface WriteView {
       Bytes key,
       Bytes value,
       long lifespan,
-      @Nullable StoredEntry before,
+      @Nullable ValueHeader before,
       ValueHeader stamp) {
-    long current = before == null ? ValueHeader.NEVER : before.header().expiresAtMillis();
+    long current = before == null ? ValueHeader.NEVER : before.expiresAtMillis();
     ValueHeader header = stamp.withLifespan(lifespan, current);
     put(keyspace, key, value, header);
     if (Lifespan.isIndexed(lifespan)) {

@@ -12,6 +12,8 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadMeter;
+import dev.quoin.kv.core.operation.ReadTally;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.state.RecentWrites.LastWrite;
@@ -279,6 +281,29 @@ public final class LastWriteWinsStore {
     Cell found = new Cell(keyspace, key, stored);
     found.header();
     return found;
+  }
+
+  /**
+   * Like {@link #find}, for each of several keys.
+   *
+   * @throws KvException TOO_LARGE if several cells exceed {@code maxBytes} in total; or the failure
+   *     of {@code meter}
+   */
+  public List<@Nullable Cell> findAll(
+      int keyspace, List<Bytes> keys, long maxBytes, ReadMeter meter) {
+    List<@Nullable Cell> cells = new ArrayList<>(keys.size());
+    int count = 0;
+    long bytes = 0;
+    for (Bytes key : keys) {
+      Cell cell = find(keyspace, key);
+      cells.add(cell);
+      if (cell != null) {
+        bytes += key.length() + cell.stored().length() - ValueHeader.trusted(cell.stored()).bytes();
+        ReadTally.checkSize(++count, bytes, maxBytes);
+        meter.collected(count, bytes);
+      }
+    }
+    return cells;
   }
 
   /** Returns whether a key has a cell, even a tombstone or a damaged one. */

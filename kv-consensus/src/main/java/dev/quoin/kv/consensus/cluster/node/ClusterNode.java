@@ -37,6 +37,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
@@ -337,6 +338,11 @@ public final class ClusterNode implements Cluster {
     }
     pace.recordActivity();
     return joined().shards().reads().read(queries, consistency, deadlineNanos);
+  }
+
+  @Override
+  public WorkingMemory workingMemory() {
+    return joined().calls().peers().workingMemory();
   }
 
   @Override

@@ -367,7 +367,7 @@ public final class ClusterRequests implements RequestService {
     }
     boolean inSession = routing.context().session() != RequestContext.NO_SESSION;
     long sequence = routing.context().sequence();
-    ManyAnswers answers = new ManyAnswers(parts.size(), receiver);
+    ManyAnswers answers = new ManyAnswers(parts.size(), cluster.workingMemory(), receiver);
     for (int i = 0; i < parts.size(); i++) {
       Request part = parts.get(i);
       try {

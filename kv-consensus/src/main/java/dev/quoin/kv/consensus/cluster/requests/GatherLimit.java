@@ -1,9 +1,8 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.consensus.cluster.Answer;
-import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -14,9 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory of the reads that gather results from several shards of one keyspace. Every
- * shard returns at least one entry, so with large values such a read holds far more than its
- * response. Its size is unknown beforehand, and is estimated from recent reads. Thread-safe.
+ * Queues the reads that gather results from several shards of one keyspace, so that they seldom
+ * exhaust the node's working memory and fail. Every shard returns at least one entry, so with large
+ * values such a read holds far more than its response. Its size is unknown beforehand, and is
+ * estimated from recent reads. Thread-safe.
  *
  * <p>All keyspaces of a node share the limit, but each may always run one read. An unavailable
  * keyspace thus cannot block the others, and each queue advances by its own completions.
@@ -84,7 +84,9 @@ final class GatherLimit {
                   synchronized (this) {
                     reservedBytes.addAndGet(-running * expectedBytes);
                     // The estimate rises at once, and falls within a few dozen reads.
-                    expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / 8);
+                    if (failure == null) {
+                      expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / 8);
+                    }
                     running--;
                     reservedBytes.addAndGet(running * expectedBytes);
                   }
@@ -100,13 +102,7 @@ final class GatherLimit {
   private static long bytes(List<Answer> answers) {
     long bytes = 0;
     for (Answer answer : answers) {
-      List<Entry> entries =
-          answer.response() instanceof Response.Page page
-              ? page.entries()
-              : ((Response.Entries) answer.response()).entries();
-      for (Entry entry : entries) {
-        bytes += entry.key().length() + entry.value().length();
-      }
+      bytes += ReadMeter.bytes(ReadMeter.entries(answer.response()));
     }
     return bytes;
   }

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.requests;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.core.ResponseBudget;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
@@ -15,9 +16,11 @@ final class ManyAnswers {
   private final Answer[] answers;
   private final AtomicInteger missing;
   private final DirectWrite.Receiver whole;
+  private final ResponseBudget budget;
 
   /** Creates a collector for at least one part, which reports to {@code whole}. */
-  ManyAnswers(int parts, DirectWrite.Receiver whole) {
+  ManyAnswers(int parts, WorkingMemory memory, DirectWrite.Receiver whole) {
+    this.budget = new ResponseBudget(memory);
     this.answers = new Answer[parts];
     this.missing = new AtomicInteger(parts);
     this.whole = whole;
@@ -28,9 +31,12 @@ final class ManyAnswers {
     return new DirectWrite.Receiver() {
       @Override
       public void answer(Answer answer) {
-        answers[position] = answer;
+        Response kept = budget.take(answer.response());
+        answers[position] = kept instanceof Response.Failed ? Answer.of(kept) : answer;
         if (missing.decrementAndGet() == 0) {
-          whole.answer(combine());
+          try (budget) {
+            whole.answer(combine());
+          }
         }
       }
 
@@ -39,6 +45,7 @@ final class ManyAnswers {
         if (failure instanceof KvException known) {
           answer(Answer.of(Response.Failed.of(known)));
         } else {
+          budget.close();
           whole.fail(
               new IllegalStateException(
                   "unexpected failure in one part of a combined request", failure));
@@ -48,10 +55,9 @@ final class ManyAnswers {
   }
 
   private Answer combine() {
-    ResponseBudget budget = new ResponseBudget();
     List<Response> responses = new ArrayList<>(answers.length);
     for (Answer answer : answers) {
-      responses.add(budget.take(answer.response()));
+      responses.add(answer.response());
     }
     return new Answer(new Response.Many(responses), AnswerCollector.seen(Arrays.asList(answers)));
   }

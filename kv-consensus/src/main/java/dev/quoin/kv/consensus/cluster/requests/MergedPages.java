@@ -145,7 +145,12 @@ final class MergedPages implements RequestService.Pages {
     int to = (int) Math.min(targets.size(), (long) from + wave);
     return shards
         .readAll(
-            routing, keyspace, targets.subList(from, to), i -> queries.apply(from + i), consistency)
+            routing,
+            keyspace,
+            targets.subList(from, to),
+            i -> queries.apply(from + i),
+            consistency,
+            Long.MAX_VALUE)
         .thenCompose(
             answers -> {
               List<Answer> all = new ArrayList<>(earlier);

@@ -3,8 +3,6 @@ package dev.quoin.kv.consensus.cluster.requests;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
@@ -48,26 +46,18 @@ final class MultiShardOperations {
     List<List<Bytes>> shardKeys = List.copyOf(byShard.values());
     IntFunction<Query> queries = i -> new Query.GetAll(keyspace.number(), shardKeys.get(i));
     return targets.size() == 1
-        ? shards.readOne(routing, targets.get(0), queries.apply(0), consistency)
+        ? shards.readOneCounted(routing, targets.get(0), queries.apply(0), consistency)
         : shards
-            .readAll(routing, keyspace, targets, queries, consistency)
-            .thenApply(answers -> inOrder(keyspace.name(), keys, answers));
+            .readAll(routing, keyspace, targets, queries, consistency, ResponseBudget.MAX_BYTES)
+            .thenApply(answers -> inOrder(keys, answers));
   }
 
-  private static Answer inOrder(String keyspace, Set<Bytes> keys, List<Answer> answers) {
+  private static Answer inOrder(Set<Bytes> keys, List<Answer> answers) {
     Map<Bytes, Entry> found = new HashMap<>();
-    long bytes = 0;
     for (Answer answer : answers) {
       for (Entry entry : ((Response.Entries) answer.response()).entries()) {
         found.put(entry.key(), entry);
-        bytes += entry.key().length() + entry.value().length();
       }
-    }
-    if (bytes > ResponseBudget.MAX_BYTES && found.size() > 1) {
-      throw KvException.notApplied(
-          ErrorCode.TOO_LARGE,
-          "the requested entries of keyspace %s exceed %s bytes in total; request fewer keys at a time"
-              .formatted(keyspace, ResponseBudget.MAX_BYTES));
     }
     List<Entry> entries = new ArrayList<>(found.size());
     for (Bytes key : keys) {

@@ -16,6 +16,7 @@ import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadTally;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.HeldSnapshot;
@@ -223,13 +224,17 @@ final class Shards {
             });
   }
 
-  /** Executes one query on each of several shards, and returns their answers in the same order. */
+  /**
+   * Executes one query on each of several shards, and returns their answers in the same order.
+   * Fails with TOO_LARGE if several entries exceed {@code maxBytes} in total.
+   */
   CompletableFuture<List<Answer>> readAll(
       RoutingContext routing,
       KeyspaceRoute keyspace,
       List<ShardMap.Shard> locations,
       IntFunction<Query> queries,
-      Consistency consistency) {
+      Consistency consistency,
+      long maxBytes) {
     GatherLimit limit = gatherLimits.get(keyspace.name());
     if (limit == null) {
       gatherLimits.keySet().retainAll(cluster.catalog().keyspaces().keySet());
@@ -239,7 +244,21 @@ final class Shards {
               keyspace.name(),
               name -> new GatherLimit(maxGatheredBytes, gatheredBytes, firstBytes));
     }
-    return limit.run(() -> gather(routing, locations, queries, consistency));
+    return limit.run(() -> gather(routing, locations, queries, consistency, maxBytes));
+  }
+
+  /** Like {@link #readOne}, for a query that may collect more than a page. */
+  CompletableFuture<Answer> readOneCounted(
+      RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    return GatheredReads.of(
+            newTally(Long.MAX_VALUE),
+            List.of(query),
+            metered -> List.of(readOne(routing, location, metered.get(0), consistency)))
+        .thenApply(answers -> answers.get(0));
+  }
+
+  private ReadTally newTally(long maxBytes) {
+    return new ReadTally(cluster.workingMemory().reserve(), maxBytes);
   }
 
   /** Like {@link #readAll}, for queries whose responses are small. */
@@ -248,32 +267,47 @@ final class Shards {
       List<ShardMap.Shard> locations,
       IntFunction<Query> queries,
       Consistency consistency) {
+    return gather(routing, locations, queries, consistency, Long.MAX_VALUE);
+  }
+
+  private CompletableFuture<List<Answer>> gather(
+      RoutingContext routing,
+      List<ShardMap.Shard> locations,
+      IntFunction<Query> queries,
+      Consistency consistency,
+      long maxBytes) {
+    return GatheredReads.of(
+        newTally(maxBytes),
+        IntStream.range(0, locations.size()).mapToObj(queries).toList(),
+        metered -> send(routing, locations, metered, consistency));
+  }
+
+  private List<CompletableFuture<Answer>> send(
+      RoutingContext routing,
+      List<ShardMap.Shard> locations,
+      List<Query> queries,
+      Consistency consistency) {
     List<ShardQuery> parts = new ArrayList<>(locations.size());
     for (ShardMap.Shard location : locations) {
-      parts.add(
-          new ShardQuery(
-              location.group(),
-              queries.apply(parts.size()),
-              routing.seen().index(location.group())));
+      long group = location.group();
+      parts.add(new ShardQuery(group, queries.get(parts.size()), routing.seen().index(group)));
     }
     List<CompletableFuture<ReadResult>> results =
         routing.snapshot() == null
             ? cluster.read(parts, routing.effective(consistency), routing.deadlineNanos())
             : IntStream.range(0, parts.size())
-                .mapToObj(i -> readSnapshot(routing, locations.get(i), parts.get(i).query()))
+                .mapToObj(i -> readSnapshot(routing, locations.get(i), queries.get(i)))
                 .toList();
-    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(
-            all -> {
-              List<Answer> answers = new ArrayList<>(parts.size());
-              for (int i = 0; i < parts.size(); i++) {
-                ReadResult result = results.get(i).join();
-                answers.add(
-                    new Answer(
-                        result.response(), seen(routing, parts.get(i).group(), result.index())));
-              }
-              return answers;
-            });
+    List<CompletableFuture<Answer>> answers = new ArrayList<>(parts.size());
+    for (ShardQuery part : parts) {
+      answers.add(
+          results.get(answers.size()).thenApply(result -> answer(routing, part.group(), result)));
+    }
+    return answers;
+  }
+
+  private static Answer answer(RoutingContext routing, long group, ReadResult result) {
+    return new Answer(result.response(), seen(routing, group, result.index()));
   }
 
   private CompletableFuture<Answer> read(
@@ -286,9 +320,7 @@ final class Shards {
             mayMissWrites ? Consistency.LINEARIZABLE : routing.effective(consistency),
             routing.seen().index(shard.group()),
             routing.deadlineNanos())
-        .thenApply(
-            reading ->
-                new Answer(reading.response(), seen(routing, shard.group(), reading.index())));
+        .thenApply(result -> answer(routing, shard.group(), result));
   }
 
   /** Builds a read token only if the client uses them, to avoid the allocation. */

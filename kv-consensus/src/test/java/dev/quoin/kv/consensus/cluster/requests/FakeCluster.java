@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -36,6 +37,8 @@ final class FakeCluster implements Cluster {
   private final Catalog catalog = new Catalog();
   private final List<StorageEngine> engines = new ArrayList<>();
   private long index;
+
+  WorkingMemory workingMemory = new WorkingMemory(64 << 20);
 
   /** Creates a cluster that has not been founded yet. */
   FakeCluster() {}
@@ -153,6 +156,11 @@ final class FakeCluster implements Cluster {
   @Override
   public void close() {
     engines.forEach(StorageEngine::close);
+  }
+
+  @Override
+  public WorkingMemory workingMemory() {
+    return workingMemory;
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -34,6 +35,7 @@ final class FakeShard implements Shard {
 
   @Nullable String leader = FakeCluster.NODE;
   @Nullable RuntimeException failure;
+  int entriesReturned;
 
   private final long group;
   private final KeyspaceStateMachine machine;
@@ -122,8 +124,9 @@ final class FakeShard implements Shard {
       return CompletableFuture.failedFuture(failure);
     }
     try {
-      return CompletableFuture.completedFuture(
-          new ReadResult(machine.visibleIndex(), machine.read(query, 0, () -> false)));
+      Response response = machine.read(query, 0, () -> false);
+      entriesReturned += ReadMeter.entries(response).size();
+      return CompletableFuture.completedFuture(new ReadResult(machine.visibleIndex(), response));
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }
