@@ -7,12 +7,25 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
+import dev.quoin.kv.storage.mmap.segment.RecordFormat;
+import java.util.ArrayDeque;
 
-/** A write batch that encodes each record as it is added. */
+/**
+ * A write batch that encodes each record as it is added. From a large value on, it first collects
+ * the records, so that the buffer grows once and exactly: doubling it would briefly need three
+ * times their size.
+ */
 final class MmapBatch implements WriteBatch {
+  private static final int LARGE_VALUE_BYTES = 64 << 10;
+  private static final int MAX_COLLECTED = 4096;
+
+  private record Write(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {}
+
   private final TableCatalog tables;
   private final RecordBuffers buffers;
   private final RecordBuffer records;
+  private final ArrayDeque<Write> collected = new ArrayDeque<>(0);
+  private int collectedBytes;
   private long payload;
   private boolean closed;
 
@@ -42,8 +55,31 @@ final class MmapBatch implements WriteBatch {
   private void add(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {
     long more = (long) key.length() + head.length() + body.length();
     Limits.ALL.checkBatch(payload + more);
-    records.add(table, key, head, body, tombstone);
+    if (collected.size() == MAX_COLLECTED) {
+      encodeCollected();
+    }
+    if (collected.isEmpty() && body.length() < LARGE_VALUE_BYTES) {
+      records.add(table, key, head, body, tombstone);
+    } else {
+      Write write = new Write(table, key, head, body, tombstone);
+      records.checkRoom((long) collectedBytes + size(write));
+      collected.add(write);
+      collectedBytes += size(write);
+    }
     payload += more;
+  }
+
+  private static int size(Write write) {
+    int valueLength = write.head.length() + write.body.length();
+    return RecordFormat.size(RecordFormat.shape(write.table.id, write.key.length(), valueLength));
+  }
+
+  private void encodeCollected() {
+    for (Write next = collected.peek(); next != null; next = collected.peek()) {
+      records.reserve(collectedBytes);
+      records.add(next.table, next.key, next.head, next.body, next.tombstone);
+      collectedBytes -= size(collected.remove());
+    }
   }
 
   @Override
@@ -60,6 +96,7 @@ final class MmapBatch implements WriteBatch {
 
   RecordBuffer records() {
     checkOpen();
+    encodeCollected();
     return records;
   }
 
@@ -70,19 +107,21 @@ final class MmapBatch implements WriteBatch {
   @Override
   public int count() {
     checkOpen();
-    return records.count();
+    return records.count() + collected.size();
   }
 
   @Override
   public long bytes() {
     checkOpen();
-    return records.length();
+    return (long) records.length() + collectedBytes;
   }
 
   @Override
   public void clear() {
     checkOpen();
     records.clear();
+    collected.clear();
+    collectedBytes = 0;
     payload = 0;
   }
 
@@ -90,6 +129,7 @@ final class MmapBatch implements WriteBatch {
   public void close() {
     if (!closed) {
       closed = true;
+      collected.clear();
       buffers.release(records);
     }
   }

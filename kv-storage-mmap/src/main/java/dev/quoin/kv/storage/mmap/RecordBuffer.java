@@ -44,13 +44,7 @@ final class RecordBuffer {
     int valueLength = head.length() + body.length();
     long shape = RecordFormat.shape(table.id, key.length(), valueLength);
     int size = RecordFormat.size(shape);
-    if (size > MAX_BYTES - end) {
-      throw KvException.notApplied(
-          ErrorCode.TOO_LARGE,
-          "batch size including record headers: %s bytes (expected: <= %s)"
-              .formatted((long) end + size, MAX_BYTES));
-    }
-    bytes.clear();
+    checkRoom(size);
     reserve(size);
     int at = end;
     bytes.putLong(at + size - Long.BYTES, 0); // zero the padding after the value
@@ -79,7 +73,19 @@ final class RecordBuffer {
     return at + part.length();
   }
 
-  private void reserve(int size) {
+  /** Throws TOO_LARGE unless records of this size may be added. */
+  void checkRoom(long size) {
+    if (size > MAX_BYTES - end) {
+      throw KvException.notApplied(
+          ErrorCode.TOO_LARGE,
+          "batch size including record headers: %s bytes (expected: <= %s)"
+              .formatted(end + size, MAX_BYTES));
+    }
+  }
+
+  /** Makes room for at least one record, and for records of this total size. */
+  void reserve(int size) {
+    bytes.clear();
     if (size > bytes.capacity() - end) {
       long wanted = Math.max((long) end + size, bytes.capacity() * 2L);
       ByteBuffer larger = ByteBuffer.allocate((int) Math.min(wanted, MAX_BYTES));
