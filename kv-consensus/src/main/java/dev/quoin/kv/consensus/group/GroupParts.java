@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.group;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
+import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
@@ -25,6 +26,7 @@ import java.util.function.IntSupplier;
  * @param log the node's shared log, which {@code consensus} syncs
  * @param admission rejects the writes that a replica would have no room for
  * @param history limits the change history kept for watches
+ * @param memory limits the other memory of the replicas
  * @param readThreads run the reads that may span many shards
  * @param peers makes the calls between replicas that are not part of Raft
  * @param throttle limits the rate of snapshot transfers
@@ -41,6 +43,7 @@ public record GroupParts(
     PeerHealth peerHealth,
     HeapShare heap,
     HistoryBudget history,
+    ReplicaMemory memory,
     HeldSnapshots.Budget snapshotBudget,
     Consensus consensus,
     Executor applyExecutor,

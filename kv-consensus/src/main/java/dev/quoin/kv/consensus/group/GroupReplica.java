@@ -90,6 +90,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.consensus(),
                 parts.applyExecutor(),
                 parts.history(),
+                parts.memory(),
                 parts.platform().withTracer(tracer),
                 parts.replica(),
                 parts.listener(),

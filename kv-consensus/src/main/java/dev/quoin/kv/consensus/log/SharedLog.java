@@ -125,6 +125,18 @@ public final class SharedLog {
     return groupLog == null ? 0 : groupLog.lastIndexBefore(compactor.releaseBefore());
   }
 
+  /** Returns the index of a group's last entry, or 0. */
+  public long lastIndex(long group) {
+    GroupLog groupLog = groups.get(group);
+    return groupLog == null ? 0 : groupLog.lastIndex();
+  }
+
+  /** Returns the number of entries that a group has not released. */
+  public long retainedEntries(long group) {
+    GroupLog groupLog = groups.get(group);
+    return groupLog == null ? 0 : groupLog.lastIndex() - groupLog.firstIndex() + 1;
+  }
+
   /**
    * Drops obsolete records from the start of the log without copying any, so it also works on a
    * full disk. Otherwise behaves like {@link #compact}.

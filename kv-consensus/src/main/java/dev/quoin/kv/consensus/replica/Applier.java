@@ -10,6 +10,7 @@ import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
@@ -43,6 +44,7 @@ final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
   private static final int MAX_BATCH_ENTRIES = 256;
 
+  /** The size at which a batch ends, both of its entries and of their changes and results. */
   private static final long MAX_BATCH_BYTES = HeapShare.BATCH_BYTES;
 
   /**
@@ -62,6 +64,7 @@ final class Applier {
   private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
+  private final ReplicaMemory memory;
   private final ReplicaListener listener;
   private final ExecutionListener executions;
   private final Consumer<Throwable> onFailure;
@@ -122,13 +125,15 @@ final class Applier {
     this.hybridClock = hybridClock;
     this.clock = parts.platform().clock();
     this.options = parts.options();
+    this.memory = parts.memory();
     this.listener = parts.listener();
     this.executions = listener.newExecutionListener();
     this.traces = traces;
     this.pendingCommands = pendingCommands;
     this.onFailure = onFailure;
     this.applied = machine.appliedIndex();
-    this.queue = new ApplyQueue(applied, options.queuedBytes());
+    this.queue =
+        new ApplyQueue(applied, () -> Math.min(options.queuedBytes(), memory.queuedBytes()));
     this.turns = new SerialTask(parts.applyExecutor(), this::turn);
     this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
@@ -352,9 +357,13 @@ final class Applier {
     boolean postpones = bytes < MAX_POSTPONED_BYTES && mayPostpone(batch, began);
     List<List<Result>> results;
     List<Span> spans = traces.begin(entries);
-    try {
+    try (WorkingMemory.Reservation held = memory.reserveForApplying()) {
       target.keepPrevious(history.keepsPrevious());
-      results = postpones ? target.execute(entries) : target.apply(entries);
+      // A committed entry must be applied, even if the wait for memory has timed out.
+      results = target.execute(entries, MAX_BATCH_BYTES, held::tryGrowTo);
+      if (!postpones) {
+        target.write();
+      }
       EntryTraces.end(spans, null);
     } catch (RuntimeException | Error e) {
       EntryTraces.end(spans, e);
@@ -369,6 +378,13 @@ final class Applier {
         return false;
       }
       throw e;
+    }
+    if (results.size() < batch.size()) {
+      List<Committed> rest = batch.subList(results.size(), batch.size());
+      queue.putBack(rest);
+      bytes -= rest.stream().mapToLong(Committed::length).sum();
+      batch = batch.subList(0, results.size());
+      entries = entries.subList(0, results.size());
     }
     if (postpones) {
       postpone(batch, bytes, began);

@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ final class ApplyQueue {
     }
   }
 
-  private final long limitBytes;
+  private final LongSupplier limitBytes;
 
   @GuardedBy("this")
   private final ArrayDeque<Committed> entries = new ArrayDeque<>();
@@ -36,7 +37,7 @@ final class ApplyQueue {
   private long last;
 
   /** Creates an empty queue after applied index {@code last}. */
-  ApplyQueue(long last, long limitBytes) {
+  ApplyQueue(long last, LongSupplier limitBytes) {
     this.last = last;
     this.limitBytes = limitBytes;
   }
@@ -47,7 +48,7 @@ final class ApplyQueue {
       return false;
     }
     last = index;
-    boolean kept = bytes + payload.length() <= limitBytes;
+    boolean kept = bytes + payload.length() <= limitBytes.getAsLong();
     if (kept || local != null) {
       entries.add(new Committed(index, kept ? payload : null, local));
       bytes += kept ? payload.length() : 0;
@@ -81,6 +82,14 @@ final class ApplyQueue {
     }
     drop();
     return head;
+  }
+
+  /** Returns the entries that were taken last to the head of the queue. */
+  synchronized void putBack(List<Committed> taken) {
+    for (int i = taken.size() - 1; i >= 0; i--) {
+      entries.addFirst(taken.get(i));
+      bytes += taken.get(i).length();
+    }
   }
 
   /** Removes and returns all entries in memory. */

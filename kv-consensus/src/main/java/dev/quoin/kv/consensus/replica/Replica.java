@@ -60,6 +60,7 @@ public final class Replica implements AutoCloseable {
   private final ExpiryKeeper expiries;
   private final TimeJumps jumps;
   private final ChangeHistory history;
+  private final ReplicaMemory memory;
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile boolean leading;
 
@@ -73,7 +74,7 @@ public final class Replica implements AutoCloseable {
     this.lockWaiters = new LockWaitQueue(this::propose, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
     this.batcher = new ReadBatcher(parts.readIndex(), waiters, clock, options.reads(), listener);
-    this.sessions = new SessionKeeper(proposals, hybridClock, clock, options);
+    this.sessions = new SessionKeeper(proposals, hybridClock, parts);
     this.expiries = new ExpiryKeeper(proposals, hybridClock, parts, this::leaderState);
     this.jumps = new TimeJumps(proposals, hybridClock, clock);
     this.history =
@@ -83,6 +84,8 @@ public final class Replica implements AutoCloseable {
     this.applier =
         new Applier(
             machine, parts, waiters, history, hybridClock, traces, proposals::count, this::fail);
+    this.memory = parts.memory();
+    memory.add(this);
   }
 
   /** Returns whether committed entries are waiting for disk space, which makes reads lag. */
@@ -141,12 +144,19 @@ public final class Replica implements AutoCloseable {
         && !KeyspaceStateMachine.ignoresRole(submission.command())) {
       return CompletableFuture.failedFuture(KeyspaceStateMachine.NOT_SERVING.toException());
     }
-    KvException refusal = machine == null ? null : sessions.refusal(submission, machine);
+    KvException refusal = machine == null ? null : refusal(submission, machine);
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
     jumps.prepareFor(submission.command(), deadlineNanos);
     return proposals.submit(submission, deadlineNanos);
+  }
+
+  /** Returns why there is no memory for the state that a command would add, or null. */
+  private @Nullable KvException refusal(Submission submission, KeyspaceStateMachine machine) {
+    return submission.command() instanceof Command.Prepare prepare
+        ? memory.refusal(prepare)
+        : sessions.refusal(submission, machine);
   }
 
   /**
@@ -505,9 +515,10 @@ public final class Replica implements AutoCloseable {
     batcher.stop(why);
     applier.stop();
     waiters.stop(why);
+    memory.remove(this);
   }
 
-  private @Nullable KeyspaceStateMachine state() {
+  @Nullable KeyspaceStateMachine state() {
     return applier.machine();
   }
 }

@@ -13,6 +13,7 @@ import java.util.function.IntSupplier;
  * @param loop runs tasks on the group's Raft loop, never inline
  * @param applyExecutor runs apply tasks, never inline
  * @param history limits the change history kept for watches
+ * @param memory limits the other memory of the node's replicas
  * @param featureLevel returns the feature level of the cluster
  */
 public record ReplicaParts(
@@ -22,6 +23,7 @@ public record ReplicaParts(
     Executor loop,
     Executor applyExecutor,
     HistoryBudget history,
+    ReplicaMemory memory,
     Platform platform,
     ReplicaOptions options,
     ReplicaListener listener,

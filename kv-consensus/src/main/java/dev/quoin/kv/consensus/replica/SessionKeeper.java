@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits a group's client sessions. The leader proposes a command that expires idle sessions, or
- * the least recently used ones when there are too many, so every replica removes the same sessions
- * at the same index regardless of its clock. At the limit, new sessions are rejected until that
- * command is applied. Thread-safe.
+ * the least recently used ones when there are too many for the options or for the memory, so every
+ * replica removes the same sessions at the same index regardless of its clock. At the limit, new
+ * sessions are rejected until that command is applied. Thread-safe.
  */
 final class SessionKeeper {
   /** The number of checks for idle sessions per idle timeout. */
@@ -32,15 +32,16 @@ final class SessionKeeper {
   private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
+  private final ReplicaMemory memory;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private volatile long checkedAtNanos;
 
-  SessionKeeper(
-      Proposals proposals, HybridLogicalClock hybridClock, Clock clock, ReplicaOptions options) {
+  SessionKeeper(Proposals proposals, HybridLogicalClock hybridClock, ReplicaParts parts) {
     this.proposals = proposals;
     this.hybridClock = hybridClock;
-    this.clock = clock;
-    this.options = options;
+    this.clock = parts.platform().clock();
+    this.options = parts.options();
+    this.memory = parts.memory();
     this.checkedAtNanos = clock.nanos();
   }
 
@@ -51,19 +52,34 @@ final class SessionKeeper {
     }
     int present = machine.sessions();
     int spare = options.sessions() / EVICTION_DIVISOR;
-    if (present >= options.sessions() - spare && inFlight.compareAndSet(false, true)) {
-      expireIdle(machine.sessionsIdleSince(Math.max(1, spare)), more -> {});
+    if (present >= options.sessions() - spare) {
+      evict(machine, spare);
+    } else {
+      evictForMemory(machine);
     }
-    return present < options.sessions()
+    return present < options.sessions() && !memory.hasTooManySessions(machine, 2)
         ? null
         : KvException.notApplied(
             ErrorCode.OVERLOADED,
-            "the shard has too many sessions (%s, limit: %s); retry shortly"
-                .formatted(present, options.sessions()));
+            "the shard has too many sessions (%s in %s bytes, limit: %s or what the heap allows); retry shortly"
+                .formatted(present, machine.sessionBytes(), options.sessions()));
   }
 
-  /** Expires idle sessions if a check is due. Call it regularly on the leader. */
+  private void evictForMemory(KeyspaceStateMachine machine) {
+    if (memory.hasTooManySessions(machine, 1)) {
+      evict(machine, machine.sessions() / EVICTION_DIVISOR);
+    }
+  }
+
+  private void evict(KeyspaceStateMachine machine, int count) {
+    if (inFlight.compareAndSet(false, true)) {
+      expireIdle(machine.sessionsIdleSince(Math.max(1, count)), more -> {});
+    }
+  }
+
+  /** Expires sessions if they are too large or a check is due. Call it regularly on the leader. */
   void tick(KeyspaceStateMachine machine) {
+    evictForMemory(machine);
     long now = clock.nanos();
     if (now - checkedAtNanos < options.sessionIdle().toNanos() / CHECKS_PER_TIMEOUT
         || !inFlight.compareAndSet(false, true)) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.MicroRaftFactory;
+import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
@@ -110,6 +111,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new PeerHealth(),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
+            new ReplicaMemory(HeapShare.WHOLE),
             HeldSnapshots.Budget.of(HeapShare.WHOLE),
             consensus,
             platform.scheduler()::execute,

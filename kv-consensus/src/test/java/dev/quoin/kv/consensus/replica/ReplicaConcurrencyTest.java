@@ -8,6 +8,7 @@ import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
@@ -86,6 +87,7 @@ class ReplicaConcurrencyTest {
                   loop,
                   platform.scheduler()::execute,
                   HistoryBudget.defaults(platform.clock()),
+                  new ReplicaMemory(HeapShare.WHOLE),
                   platform,
                   ReplicaOptions.defaults(),
                   instant,

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
@@ -43,6 +44,14 @@ final class TestGroup implements ReplicaListener {
   long truncatedUpTo;
 
   TestGroup(StorageEngine engine, ReplicaOptions options, List<@Nullable Bytes> log) {
+    this(engine, options, log, new ReplicaMemory(HeapShare.WHOLE));
+  }
+
+  TestGroup(
+      StorageEngine engine,
+      ReplicaOptions options,
+      List<@Nullable Bytes> log,
+      ReplicaMemory memory) {
     this.engine = engine;
     this.log = log;
     Platform platform = Platform.system().withClock(clock).withScheduler(scheduler);
@@ -56,6 +65,7 @@ final class TestGroup implements ReplicaListener {
                 loop::execute,
                 scheduler::execute,
                 HistoryBudget.defaults(clock),
+                memory,
                 platform,
                 options,
                 this,

@@ -1,10 +1,29 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** The changes of one or more consecutive writes. Immutable. */
 public sealed interface ChangeBlock permits ChangeBlock.Recent, EncodedChanges {
+  /** Changes above this size are not packed: they are a few large values or a huge batch. */
+  int MAX_PACKED_BYTES = 1 << 20;
+
+  /** Returns a block of the referenced puts and the other changes of consecutive log entries. */
+  static ChangeBlock of(List<EncodedChanges.Puts> puts, List<StoredChange> others) {
+    Recent recent = Recent.of(others);
+    if (puts.isEmpty()) {
+      return recent;
+    } else if (recent.bytes() <= MAX_PACKED_BYTES) {
+      return new EncodedChanges(puts, others);
+    }
+    List<StoredChange> all = new ArrayList<>(new EncodedChanges(puts, List.of()).changes());
+    all.addAll(others);
+    all.sort(Comparator.comparingLong(change -> change.changed().position()));
+    return Recent.of(all);
+  }
+
   List<StoredChange> changes();
 
   /** Returns the approximate memory use. */

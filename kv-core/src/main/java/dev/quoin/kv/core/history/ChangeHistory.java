@@ -50,9 +50,6 @@ public final class ChangeHistory {
   /** The size at which recent writes are packed into one block. */
   private static final int BLOCK_BYTES = 32 << 10;
 
-  /** Recent writes above this size are not packed: they are a few large values or a huge batch. */
-  private static final int MAX_PACKED_BYTES = 1 << 20;
-
   /** The number of waiting queries at which it pays to index the changed keys. */
   private static final int MANY_WAITING = 16;
 
@@ -168,7 +165,7 @@ public final class ChangeHistory {
   private void append(ChangeBlock block, long position) {
     boolean isEncoded = block instanceof EncodedChanges;
     // Pack later if a notification is pending, because those watches would unpack the block.
-    int packAt = isNotifyScheduled.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES;
+    int packAt = isNotifyScheduled.get() ? ChangeBlock.MAX_PACKED_BYTES / 2 : BLOCK_BYTES;
     if (recentBytes >= (isEncoded ? 1 : packAt)) {
       pack();
     }
@@ -184,7 +181,7 @@ public final class ChangeHistory {
   private void pack() {
     SortedMap<Long, ChangeBlock> recent = written.tailMap(packed, false);
     packed = written.lastKey();
-    if (recentBytes <= MAX_PACKED_BYTES) {
+    if (recentBytes <= ChangeBlock.MAX_PACKED_BYTES) {
       List<StoredChange> changes = new ArrayList<>();
       recent.values().forEach(each -> changes.addAll(each.changes()));
       ChangeBlock block = new EncodedChanges(List.of(), changes);

@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One session on a replica: its unacknowledged results, and the records that persist them. A log
@@ -35,18 +36,29 @@ final class ReplicaSession {
           Outcome.IN_DOUBT,
           "the request was executed, but its result was too large to keep for a retry");
 
+  /** The approximate memory of a session without records. */
+  private static final int FIXED_BYTES = 176;
+
+  /** The approximate memory of a record, here and in the index of an engine. */
+  private static final int RECORD_BYTES = 80;
+
   private record Added(long sequence, Result result) {}
 
   final long number;
-  final SessionWindow<Result> window = new SessionWindow<>(result -> true);
+
+  /** Has the results that it {@linkplain SessionWindow#keeps keeps}, and the slots of the rest. */
+  final SessionWindow<Object> window = new SessionWindow<>(result -> true);
 
   /** The highest sequence number in the record of each slot, or 0. */
-  private final List<Long> slots = new ArrayList<>();
+  private final List<Long> slots = new ArrayList<>(0);
 
   /** The results of the log entry that is being applied, ordered by sequence number. */
   private final List<Added> added = new ArrayList<>(0);
 
   private volatile long lastUsed;
+
+  /** The result of the last call of {@link #recount}. */
+  private int countedBytes;
 
   ReplicaSession(long number) {
     this.number = number;
@@ -72,15 +84,61 @@ final class ReplicaSession {
           "session %s: record %s is missing"
               .formatted(Long.toUnsignedString(number), slots.size()));
     }
-    BinaryReader in = new BinaryReader(Bytes.copyOf(MetaRecord.open(key, record)), "session");
+    BinaryReader in = open(key, record);
     lastUsed = Math.max(lastUsed, in.number());
     window.acknowledge(in.number());
     long last = 0;
     while (in.remaining() > 0) {
       last = in.number();
-      window.put(last, ResultCodec.decode(in.bytes("result", in.remaining())));
+      Bytes encoded = in.bytes("result", in.remaining());
+      Result result = encoded.length() > SMALL_RESULT_BYTES ? null : ResultCodec.decode(encoded);
+      window.put(last, result != null && SessionWindow.keeps(result) ? result : slot);
     }
     slots.add(last);
+  }
+
+  private static BinaryReader open(Bytes key, Bytes record) {
+    ByteBuffer fields = MetaRecord.open(key, record);
+    return new BinaryReader(
+        UnsafeBytes.wrap(fields.array(), fields.arrayOffset(), fields.remaining()), "session");
+  }
+
+  /** Returns the result of an unacknowledged command, or null if it has none. */
+  @Nullable Result result(long sequence, ReplicaSessions.Records records) {
+    Object known = window.get(sequence);
+    if (!(known instanceof Integer slot)) {
+      return (Result) known;
+    }
+    Bytes key = key(slot);
+    Bytes record = records.readSession(key);
+    if (record != null) {
+      BinaryReader in = open(key, record);
+      in.number(); // the time of the last use
+      in.number(); // the acknowledged sequence number
+      while (in.remaining() > 0) {
+        boolean isWanted = in.number() == sequence;
+        Bytes encoded = in.bytes("result", in.remaining());
+        if (isWanted) {
+          // A view would keep the other results of the record in memory.
+          return ResultCodec.decode(Bytes.copyOf(encoded.asByteBuffer()));
+        }
+      }
+    }
+    throw KvException.notApplied(
+        ErrorCode.DAMAGED,
+        "session %s: record %s lacks the result of sequence %s"
+            .formatted(Long.toUnsignedString(number), slot, sequence));
+  }
+
+  /** Returns by how much the approximate memory usage has changed since the last call. */
+  int recount() {
+    int before = countedBytes;
+    countedBytes = FIXED_BYTES + window.bytes() + slots.size() * RECORD_BYTES;
+    return countedBytes - before;
+  }
+
+  int countedBytes() {
+    return countedBytes;
   }
 
   long lastUsed() {
@@ -101,7 +159,7 @@ final class ReplicaSession {
   }
 
   /** Writes the record for the current log entry, and returns its size. */
-  int save(ReplicaSessions.RecordWriter records, long roomBytes) {
+  int save(ReplicaSessions.Records records, long roomBytes) {
     long acknowledged = window.acknowledged();
     int slot = 0;
     while (slot < slots.size() && slots.get(slot) > acknowledged) {
@@ -116,14 +174,16 @@ final class ReplicaSession {
       }
       Bytes result = ResultCodec.encode(each.result());
       if (result.length() > Math.max(SMALL_RESULT_BYTES, roomBytes - out.length())) {
-        window.put(each.sequence(), NOT_KEPT);
         result = ResultCodec.encode(NOT_KEPT);
+      }
+      if (!SessionWindow.keeps(each.result())) {
+        window.put(each.sequence(), slot);
       }
       out.bytes(result);
     }
     Bytes key = key(slot);
     Bytes record = MetaRecord.seal(key, out.finish());
-    records.write(key, record);
+    records.writeSession(key, record);
     long last = added.isEmpty() ? 0 : added.get(added.size() - 1).sequence();
     if (slot == slots.size()) {
       slots.add(last);
@@ -135,9 +195,9 @@ final class ReplicaSession {
   }
 
   /** Deletes all records, and returns their number. */
-  int remove(ReplicaSessions.RecordWriter records) {
+  int remove(ReplicaSessions.Records records) {
     for (int slot = 0; slot < slots.size(); slot++) {
-      records.write(key(slot), null);
+      records.writeSession(key(slot), null);
     }
     return slots.size();
   }

@@ -21,16 +21,19 @@ import org.jspecify.annotations.Nullable;
  * The sessions of a replica, which make a retried command execute only once. Each session keeps its
  * unacknowledged results in a {@link SessionWindow}.
  *
- * <p>Sessions are held in memory, and written to the table {@code session} in the same batch as the
- * commands' changes. One thread modifies them; {@link #count}, {@link #idleSince} and {@link
- * #hasIdleSince} are thread-safe.
+ * <p>Sessions are written to the table {@code session} in the same batch as the commands' changes,
+ * and held in memory without their large results. One thread modifies them; {@link #count}, {@link
+ * #bytes}, {@link #idleSince} and {@link #hasIdleSince} are thread-safe.
  */
 @Internal
 public final class ReplicaSessions {
-  /** Adds changes of the session table to the batch of the log entry that is being applied. */
-  public interface RecordWriter {
-    /** Writes a record, or deletes it if {@code record} is null. */
-    void write(Bytes key, @Nullable Bytes record);
+  /** The session table, with the changes that are not yet in the engine. */
+  public interface Records {
+    /** Returns a record, or null if it is absent. */
+    @Nullable Bytes readSession(Bytes key);
+
+    /** Writes a record with the current log entry, or deletes it if {@code record} is null. */
+    void writeSession(Bytes key, @Nullable Bytes record);
   }
 
   /** The number of deleted records at which {@link #expire} stops, to keep a log entry small. */
@@ -39,6 +42,8 @@ public final class ReplicaSessions {
   private final ConcurrentSkipListMap<Long, ReplicaSession> sessions =
       new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
+
+  private volatile long bytes;
 
   /** The sessions that the current log entry has used. */
   private final Set<ReplicaSession> used = new LinkedHashSet<>();
@@ -60,6 +65,7 @@ public final class ReplicaSessions {
         of(ReplicaSession.numberOf(key)).restore(key, cursor.value());
       }
     }
+    bytes = sessions.values().stream().mapToLong(ReplicaSession::recount).sum();
   }
 
   private ReplicaSession of(long number) {
@@ -93,6 +99,11 @@ public final class ReplicaSessions {
     return count.get();
   }
 
+  /** Returns the approximate memory usage. */
+  public long bytes() {
+    return bytes;
+  }
+
   public boolean hasIdleSince(long hybridTime) {
     return sessions.values().stream().anyMatch(session -> session.lastUsed() < hybridTime);
   }
@@ -109,7 +120,7 @@ public final class ReplicaSessions {
   }
 
   /** Ends sessions last used before {@code idleSince}, in order of number, up to a size limit. */
-  public Result.Deleted expire(long idleSince, RecordWriter writer) {
+  public Result.Deleted expire(long idleSince, Records writer) {
     long ended = 0;
     int records = 0;
     Iterator<ReplicaSession> all = sessions.values().iterator();
@@ -122,6 +133,7 @@ public final class ReplicaSessions {
         return new Result.Deleted(ended, true);
       }
       records += session.remove(writer);
+      grow(-session.countedBytes());
       used.remove(session);
       current = null;
       all.remove();
@@ -135,19 +147,19 @@ public final class ReplicaSessions {
    * Records the client's acknowledgement. Returns the stored result of a retried command, a
    * rejection, or null if the command should be executed.
    */
-  public @Nullable Result earlierResult(Submission submission, long now) {
+  public @Nullable Result earlierResult(Submission submission, long now, Records records) {
     ReplicaSession session = find(submission.session());
     if (session == null) {
       return Result.Refused.expired(submission.session());
     }
     use(session, now);
-    SessionWindow<Result> window = session.window;
+    SessionWindow<Object> window = session.window;
     window.acknowledge(submission.acknowledged());
     Result refusal = window.refusal(submission.sequence());
     if (refusal != null) {
       return refusal;
     }
-    Result earlier = window.get(submission.sequence());
+    Result earlier = session.result(submission.sequence(), records);
     if (earlier == null && window.size() >= SessionWindow.SIZE) {
       return new Result.Refused(
           ErrorCode.OVERLOADED,
@@ -172,12 +184,20 @@ public final class ReplicaSessions {
    * @param roomBytes the room for large results. A command whose result does not fit still executes
    *     only once, but its retry fails as IN_DOUBT
    */
-  public void save(RecordWriter writer, long roomBytes) {
+  public void save(Records writer, long roomBytes) {
     long left = roomBytes;
     for (ReplicaSession session : used) {
       left -= session.save(writer, left);
+      grow(session.recount());
     }
     used.clear();
     current = null;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes.
+  private void grow(int more) {
+    if (more != 0) {
+      bytes += more;
+    }
   }
 }

@@ -7,6 +7,7 @@ import dev.quoin.kv.core.operation.Result;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * acknowledged, so that it can overwrite that record.
  */
 final class Session {
+  /** The approximate memory of a session without writes. */
+  private static final int FIXED_BYTES = 512;
+
+  /** The approximate memory of a record in the index of an engine. */
+  private static final int RECORD_BYTES = 50;
+
   private final long number;
   private final String client;
   private final ReentrantLock lock = new ReentrantLock();
@@ -25,12 +32,18 @@ final class Session {
   /** The results whose records could not be written because the disk was full. */
   private final TreeMap<Long, Result> unwritten = new TreeMap<>();
 
+  /** The approximate memory usage of all sessions, of which this one has added countedBytes. */
+  private final AtomicLong allBytes;
+
+  private long countedBytes;
+  private int records;
   private long lastUsedNanos;
   private boolean registered;
   private boolean ended;
 
   /** Creates an unregistered session. The owning {@code client} is empty if unknown. */
-  Session(long number, String client) {
+  Session(long number, String client, AtomicLong allBytes) {
+    this.allBytes = allBytes;
     this.number = number;
     this.client = client;
   }
@@ -75,6 +88,7 @@ final class Session {
       if (!registered) {
         save.run();
         registered = true;
+        recount();
       }
       lastUsedNanos = nowNanos;
       return true;
@@ -161,7 +175,13 @@ final class Session {
   void written(Set<Long> sequences) {
     lock.lock();
     try {
-      unwritten.keySet().removeAll(sequences);
+      for (long sequence : sequences) {
+        Result result = unwritten.remove(sequence);
+        Slot slot = window.get(sequence);
+        if (result != null && slot != null && !slot.isInFlight() && !SessionWindow.keeps(result)) {
+          window.put(sequence, Slot.IN_RECORD);
+        }
+      }
     } finally {
       lock.unlock();
     }
@@ -173,9 +193,26 @@ final class Session {
     try {
       lastUsedNanos = nowNanos;
       slot.ended(result);
-      window.put(sequence, slot);
+      boolean isKept = SessionWindow.keeps(result) || unwritten.containsKey(sequence);
+      window.put(sequence, isKept ? slot : Slot.IN_RECORD);
+      records = Math.min(SessionWindow.SIZE, records + 1);
+      recount();
     } finally {
       lock.unlock();
+    }
+  }
+
+  private void recount() {
+    long bytes = 0;
+    if (!ended) {
+      bytes = FIXED_BYTES + window.bytes() + (long) records * RECORD_BYTES;
+      if (!unwritten.isEmpty()) {
+        bytes += unwritten.values().stream().mapToLong(Result::valueBytes).sum();
+      }
+    }
+    if (bytes != countedBytes) {
+      allBytes.addAndGet(bytes - countedBytes);
+      countedBytes = bytes;
     }
   }
 
@@ -206,6 +243,7 @@ final class Session {
       }
       removal.run();
       ended = true;
+      recount();
       return true;
     } finally {
       lock.unlock();
@@ -216,11 +254,14 @@ final class Session {
   void restoreUse(long usedNanos) {
     lastUsedNanos = registered ? Math.max(lastUsedNanos, usedNanos) : usedNanos;
     registered = true;
+    recount();
   }
 
   /** Restores a write from its record, when the store is opened. */
   void restore(SessionRecords.Write write) {
-    window.put(write.sequence(), new Slot(write.result()));
+    Result result = write.result();
+    window.put(write.sequence(), SessionWindow.keeps(result) ? new Slot(result) : Slot.IN_RECORD);
+    records++;
     window.acknowledge(write.acknowledged());
   }
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -24,8 +25,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * client acknowledges it; see {@link SessionWindow}.
  *
  * <p>Sessions survive a restart. A session ends after {@link SessionOptions#idle} without a write,
- * or earlier if there are too many. Its later writes are not executed, and fail as IN_DOUBT.
- * Thread-safe.
+ * or earlier if there are too many, or if they use a quarter of the {@link ProcessMemory}. Its
+ * later writes are not executed, and fail as IN_DOUBT. Thread-safe.
  */
 @Internal
 public final class SessionTable implements AutoCloseable {
@@ -43,6 +46,8 @@ public final class SessionTable implements AutoCloseable {
 
   /** The number of deleted records at which an eviction stops, because other calls wait for it. */
   private static final int MAX_EVICTED_RECORDS = 8192;
+
+  private static final int SHARE_OF_BUDGET = 4;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -52,11 +57,14 @@ public final class SessionTable implements AutoCloseable {
   private final long idleNanos;
   private final ConcurrentHashMap<Long, Session> sessions = new ConcurrentHashMap<>();
   private final ReentrantLock evictionLock = new ReentrantLock();
+  private final AtomicLong bytes = new AtomicLong();
+  private final LongSupplier memory = bytes::get;
 
   /** Created on first use, so that a node can start on a full disk. */
   private volatile @Nullable Table table;
 
   private final BackgroundTask expiry;
+  private final BackgroundTask shrinking;
   private volatile boolean closed;
 
   private SessionTable(
@@ -75,6 +83,9 @@ public final class SessionTable implements AutoCloseable {
     Duration delay = quarter.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? quarter : MAX_EXPIRY_INTERVAL;
     this.expiry =
         new BackgroundTask(platform.scheduler(), delay, this::expire, SessionTable::logFailure);
+    this.shrinking =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::shrink, SessionTable::logFailure);
   }
 
   /**
@@ -92,6 +103,7 @@ public final class SessionTable implements AutoCloseable {
     SessionTable opened = new SessionTable(engine, durability, platform, options, listener);
     opened.load();
     opened.expiry.request();
+    ProcessMemory.register(opened.memory);
     return opened;
   }
 
@@ -116,7 +128,7 @@ public final class SessionTable implements AutoCloseable {
         Bytes key = cursor.key();
         Session session =
             sessions.computeIfAbsent(
-                SessionRecords.session(key), number -> new Session(number, ""));
+                SessionRecords.session(key), number -> new Session(number, "", bytes));
         long usedMillis;
         if (SessionRecords.isSession(key)) {
           usedMillis = SessionRecords.registeredMillis(key, cursor.value());
@@ -152,10 +164,15 @@ public final class SessionTable implements AutoCloseable {
     expiry.request();
     boolean registered = false;
     while (!registered) {
-      if (sessions.size() >= options.limit() && !sessions.containsKey(number)) {
-        evict();
+      if (sessions.size() >= options.limit() && !sessions.containsKey(number) && !evict()) {
+        throw KvException.notApplied(
+            ErrorCode.OVERLOADED,
+            "cannot open a session: %s are open, the limit is %s, and those chosen for eviction are busy"
+                .formatted(sessions.size(), options.limit()));
       }
-      Session session = sessions.computeIfAbsent(number, absent -> new Session(absent, client));
+      shrinkIfTooLarge();
+      Session session =
+          sessions.computeIfAbsent(number, absent -> new Session(absent, client, bytes));
       try {
         registered = session.register(clock.nanos(), () -> save(number));
       } finally {
@@ -182,15 +199,35 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  /** Evicts idle sessions, unless another thread is doing so; a brief excess is harmless. */
-  private void evict() {
+  private boolean isTooLarge() {
+    return bytes.get() > ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+  }
+
+  private void shrinkIfTooLarge() {
+    if (isTooLarge()) {
+      shrinking.request();
+    }
+  }
+
+  private void shrink() {
+    if (!closed && isTooLarge() && evict()) {
+      shrinkIfTooLarge();
+    }
+  }
+
+  /**
+   * Evicts idle sessions, unless another thread is doing so; a brief excess is harmless. Returns
+   * false if the chosen sessions are all busy.
+   */
+  private boolean evict() {
     if (!evictionLock.tryLock()) {
-      return;
+      return true;
     }
     try {
       int ended = 0;
       try (WriteBatch batch = engine.newBatch()) {
-        for (Session session : IdleSessions.toEvict(sessions.values(), options.limit())) {
+        int limit = Math.min(options.limit(), sessions.size());
+        for (Session session : IdleSessions.toEvict(sessions.values(), limit)) {
           if (batch.count() < MAX_EVICTED_RECORDS
               && session.endIdle(clock.nanos(), 0, () -> remove(session.number(), batch))) {
             sessions.remove(session.number(), session);
@@ -200,12 +237,7 @@ public final class SessionTable implements AutoCloseable {
         }
         engine.write(batch, durability);
       }
-      if (ended == 0) {
-        throw KvException.notApplied(
-            ErrorCode.OVERLOADED,
-            "cannot open a session: %s are open, the limit is %s, and those chosen for eviction are busy"
-                .formatted(sessions.size(), options.limit()));
-      }
+      return ended > 0;
     } finally {
       evictionLock.unlock();
     }
@@ -235,9 +267,32 @@ public final class SessionTable implements AutoCloseable {
   public Attempt attempt(RequestContext context, Function<Receipt, Result> write) {
     Receipt receipt = new Receipt(this, sessionOf(context), context.sequence());
     Slot earlier = receipt.begin(context.acknowledged(), clock.nanos());
-    return earlier == null
-        ? finish(receipt, write)
-        : Attempt.of(earlier.await(context.remainingNanos(clock.nanos())));
+    if (earlier == null) {
+      return finish(receipt, write);
+    }
+    return Attempt.of(
+        earlier == Slot.IN_RECORD
+            ? recorded(context)
+            : earlier.await(context.remainingNanos(clock.nanos())));
+  }
+
+  /** Reads the result of a finished write. Its record may have been removed or reused just now. */
+  private Result recorded(RequestContext context) {
+    Bytes key = SessionRecords.key(context.session(), context.sequence());
+    SessionRecords.Write write;
+    try {
+      Bytes record = engine.get(table(), key);
+      if (record == null) {
+        return Result.Refused.expired(context.session());
+      }
+      write = SessionRecords.write(key, record);
+    } catch (KvException e) {
+      throw KvException.inDoubt(
+          e.code(), "cannot read the result of an earlier attempt: " + e.getMessage(), e);
+    }
+    return write.sequence() == context.sequence()
+        ? write.result()
+        : Result.Refused.forgotten(context.sequence(), write.acknowledged());
   }
 
   /**
@@ -255,6 +310,7 @@ public final class SessionTable implements AutoCloseable {
 
   private Session sessionOf(RequestContext context) {
     SessionWindow.checkSequence(context);
+    shrinkIfTooLarge();
     Session session = sessions.get(context.session());
     if (session == null) {
       throw Result.Refused.expired(context.session()).toException();
@@ -339,6 +395,8 @@ public final class SessionTable implements AutoCloseable {
   public void close() {
     closed = true;
     expiry.close();
+    shrinking.close();
+    ProcessMemory.unregister(memory);
   }
 
   /** Chooses the sessions to evict when a store has too many. */

@@ -24,10 +24,16 @@ public final class SessionWindow<T> {
   /** The maximum number of unacknowledged writes. The standalone record format depends on it. */
   public static final int SIZE = 1024;
 
+  private static final long[] NO_SEQUENCES = {};
+  private static final Object[] NO_WRITES = {};
+
+  /** The approximate memory of a slot. About every second one has a result. */
+  private static final int SLOT_BYTES = 56;
+
   // The writes are in the slots from head to tail, ordered by sequence number. Nearly all are added
   // at the tail and dropped at the head.
-  private long[] sequences = {};
-  private @Nullable Object[] writes = {};
+  private long[] sequences = NO_SEQUENCES;
+  private @Nullable Object[] writes = NO_WRITES;
   private int head;
   private int tail;
 
@@ -47,6 +53,23 @@ public final class SessionWindow<T> {
           "sequence: %s, acknowledged: %s (expected: 0 <= acknowledged < sequence)"
               .formatted(context.sequence(), context.acknowledged()));
     }
+  }
+
+  /**
+   * Returns whether a window keeps a result itself. Any other has no fixed size, or refers to its
+   * whole request, so the rare retry reads it from the session's record.
+   */
+  static boolean keeps(Result result) {
+    return result instanceof Result.Written
+        || result instanceof Result.Deleted
+        || result instanceof Result.Updated
+        || result instanceof Result.ConditionFailed
+        || result instanceof Result.Done;
+  }
+
+  /** Returns the approximate memory usage. */
+  int bytes() {
+    return writes.length * SLOT_BYTES;
   }
 
   /** Returns the sequence number up to which the client has seen all results. */

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One write of a session, either in flight or finished. Thread-safe. */
 final class Slot {
+  /** Stands for a finished write whose result must be read from its record. */
+  static final Slot IN_RECORD = new Slot(new Result.Done());
+
   /**
    * The result or the Throwable. A failure is a plain value, so that recording it needs no memory.
    */

@@ -99,10 +99,7 @@ final class EntryChanges {
   /** Returns the changes that are in the engine, and forgets all changes. */
   ChangeBlock takeWritten() {
     List<StoredChange> others = List.copyOf(changes.subList(0, writtenChanges));
-    ChangeBlock written =
-        writtenPuts == 0
-            ? ChangeBlock.Recent.of(others)
-            : new EncodedChanges(puts.subList(0, writtenPuts), others);
+    ChangeBlock written = ChangeBlock.of(puts.subList(0, writtenPuts), others);
     changes = new ArrayList<>();
     previousValues = new PreviousValues();
     puts.clear();

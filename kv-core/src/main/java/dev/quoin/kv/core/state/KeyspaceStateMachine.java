@@ -46,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,10 @@ public final class KeyspaceStateMachine {
   private long executedIndex;
   private long executedTimestamp;
 
+  /** The size of the changes and results of the entries that the current call has executed. */
+  private long producedBytes;
+
+  private LongConsumer memory = bytes -> {};
   private @Nullable Throwable failure;
 
   private KeyspaceStateMachine(StorageEngine engine, Durability durability) {
@@ -275,6 +280,16 @@ public final class KeyspaceStateMachine {
     return sessions.count();
   }
 
+  /** Returns the approximate memory usage of the sessions. */
+  public long sessionBytes() {
+    return sessions.bytes();
+  }
+
+  /** Returns the approximate memory usage of the prepared transactions. */
+  public long preparedBytes() {
+    return transactions.bytes();
+  }
+
   /**
    * Returns a hybrid time before which the oldest {@code sessionCount} sessions, plus ties, were
    * last used. Examines all sessions.
@@ -345,11 +360,28 @@ public final class KeyspaceStateMachine {
    * see them there. Reads do not, and {@link #appliedIndex} does not count them.
    */
   public List<List<Result>> execute(List<LogEntry> entries) {
+    return execute(entries, Long.MAX_VALUE, bytes -> {});
+  }
+
+  /**
+   * Like {@link #execute(List)}, but only for the first entries. A few bytes in the log can read or
+   * rewrite megabytes, which stay in memory until the caller has taken the results and the changes.
+   *
+   * @param maxBytes the size of changes and results after which no further entry is executed
+   * @param memory receives the size of large unwritten changes as they grow. May block
+   * @return the results of the entries that were executed or skipped, at least one
+   */
+  public List<List<Result>> execute(List<LogEntry> entries, long maxBytes, LongConsumer memory) {
     checkNotFailed();
+    this.memory = memory;
+    producedBytes = 0;
     try {
       List<List<Result>> results = new ArrayList<>(entries.size());
       for (LogEntry entry : entries) {
         results.add(entry.index() <= executedIndex ? List.of() : execute(entry));
+        if (producedBytes >= maxBytes) {
+          break;
+        }
       }
       return results;
     } catch (RuntimeException | Error e) {
@@ -365,7 +397,7 @@ public final class KeyspaceStateMachine {
       write();
     }
     if (unwritten == null) {
-      unwritten = new Overlay(engine, tables, changeLog);
+      unwritten = new Overlay(engine, tables, changeLog, bytes -> memory.accept(bytes));
     }
     Overlay overlay = unwritten;
     long stamped = Math.max(entry.timestamp(), executedTimestamp);
@@ -383,9 +415,12 @@ public final class KeyspaceStateMachine {
     List<Result> results = new ArrayList<>(submissions.size());
     for (int ordinal = 0; ordinal < submissions.size(); ordinal++) {
       overlay.beginCommand(new ValueHeader(entry.index(), ordinal, now, ValueHeader.NEVER));
-      results.add(executeOnce(submissions.get(ordinal), now, overlay));
+      Result result = executeOnce(submissions.get(ordinal), now, overlay);
+      producedBytes += result.valueBytes();
+      results.add(result);
     }
-    sessions.save(overlay::session, overlay.roomForResults());
+    producedBytes += overlay.entryBytes();
+    sessions.save(overlay, overlay.roomForResults());
     transactions.endEntry();
     overlay.endEntry();
     if (submissions.size() == 1 && submissions.get(0).command() instanceof BatchOperation) {
@@ -604,7 +639,7 @@ public final class KeyspaceStateMachine {
     if (submission.session() == Submission.NO_SESSION) {
       return execute(submission.command(), now, overlay);
     }
-    Result earlierResult = sessions.earlierResult(submission, now);
+    Result earlierResult = sessions.earlierResult(submission, now, overlay);
     // The stored result of a prepare is no decision, even though it has the same type.
     if (earlierResult instanceof Result.Transacted done
         && done.failedCheck() < Command.Decline.OFFSET
@@ -632,7 +667,7 @@ public final class KeyspaceStateMachine {
       sessions.register(register.session(), now);
       return new Result.Done();
     } else if (command instanceof Command.ExpireSessions expire) {
-      return sessions.expire(expire.idleSince(), overlay::session);
+      return sessions.expire(expire.idleSince(), overlay);
     } else if (command instanceof Command.RemoveExpired expired) {
       return overlay.removeExpired(expired.from(), transactions);
     } else if (command instanceof Command.RemoveStale stale) {

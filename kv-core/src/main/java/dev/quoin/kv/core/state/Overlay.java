@@ -21,6 +21,7 @@ import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.operation.WriteView;
+import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -41,6 +42,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * #MAX_LOG_ENTRY_BYTES}, so it fits in a batch of every engine. The count is the same on every
  * replica, however entries are batched.
  */
-final class Overlay implements WriteView {
+final class Overlay implements WriteView, ReplicaSessions.Records {
 
   /** The maximum of the pending size plus the encoded size of a log entry that joins the batch. */
   private static final long MAX_JOINED_BYTES = 4L << 20;
@@ -61,12 +63,16 @@ final class Overlay implements WriteView {
   private static final long MAX_WITH_RESULTS_BYTES =
       EngineLimits.GUARANTEED_BATCH_BYTES - MAX_JOINED_BYTES - (1 << 20);
 
+  /** Small batches do not count against the working memory, and so never wait for it. */
+  private static final int MAX_UNREPORTED_BYTES = 1 << 20;
+
   /** The size at which a record of changed keys is full. */
   private static final int CHANGED_BYTES = 64 << 10;
 
   private final StorageEngine engine;
   private final Tables tables;
   private final EntryChanges changeLog;
+  private final LongConsumer memory;
 
   /** The pending changes in order. Unconditional puts only append to this list. */
   private final List<Change> changes = new ArrayList<>();
@@ -104,8 +110,14 @@ final class Overlay implements WriteView {
   /** A pending write, or a deletion if the header is null. */
   private record Change(int keyspace, Bytes key, @Nullable ValueHeader header, Bytes value) {}
 
-  /** The overlay reports its changes to {@code changeLog}, for watches. */
-  Overlay(StorageEngine engine, Tables tables, EntryChanges changeLog) {
+  /**
+   * Creates an empty overlay.
+   *
+   * @param changeLog receives the changes, for watches
+   * @param memory receives the number of bytes that the overlay and its command hold
+   */
+  Overlay(StorageEngine engine, Tables tables, EntryChanges changeLog, LongConsumer memory) {
+    this.memory = memory;
     this.engine = engine;
     this.tables = tables;
     this.changeLog = changeLog;
@@ -333,8 +345,14 @@ final class Overlay implements WriteView {
     allBytes += key.length() + (record == null ? 0 : record.length());
   }
 
-  /** Writes a session record, or deletes it if {@code record} is null. */
-  void session(Bytes key, @Nullable Bytes record) {
+  @Override
+  public @Nullable Bytes readSession(Bytes key) {
+    Optional<Bytes> pending = sessions.get(key);
+    return pending == null ? engine.get(tables.session(), key) : pending.orElse(null);
+  }
+
+  @Override
+  public void writeSession(Bytes key, @Nullable Bytes record) {
     sessions.put(key, Optional.ofNullable(record));
     track(CopyPage.SESSIONS, key);
     allBytes += key.length() + (record == null ? 0 : record.length());
@@ -440,6 +458,21 @@ final class Overlay implements WriteView {
     long size = (long) change.key().length() + change.value().length();
     entryBytes += size + CHANGE_BYTES;
     allBytes += size + (change.header() == null ? 0 : change.header().bytes());
+    if (allBytes > MAX_UNREPORTED_BYTES) {
+      memory.accept(allBytes);
+    }
+  }
+
+  @Override
+  public void hold(long bytes) {
+    if (bytes > MAX_UNREPORTED_BYTES) {
+      memory.accept(allBytes + bytes);
+    }
+  }
+
+  /** Returns the approximate size of the changes of the current log entry. */
+  long entryBytes() {
+    return entryBytes;
   }
 
   /** Returns the last pending change of each key in a keyspace, or null if there are none. */

@@ -3,9 +3,11 @@ package dev.quoin.kv.core.state;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.TransactionSteps;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -38,10 +40,18 @@ final class PreparedTransactions {
    * A prepared transaction, the hybrid time of its prepare, and the keys that it locks.
    *
    * @param index the log index of the prepare, or 0 if it was applied before the last start
+   * @param bytes the approximate memory usage
    */
-  record Held(Command.Prepare prepared, long since, long index, ReadWriteSet keys) {
-    Held(Command.Prepare prepared, long since, long index) {
-      this(prepared, since, index, ReadWriteSet.of(prepared));
+  record Held(Command.Prepare prepared, long since, long index, ReadWriteSet keys, long bytes) {
+    /** The approximate memory of the objects of a check or step. */
+    private static final int PART_BYTES = 192;
+
+    /** Decodes a prepare. The result is a view of {@code command} only, not of a log entry. */
+    static Held of(Bytes command, long since, long index) {
+      Command.Prepare prepared = (Command.Prepare) CommandCodec.decode(command).command();
+      long parts = 1L + prepared.checks().size() + prepared.steps().size();
+      return new Held(
+          prepared, since, index, ReadWriteSet.of(prepared), command.length() + parts * PART_BYTES);
     }
   }
 
@@ -101,6 +111,14 @@ final class PreparedTransactions {
       }
     }
     return first;
+  }
+
+  long bytes() {
+    long bytes = 0;
+    for (Held each : visible) {
+      bytes += each.bytes();
+    }
+    return bytes;
   }
 
   boolean isLocked(ReadWriteSet keys) {
@@ -239,8 +257,7 @@ final class PreparedTransactions {
     if (now > id.notAfter()) {
       return new Result.Aborted();
     }
-    Held fresh = new Held(prepare, now, overlay.stamp().index());
-    if (conflicts(fresh.keys(), id)) {
+    if (!held.isEmpty() && conflicts(ReadWriteSet.of(prepare), id)) {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
@@ -249,11 +266,13 @@ final class PreparedTransactions {
       return result;
     }
     if (find(held, id) == null) {
+      Bytes command = CommandCodec.encode(Submission.of(prepare));
+      Held fresh = Held.of(command, now, overlay.stamp().index());
       held.add(fresh);
       List<Held> more = new ArrayList<>(visible);
       more.add(fresh);
       visible = more;
-      save(id, TransactionRecords.encode(fresh), overlay);
+      save(id, TransactionRecords.encode(id, now, command), overlay);
     }
     return prepare.isTimed() ? new Result.Prepared(now, done) : result;
   }

@@ -4,9 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
-import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.CommandCodec;
-import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -63,18 +60,16 @@ final class TransactionRecords {
     return new TransactionId(fields.getLong(1), fields.getLong(1 + Long.BYTES));
   }
 
-  static Bytes encode(PreparedTransactions.Held held) {
-    BinaryWriter out = new BinaryWriter().number(held.since());
-    out.bytes(CommandCodec.encode(Submission.of(held.prepared())));
-    return MetaRecord.seal(preparedKey(held.prepared().id()), out.finish());
+  /** Returns the record of an encoded prepare that was applied at the hybrid time {@code since}. */
+  static Bytes encode(TransactionId id, long since, Bytes command) {
+    BinaryWriter out = new BinaryWriter().number(since).bytes(command);
+    return MetaRecord.seal(preparedKey(id), out.finish());
   }
 
   static PreparedTransactions.Held held(Bytes key, Bytes record) {
     BinaryReader in = open(key, record);
     long since = in.number();
-    Bytes command = in.bytes("command", in.remaining());
-    return new PreparedTransactions.Held(
-        (Command.Prepare) CommandCodec.decode(command).command(), since, 0);
+    return PreparedTransactions.Held.of(in.bytes("command", in.remaining()), since, 0);
   }
 
   static Bytes encode(TransactionId id, Decision decision) {

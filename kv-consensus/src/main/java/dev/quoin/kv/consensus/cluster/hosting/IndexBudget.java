@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.hosting;
 import dev.quoin.kv.consensus.space.Fullness.Use;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import java.util.function.LongSupplier;
 
 /**
  * The memory for the indexes of a node's replicas. A node with a part of the heap has a limit of
@@ -21,6 +22,15 @@ final class IndexBudget {
     this.sharesProcess = simulatedBytes == 0;
     this.ownBytes =
         !sharesProcess ? simulatedBytes : heap.equals(HeapShare.WHOLE) ? 0 : heap.nodeIndexBytes();
+  }
+
+  /** Counts other memory against the budget of the process, until the returned task runs. */
+  Runnable count(LongSupplier bytes) {
+    if (!sharesProcess) {
+      return () -> {};
+    }
+    ProcessMemory.register(bytes);
+    return () -> ProcessMemory.unregister(bytes);
   }
 
   /** Records what the replicas need, and returns the use of the limit that leaves the least. */

@@ -2,18 +2,24 @@ package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.List;
 
-/** Keeps a node's shared log near its target size. Not thread-safe. */
+/**
+ * Keeps a node's shared log near its target size, and its number of entries within the heap. Not
+ * thread-safe.
+ */
 record LogMaintenance(
     SharedLog log,
     long targetBytes,
+    HeapShare heap,
     DiskSpace diskSpace,
     HostedGroups groups,
     PeerDirectory nodes,
@@ -26,10 +32,20 @@ record LogMaintenance(
   /** Divides the target size on a nearly full disk, so that the log can cycle through two files. */
   private static final int SHRINK_IF_SCARCE = 8;
 
+  /** The approximate memory of an entry without its payload, in Raft and in the log's index. */
+  private static final int ENTRY_BYTES = 160;
+
+  private static final int SHARE_OF_HEAP = 16;
+
+  /** What a group keeps however many there are, so that a slow follower needs no snapshot. */
+  private static final int MIN_ENTRIES = 256;
+
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
     log.setTargetBytes(diskSpace.isScarce() ? targetBytes / SHRINK_IF_SCARCE : targetBytes);
-    groups.all().forEach(replica -> truncate(replica.member()));
+    List<GroupMember> members = groups.all().stream().map(GroupReplica::member).toList();
+    members.forEach(this::truncate);
+    limitEntries(members);
     if (diskSpace.canCompact()) {
       return log.compact() ? Duration.ZERO : IDLE;
     }
@@ -43,11 +59,29 @@ record LogMaintenance(
    */
   private void truncate(GroupMember member) {
     long surplus = log.releasableIndex(member.id());
-    List<NodeId> absent = member.members().stream().filter(id -> isAbsent(id, member)).toList();
+    List<NodeId> absent = absent(member);
     boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
     if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
       member.consensus().compact(surplus, absent);
     }
+  }
+
+  /** Halves the logs that exceed an even share, while all of them have too many entries. */
+  private void limitEntries(List<GroupMember> members) {
+    long max = heap.heapBytes() / SHARE_OF_HEAP / ENTRY_BYTES;
+    if (members.stream().mapToLong(member -> log.retainedEntries(member.id())).sum() <= max) {
+      return;
+    }
+    long kept = Math.max(MIN_ENTRIES, max / members.size() / 2);
+    for (GroupMember member : members) {
+      if (log.retainedEntries(member.id()) > 2 * kept) {
+        member.consensus().compact(log.lastIndex(member.id()) - kept, absent(member));
+      }
+    }
+  }
+
+  private List<NodeId> absent(GroupMember member) {
+    return member.members().stream().filter(id -> isAbsent(id, member)).toList();
   }
 
   /** A stalled member would otherwise make the log grow without limit. */

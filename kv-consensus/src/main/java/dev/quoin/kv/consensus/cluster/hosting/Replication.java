@@ -24,6 +24,7 @@ import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
+import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
@@ -110,6 +111,8 @@ public final class Replication implements AutoCloseable {
       Consensus consensus = startConsensus(options, given, log);
       opened.add(consensus::close);
       IndexBudget indexes = new IndexBudget(options.heap(), given.memoryBytes());
+      ReplicaMemory memory = new ReplicaMemory(options.heap());
+      opened.add(indexes.count(memory::retainedBytes)::run);
       this.parts =
           new GroupParts(
               given.platform(),
@@ -120,6 +123,7 @@ public final class Replication implements AutoCloseable {
               new PeerHealth(),
               options.heap(),
               HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
+              memory,
               HeldSnapshots.Budget.of(options.heap()),
               consensus,
               consensus.afterTask(
@@ -153,6 +157,7 @@ public final class Replication implements AutoCloseable {
               new LogMaintenance(
                       log,
                       options.logBytes(),
+                      options.heap(),
                       diskSpace,
                       groups,
                       context.ring(),

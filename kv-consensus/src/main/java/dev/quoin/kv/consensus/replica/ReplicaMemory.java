@@ -1,0 +1,110 @@
+package dev.quoin.kv.consensus.replica;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WorkingMemory;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.HeapShare;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits what the replicas of a node keep in memory together, however many there are. Sessions and
+ * prepared transactions are replicated state, so a replica cannot drop them by itself: each leader
+ * enforces the limits of its own node, through the commands that it proposes. Thread-safe.
+ */
+public final class ReplicaMemory {
+  /** How long applying waits for memory. It then continues, because the other engine may hang. */
+  private static final Duration APPLY_WAIT = Duration.ofSeconds(5);
+
+  private final long maxSessionBytes;
+  private final long maxPreparedBytes;
+  private final long maxQueuedBytes;
+  private final WorkingMemory applying;
+  private final List<Replica> replicas = new CopyOnWriteArrayList<>();
+
+  public ReplicaMemory(HeapShare heap) {
+    this.maxSessionBytes = heap.heapBytes() / 8;
+    this.maxPreparedBytes = heap.heapBytes() / 8;
+    this.maxQueuedBytes = heap.heapBytes() / 16;
+    this.applying = WorkingMemory.of(heap);
+  }
+
+  void add(Replica replica) {
+    replicas.add(replica);
+  }
+
+  void remove(Replica replica) {
+    replicas.remove(replica);
+  }
+
+  /** Returns the approximate size of the sessions and prepared transactions. Never blocks. */
+  public long retainedBytes() {
+    return sum(machine -> machine.sessionBytes() + machine.preparedBytes());
+  }
+
+  private long sum(ToLongFunction<KeyspaceStateMachine> bytes) {
+    long sum = 0;
+    for (Replica replica : replicas) {
+      KeyspaceStateMachine machine = replica.state();
+      sum += machine == null ? 0 : bytes.applyAsLong(machine);
+    }
+    return sum;
+  }
+
+  private long share(long bytes) {
+    return bytes / Math.max(1, replicas.size());
+  }
+
+  /** Returns one replica's share of the memory for committed entries that it has yet to apply. */
+  long queuedBytes() {
+    return share(maxQueuedBytes);
+  }
+
+  /** Returns the reservation for the changes of one batch of log entries. */
+  WorkingMemory.Reservation reserveForApplying() {
+    return applying.reserve(APPLY_WAIT.toNanos());
+  }
+
+  /**
+   * Returns whether the node's sessions exceed their limit, and those of one replica exceed {@code
+   * shares} even shares of it.
+   */
+  boolean hasTooManySessions(KeyspaceStateMachine machine, int shares) {
+    return machine.sessionBytes() > shares * share(maxSessionBytes)
+        && sum(KeyspaceStateMachine::sessionBytes) > maxSessionBytes;
+  }
+
+  /**
+   * Returns why a transaction may not prepare now, or null if it may. Prepared transactions pile up
+   * only while their decider is slow or unavailable, so those of other deciders continue. So does
+   * one that has prepared a part on this node, or a large transaction would obstruct itself.
+   */
+  @Nullable KvException refusal(Command.Prepare prepare) {
+    if (sum(KeyspaceStateMachine::preparedBytes) <= maxPreparedBytes) {
+      return null;
+    }
+    boolean isDeciderBehind = false;
+    for (Replica replica : replicas) {
+      KeyspaceStateMachine machine = replica.state();
+      Map<TransactionId, Long> deciders =
+          machine == null ? Map.of() : machine.preparedBefore(Long.MAX_VALUE);
+      if (deciders.containsKey(prepare.id())) {
+        return null;
+      }
+      isDeciderBehind |= deciders.containsValue(prepare.decider());
+    }
+    return !isDeciderBehind
+        ? null
+        : KvException.notApplied(
+            ErrorCode.OVERLOADED,
+            "undecided transactions hold more than %s bytes, and some of them are waiting for group %s; retry later"
+                .formatted(maxPreparedBytes, prepare.decider()));
+  }
+}
