@@ -42,6 +42,9 @@ final class RunningTransaction implements Transaction {
   /** A lone read is not validated at commit, so a pool that cannot linearize it must reject it. */
   private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE);
 
+  /** The most buffered writes in which a scan looks ahead for deletes, before each read. */
+  private static final long MAX_WINDOW = 16_384;
+
   private record EntryId(String keyspace, Bytes key) {}
 
   /** A buffered write to one key. */
@@ -65,6 +68,23 @@ final class RunningTransaction implements Transaction {
     }
   }
 
+  /** The buffered writes of one keyspace, arranged so that a scan visits only those it passes. */
+  private static final class OwnWrites {
+    final NavigableMap<Bytes, Change> changes = new TreeMap<>();
+    final EmptiedRanges emptied = new EmptiedRanges();
+
+    /** Returns a view of the changes in a scan's range, in its order. */
+    NavigableMap<Bytes, Change> within(Scan scan) {
+      KeyRange range = scan.range();
+      Bytes from = Objects.requireNonNullElse(range.from(), Bytes.EMPTY);
+      NavigableMap<Bytes, Change> part =
+          range.to() == null
+              ? changes.tailMap(from, true)
+              : changes.subMap(from, true, range.to(), false);
+      return scan.isReverse() ? part.descendingMap() : part;
+    }
+  }
+
   private final TransactionalStore store;
 
   /** The local time by which the function sees its own puts expire. It never affects the commit. */
@@ -78,6 +98,7 @@ final class RunningTransaction implements Transaction {
   private final Map<EntryId, Optional<Entry>> reads = new LinkedHashMap<>();
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
+  private final Map<String, OwnWrites> byKeyspace = new HashMap<>();
   private boolean hasEnded;
 
   RunningTransaction(TransactionalStore store, Clock clock) {
@@ -210,52 +231,101 @@ final class RunningTransaction implements Transaction {
   @Override
   public Page scan(String keyspace, Scan scan) {
     checkOpen();
-    if (scan.limit() == 0 || scan.range().isEmpty()) {
-      return new Page(List.of(), null);
+    OwnWrites own = ownWrites(keyspace);
+    List<Entry> entries = new ArrayList<>();
+    KeyRange rest = scan.range().isEmpty() ? null : scan.range();
+    long window = Math.min(scan.limit(), MAX_WINDOW) + 1;
+    boolean isPageFull = false;
+    while (rest != null && entries.size() < scan.limit()) {
+      long left = scan.limit() == Long.MAX_VALUE ? scan.limit() : scan.limit() - entries.size();
+      Scan part = scan.within(rest).limit(left);
+      KeyRange emptied = own.emptied.atStartOf(rest, scan.isReverse());
+      if (emptied != null) {
+        rest = beyond(part, emptied);
+      } else if (isPageFull) {
+        return new Page(entries, part);
+      } else {
+        // Entries that this transaction has deleted do not count toward the limit.
+        long deleted = own.within(part).values().stream().limit(window).filter(this::hides).count();
+        Scan wider = part.limit(left + Math.min(deleted, Long.MAX_VALUE - left));
+        Page stored = store.keyspace(keyspace).scan(wider.with(ReadOptions.DEFAULT));
+        rest = beyond(part, merge(keyspace, part.within(covered(wider, stored)), stored, entries));
+        isPageFull = stored.next() != null && !entries.isEmpty();
+        window = Math.min(2 * window, MAX_WINDOW);
+      }
     }
-    Page page = readPage(keyspace, scan);
-    while (page.entries().isEmpty() && page.next() != null) {
-      page = readPage(keyspace, page.next());
-    }
-    return page;
+    return new Page(entries, null);
   }
 
-  /** Reads a page of the store and applies the buffered writes, which may leave it empty. */
-  private Page readPage(String keyspace, Scan scan) {
-    Map<Bytes, Change> own = new HashMap<>();
-    writes.forEach(
-        (id, change) -> {
-          if (id.keyspace().equals(keyspace) && scan.range().contains(id.key())) {
-            own.put(id.key(), change);
-          }
-        });
-    // Entries that this transaction has deleted do not count toward the limit.
-    long deleted =
-        own.values().stream().filter(change -> effectOf(change) instanceof Removed).count();
-    Scan wider = scan.limit(scan.limit() + Math.min(deleted, Long.MAX_VALUE - scan.limit()));
-    Page stored = store.keyspace(keyspace).scan(wider.with(ReadOptions.DEFAULT));
-    KeyRange read = covered(wider, stored);
+  private OwnWrites ownWrites(String keyspace) {
+    return byKeyspace.computeIfAbsent(keyspace, name -> new OwnWrites());
+  }
 
-    TreeMap<Bytes, Entry> entries = new TreeMap<>();
-    stored.entries().forEach(entry -> entries.put(entry.key(), entry));
-    own.keySet().removeIf(key -> !read.contains(key));
-    own.forEach(
-        (key, change) ->
-            entries.compute(
-                key,
-                (same, entry) ->
-                    scan.isKeysOnly() && !(effectOf(change) instanceof Removed)
-                        ? new Entry(key, Bytes.EMPTY, UNCOMMITTED)
-                        : applyWrite(key, change, entry)));
-    Page page = toPage(scan, read, entries);
+  private boolean hides(@Nullable Change change) {
+    return effectOf(change) instanceof Removed;
+  }
 
-    KeyRange seen = covered(scan, page);
-    List<Entry> checked =
-        stored.entries().stream().filter(entry -> seen.contains(entry.key())).toList();
-    ranges.add(
-        new Check.RangeUnchanged(
-            keyspace, seen, checked.size(), checked.stream().mapToLong(Check::digest).sum()));
-    return page;
+  /**
+   * Applies the buffered writes to a page of the store, and adds the result to {@code into}.
+   *
+   * @param scan has the range that the page covers
+   * @return the part of that range that the result depends on, which the commit will check
+   */
+  private KeyRange merge(String keyspace, Scan scan, Page stored, List<Entry> into) {
+    OwnWrites own = ownWrites(keyspace);
+    NavigableMap<Bytes, Change> changes = own.within(scan);
+    List<Entry> found = stored.entries();
+    List<Entry> merged = new ArrayList<>();
+    int passed = 0;
+    boolean beginsDeleted = false;
+    Map.Entry<Bytes, Change> write = changes.firstEntry();
+    while (merged.size() < scan.limit() && (write != null || passed < found.size())) {
+      Entry entry = passed < found.size() ? found.get(passed) : null;
+      if (write == null || (entry != null && precedes(scan, entry.key(), write.getKey()))) {
+        merged.add(found.get(passed++));
+        continue;
+      }
+      Bytes key = write.getKey();
+      Entry old = entry != null && entry.key().equals(key) ? found.get(passed++) : null;
+      if (hides(write.getValue())) {
+        beginsDeleted |= merged.isEmpty();
+      } else if (scan.isKeysOnly()) {
+        merged.add(new Entry(key, Bytes.EMPTY, UNCOMMITTED));
+      } else {
+        merged.add(Objects.requireNonNull(applyWrite(key, write.getValue(), old)));
+      }
+      write = changes.higherEntry(key);
+    }
+    into.addAll(merged);
+
+    KeyRange seen = covered(scan, new Page(merged, null));
+    long digest = found.stream().limit(passed).mapToLong(Check::digest).sum();
+    ranges.add(new Check.RangeUnchanged(keyspace, seen, passed, digest));
+    if (beginsDeleted) {
+      own.emptied.add(merged.isEmpty() ? seen : before(scan, merged.get(0).key()));
+    }
+    return seen;
+  }
+
+  private static boolean precedes(Scan scan, Bytes key, Bytes other) {
+    return scan.isReverse() ? key.compareTo(other) > 0 : key.compareTo(other) < 0;
+  }
+
+  /** Returns the part of the scan's range that it passes before a key. */
+  private static KeyRange before(Scan scan, Bytes key) {
+    return scan.isReverse()
+        ? new KeyRange(KeyRange.after(key), scan.range().to())
+        : new KeyRange(scan.range().from(), key);
+  }
+
+  /** Returns what remains of the scan's range after a range at its start, or null if nothing. */
+  private static @Nullable KeyRange beyond(Scan scan, KeyRange passed) {
+    Bytes edge = scan.isReverse() ? passed.from() : passed.to();
+    KeyRange rest =
+        scan.isReverse()
+            ? new KeyRange(scan.range().from(), edge)
+            : new KeyRange(edge, scan.range().to());
+    return edge == null || rest.isEmpty() ? null : rest;
   }
 
   /** Returns the part of the scan's range that the page covers completely. */
@@ -277,24 +347,13 @@ final class RunningTransaction implements Transaction {
         : new KeyRange(range.from(), KeyRange.after(last));
   }
 
-  /** Builds a page after the buffered writes have added or removed entries. */
-  private static Page toPage(Scan scan, KeyRange covered, NavigableMap<Bytes, Entry> entries) {
-    List<Entry> inOrder =
-        new ArrayList<>(scan.isReverse() ? entries.descendingMap().values() : entries.values());
-    if (inOrder.size() >= scan.limit()) {
-      return new Page(inOrder.subList(0, (int) scan.limit()), null);
+  private void write(EntryId id, Change change) {
+    writes.put(id, change);
+    OwnWrites own = ownWrites(id.keyspace());
+    own.changes.put(id.key(), change);
+    if (!hides(change)) {
+      own.emptied.remove(id.key());
     }
-    KeyRange range = scan.range();
-    KeyRange rest =
-        scan.isReverse()
-            ? new KeyRange(range.from(), covered.from())
-            : new KeyRange(covered.to(), range.to());
-    boolean isAll =
-        scan.isReverse()
-            ? Objects.equals(covered.from(), range.from())
-            : Objects.equals(covered.to(), range.to());
-    long left = scan.limit() == Long.MAX_VALUE ? scan.limit() : scan.limit() - inOrder.size();
-    return new Page(inOrder, isAll || rest.isEmpty() ? null : scan.within(rest).limit(left));
   }
 
   @Override
@@ -312,7 +371,7 @@ final class RunningTransaction implements Transaction {
         before instanceof Written written
             ? written.expiry()
             : before instanceof Removed ? Expiry.NEVER : expiry;
-    writes.put(id, new Written(value, effective));
+    write(id, new Written(value, effective));
   }
 
   @Override
@@ -320,7 +379,7 @@ final class RunningTransaction implements Transaction {
     checkOpen();
     EntryId id = new EntryId(keyspace, key);
     unmerged.remove(id);
-    writes.put(id, new Removed());
+    write(id, new Removed());
   }
 
   @Override
@@ -330,7 +389,7 @@ final class RunningTransaction implements Transaction {
     Change before = effectOf(writes.get(id));
     Change sum = before == null ? new Added(List.of(delta)) : add(key, before, delta);
     followEarlierWrite(id, new Added(List.of(delta)));
-    writes.put(id, sum);
+    write(id, sum);
   }
 
   /** Keeps a write that builds on the entry as a step of its own, if the entry may have expired. */
