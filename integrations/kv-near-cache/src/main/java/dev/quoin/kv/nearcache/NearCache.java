@@ -53,7 +53,7 @@ public final class NearCache<K, V> implements AutoCloseable {
     }
     this.keyspace = keyspace;
     this.sharesValues = sharesValues;
-    this.slots = new Slots(keyspace.keyspace().name(), maxEntries);
+    this.slots = new Slots(keyspace.keyspace().name(), maxEntries, CacheBudget.PROCESS);
     this.revalidator =
         keyspace.keyspace() instanceof RemoteKeyspace remote
             ? Revalidator.start(remote, slots, maxStaleness)
@@ -64,7 +64,8 @@ public final class NearCache<K, V> implements AutoCloseable {
    * Creates a cache that decodes a new value for each read. This does no I/O.
    *
    * @param keyspace a keyspace that comes directly from a {@link Kv}; a decorated one is not cached
-   * @param maxEntries the number of entries to keep. They also take at most 1/16 of the heap
+   * @param maxEntries the number of entries to keep. They also take at most 1/16 of the heap, and
+   *     those of all near caches together a quarter of the process's spare memory budget
    * @param maxStaleness at least 100 ms, and several times the round trip to the store
    * @throws IllegalArgumentException if a limit is out of range
    */

@@ -2,6 +2,8 @@ package dev.quoin.kv.nearcache;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy;
+import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
@@ -60,9 +62,10 @@ final class Slots {
   private final Cache<Bytes, Slot> cache;
   private final LongAdder fills = new LongAdder();
   private final LongAdder evictions = new LongAdder();
+  private final CacheBudget.Account account;
   private volatile boolean hasEvicted;
 
-  Slots(String keyspace, long maxEntries) {
+  Slots(String keyspace, long maxEntries, CacheBudget budget) {
     this.keyspace = keyspace;
     // A minimum weight lets one limit bound both the number of entries and their size.
     long heapBytes = HeapShare.WHOLE.of(16, Integer.MAX_VALUE);
@@ -77,7 +80,26 @@ final class Slots {
                   evictions.increment();
                   hasEvicted = true;
                 })
+            .removalListener(this::removed)
             .build();
+    this.account = budget.open(this);
+  }
+
+  private void removed(@Nullable Bytes key, @Nullable Slot slot, RemovalCause cause) {
+    account.add(-bytes(Objects.requireNonNull(key), Objects.requireNonNull(slot)));
+  }
+
+  /** Evicts at least a fraction of the entries' weight, beginning with the least valuable. */
+  void evict(double fraction) {
+    Policy.Eviction<Bytes, Slot> eviction = cache.policy().eviction().orElseThrow();
+    long maximum = eviction.getMaximum();
+    cache.cleanUp();
+    try {
+      eviction.setMaximum((long) (eviction.weightedSize().orElseThrow() * (1 - fraction)));
+      cache.cleanUp();
+    } finally {
+      eviction.setMaximum(maximum);
+    }
   }
 
   private static long bytes(Bytes key, Slot slot) {
@@ -95,6 +117,9 @@ final class Slots {
     // Recording a read costs half as much as the lookup, so until the cache is full, the hashed
     // time picks one in 16. From then on, a sample would favor cold keys, whose loads all count.
     boolean isRecorded = hasEvicted || (nowNanos * 0x9E3779B97F4A7C15L) >>> 60 == 0;
+    if (isRecorded) {
+      account.recordUse();
+    }
     Slot slot = isRecorded ? cache.getIfPresent(key) : cache.policy().getIfPresentQuietly(key);
     return slot != null && slot.isFilled && (!slot.expires || nowNanos - slot.endNanos < 0)
         ? slot
@@ -103,13 +128,13 @@ final class Slots {
 
   /** Returns the key's placeholder. Concurrent loads share one, because all have begun after it. */
   Slot reserve(Bytes key) {
-    return Objects.requireNonNull(
-        cache
-            .asMap()
-            .compute(
-                key,
-                (same, old) ->
-                    old != null && !old.isFilled ? old : new Slot(null, false, false, 0)));
+    Slot fresh = new Slot(null, false, false, 0);
+    Slot placeholder =
+        cache.asMap().compute(key, (same, old) -> old != null && !old.isFilled ? old : fresh);
+    if (fresh.equals(placeholder)) {
+      account.charge(bytes(key, fresh));
+    }
+    return Objects.requireNonNull(placeholder);
   }
 
   void fill(Bytes key, Slot placeholder, Slot slot) {
@@ -117,6 +142,7 @@ final class Slots {
       cache.asMap().remove(key, placeholder);
     } else if (cache.asMap().replace(key, placeholder, slot)) {
       fills.increment();
+      account.charge(bytes(key, slot));
     }
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class SlotsTest {
   @Test
   void popularKeysStayCachedAmongManyOthers() {
-    Slots slots = new Slots("k", 1_000);
+    Slots slots = new Slots("k", 1_000, new CacheBudget(() -> Long.MAX_VALUE));
     SplittableRandom random = new SplittableRandom(1);
     int reads = 200_000;
 

@@ -104,7 +104,9 @@ public final class HistoryBudget {
   }
 
   private long limit(boolean isRead) {
-    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, spareBytes.getAsLong()));
+    long spare = spareBytes.getAsLong();
+    long share = spare - ProcessMemory.Caches.shareOf(spare);
+    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, share));
     return isRead ? limit : Math.min(limit, MAX_UNREAD_BYTES);
   }
 
